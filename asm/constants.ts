@@ -7,6 +7,9 @@
  * Results stand here as a call returns them to JavaScript: 0xffffffff is -1.
  */
 
+// How much of the headroom allocations may take.
+export { CAP_CHANGES, CAP_DATA, CAP_NONE } from "./base/memory";
+
 // For whom effects are.
 export { FOR_ALL, FOR_LOGS, FOR_REPLICAS } from "./keyspace/effects_log";
 

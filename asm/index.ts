@@ -26,18 +26,25 @@ export function coreInit(databases: u32, bySlots: bool): bool {
 }
 
 export {
-  alloc,
+  allocBuffer as alloc,
   blockBytes,
   free,
   memoryActive,
+  memoryBufferMax,
+  memoryCap,
+  memoryDataFree,
+  memoryDataMax,
+  memoryHeadroom,
   memoryInit,
   memoryLimitPages,
   memoryPeak,
   memoryReserved,
+  memoryTakeFailure,
   memoryUsed,
-  resize,
+  resizeBuffer as resize,
   usableSize,
 } from "./base/memory";
+export { admitWrite } from "./keyspace/admission";
 export { memoryCheck } from "./base/_memory_check";
 export { memoryCensus, memoryClasses } from "./base/census";
 export { setHashSeed, siphash } from "./base/siphash";
@@ -621,7 +628,7 @@ export {
   rdbTextLength,
 } from "./rdb/load";
 export { loadFromValkey } from "./rdb/dialect";
-export { loadIsWhole } from "./rdb/measure";
+export { loadCutSegment, loadIsWhole, loadWanted } from "./rdb/measure";
 export {
   snapshotBegin, snapshotBreak, snapshotDocument, snapshotDocumentText,
   snapshotDone, snapshotEnd, snapshotKept, snapshotStep, snapshotTotal,

@@ -3,7 +3,7 @@
  *
  *   +0 u32 data   +4 u32 length   +8 u32 capacity
  */
-import { alloc, free, resize, usableSize } from "./memory";
+import { alloc, free, resizeBuffer, usableSize } from "./memory";
 
 export const BUFFER_BYTES: u32 = 16;
 
@@ -50,8 +50,8 @@ export function bufferReserve(buffer: u32, more: u32): bool {
   const capacity = load<u32>(buffer, 8);
   if (need <= capacity) return true;
   const want = max<u32>(need, max<u32>(capacity << 1, FIRST_BYTES));
-  let data = resize(bufferData(buffer), want);
-  if (data == 0) data = resize(bufferData(buffer), need);
+  let data = resizeBuffer(bufferData(buffer), want);
+  if (data == 0) data = resizeBuffer(bufferData(buffer), need);
   if (data == 0) return false;
   store<u32>(buffer, data);
   store<u32>(buffer, usableSize(data), 8);

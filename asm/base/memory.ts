@@ -8,7 +8,7 @@
  *
  *   page table entry, 16 bytes, one a page, at PAGE_TABLE + page * 16
  *   +0  u8   kind      KIND_* below
- *   +1  u8   class     size class of a slab
+ *   +1  u8   class     size class of a slab; of a run, 1 if it holds a value
  *   +2  u16  used      slots in use in a slab
  *   +4  u32  free      slab: first free slot (each holds the next), 0 = none
  *                      run (allocated or free): length in pages
@@ -19,6 +19,14 @@
  *
  * Size classes: 8-byte steps to 128 bytes, then four a doubling to 64 KiB, so
  * at most a fifth of a block is padding. `usedBytes` counts slots, exactly.
+ *
+ * The last pages are headroom, which data must leave free so that a full server
+ * can still reply, log and save. While a write runs, `memoryCap` keeps its
+ * allocations below them; buffers lift the cap (`resizeBuffer`). The headroom
+ * grows with the longest string, of which reading or loading it makes a copy.
+ *
+ *   | data ........................ | headroom ....... | reserve |
+ *                          CAP_DATA ^  ^ CAP_CHANGES   ^ pagesMax
  *
  * Complexity: O(1) for slabs, O(free runs of one size) for runs.
  * Invariants: page 0 and the last page of the address space are never handed
@@ -42,6 +50,8 @@ const GROW_PAGES_MIN: u32 = 256;
 const GROW_PAGES_MAX: u32 = 8192;
 /** Kept for rolling back, which must not run out of memory (4 MiB). */
 const RESERVE_PAGES: u32 = 64;
+/** The headroom is a sixteenth of the heap (256 MiB). */
+const HEADROOM_SHIFT: u32 = 4;
 
 export const CLASS_COUNT: u32 = 52;
 const SLAB_BYTES_MAX: u32 = 8192;
@@ -68,6 +78,14 @@ export let freePages: u32 = 0;
 let pagesMax: u32 = PAGES_MAX - RESERVE_PAGES;
 /** True while the reserve may be used. */
 export let reserveOpen: bool = false;
+/** Pages below `pagesMax` that new data may not take. */
+let headroomPages: u32 = (PAGES_MAX - RESERVE_PAGES) >> HEADROOM_SHIFT;
+/** Pages of the headroom that the running command may not take. */
+let cappedPages: u32 = 0;
+/** False while a buffer or a table is allocated: nobody makes a copy of those. */
+let holdsValue: bool = true;
+/** Size of the last request for pages that failed. */
+let failedBytes: f64 = 0;
 /** Pages in free runs of LARGE_RUN_PAGES and more. */
 let largeFreePages: u32 = 0;
 /** Slabs kept although none of their slots is in use. */
@@ -108,6 +126,89 @@ export function memoryInit(): void {
 /** Lowers the ceiling (tests of the out-of-memory paths); pages of 64 KiB. */
 export function memoryLimitPages(pages: u32): void {
   pagesMax = min<u32>(pages, PAGES_MAX - RESERVE_PAGES);
+  headroomPages = headroomFor(0);
+}
+
+/** Pages of headroom that a heap needs whose longest value takes so many. */
+function headroomFor(valuePages: u32): u32 {
+  const least = pagesMax >> HEADROOM_SHIFT;
+  return max<u32>(least, (least >> 1) + valuePages + (valuePages >> 1));
+}
+
+/** A value's run has been made, resized or freed, and had or has so many pages. */
+function noteValueRun(pages: u32): void {
+  if (headroomFor(pages) == headroomFor(0)) return;
+  let longest: u32 = 0;
+  for (let page = firstPage; page < wilderness; page++) {
+    const entry = info(page);
+    if (load<u8>(entry) != KIND_RUN) continue;
+    const length = load<u32>(entry, 4);
+    if (load<u8>(entry, 1) != 0) longest = max<u32>(longest, length);
+    page += length - 1;
+  }
+  headroomPages = headroomFor(longest);
+}
+
+/** Whether a write leaves the headroom free that a value of `pages` needs, `more` of them new. */
+function admitsValueRun(pages: u32, more: u32): bool {
+  const headroom = headroomFor(pages);
+  if (cappedPages == 0 || !holdsValue || headroom <= headroomPages) return true;
+  if (wilderness - freePages + more + headroom <= pagesMax) return true;
+  failedBytes = <f64>(<u64>(more + headroom - headroomPages) << PAGE_SHIFT);
+  return false;
+}
+
+/** Bytes by which saving or loading grows a buffer or the data before the host has its turn (8 MiB). */
+export function memoryBufferMax(): u32 {
+  return max<u32>(1, pagesMax >> HEADROOM_SHIFT + 5) << PAGE_SHIFT;
+}
+
+/** Allocations may take all of the headroom, half of it, or none. */
+export const CAP_NONE: u32 = 0;
+export const CAP_CHANGES: u32 = 1;
+export const CAP_DATA: u32 = 2;
+
+/** Limits the allocations that follow; `cap` is one of CAP_*. */
+// @ts-ignore: decorator
+@inline
+export function memoryCap(cap: u32): void {
+  cappedPages = headroomPages * cap >> 1;
+}
+
+/** Lifts the cap, and returns what `memoryRecap` needs to put it back. */
+export function memoryUncap(): u32 {
+  const pages = cappedPages;
+  cappedPages = 0;
+  return pages;
+}
+
+export function memoryRecap(pages: u32): void {
+  cappedPages = pages;
+}
+
+/** Bytes of the heap that data may take. */
+export function memoryDataMax(): f64 {
+  return <f64>((<i64>pagesMax - <i64>headroomPages) << PAGE_SHIFT);
+}
+
+export function memoryHeadroom(): f64 {
+  return <f64>(<u64>headroomPages << PAGE_SHIFT);
+}
+
+/** Bytes of the free pages that data may take; negative while the headroom is in use. */
+export function memoryDataFree(): f64 {
+  return memoryDataMax() - <f64>(<u64>(wilderness - freePages) << PAGE_SHIFT);
+}
+
+/** Bytes of the last allocation that failed since this was last called; 0 if none did. */
+export function memoryTakeFailure(): f64 {
+  const bytes = failedBytes;
+  failedBytes = 0;
+  return bytes;
+}
+
+export function memoryNoteFailure(bytes: f64): void {
+  failedBytes = bytes;
 }
 
 /** Opens the reserve, for work that cannot be refused, or closes it. */
@@ -212,6 +313,11 @@ function runUnlink(page: u32): void {
   if (pages >= LARGE_RUN_PAGES) largeFreePages -= pages;
 }
 
+/** Whether the cap allows a run that ends before this page. */
+function isBelowCap(end: u32): bool {
+  return cappedPages == 0 || reserveOpen || end + cappedPages <= pagesMax;
+}
+
 /** Makes sure `pages` more pages exist behind the wilderness mark. */
 function growFor(pages: u32): bool {
   const need = wilderness + pages;
@@ -238,6 +344,7 @@ function takePages(pages: u32): u32 {
     releaseEmptySlabs();
     page = takeRun(pages);
   }
+  if (page == 0) failedBytes = <f64>(<u64>pages << PAGE_SHIFT);
   return page;
 }
 
@@ -246,7 +353,7 @@ function takeRun(pages: u32): u32 {
     let page = load<u32>(runHeads + (bin << 2));
     while (page != 0) {
       const length = load<u32>(info(page), 4);
-      if (length >= pages) {
+      if (length >= pages && isBelowCap(page + pages)) {
         runUnlink(page);
         if (length > pages) runLink(page + pages, length - pages);
         return page;
@@ -257,8 +364,8 @@ function takeRun(pages: u32): u32 {
   // A free run at the very end is too short, but what is behind it is free too.
   const last = info(wilderness - 1);
   const have = load<u8>(last) == KIND_FREE ? load<u32>(last, 4) : 0;
-  if (!growFor(pages - have)) return 0;
   const page = wilderness - have;
+  if (!isBelowCap(page + pages) || !growFor(pages - have)) return 0;
   if (have != 0) runUnlink(page);
   wilderness += pages - have;
   return page;
@@ -411,11 +518,13 @@ export function alloc(bytes: u32): u32 {
   if (bytes <= MEDIUM_BYTES_MAX) return slabAlloc(bytes == 0 ? 1 : bytes);
   if (bytes > 0xfffe0000) return 0;
   const pages = (bytes + PAGE_BYTES - 1) >> PAGE_SHIFT;
-  const page = takePages(pages);
+  const page = admitsValueRun(pages, pages) ? takePages(pages) : 0;
   if (page == 0) return 0;
   const entry = info(page);
   store<u8>(entry, KIND_RUN);
+  store<u8>(entry, <u8>holdsValue, 1);
   store<u32>(entry, pages, 4);
+  if (holdsValue) noteValueRun(pages);
   used += <u64>pages << PAGE_SHIFT;
   if (used > usedPeak) usedPeak = used;
   return page << PAGE_SHIFT;
@@ -437,6 +546,7 @@ export function free(ptr: u32): void {
   used -= <u64>pages << PAGE_SHIFT;
   store<u8>(entry, KIND_INNER);
   givePages(page, pages);
+  if (load<u8>(entry, 1) != 0) noteValueRun(pages);
 }
 
 /** Bytes the block at `ptr` really has. */
@@ -462,6 +572,7 @@ export function blockBytes(bytes: u32): u32 {
 function runExtend(page: u32, have: u32, want: u32): bool {
   const after = page + have;
   const more = want - have;
+  if (!isBelowCap(page + want)) return false;
   if (after == wilderness) {
     if (!growFor(more)) return false;
     wilderness += more;
@@ -495,11 +606,16 @@ export function resize(ptr: u32, bytes: u32): u32 {
     const havePages = have >> PAGE_SHIFT;
     const wantPages = want >> PAGE_SHIFT;
     if (wantPages > havePages) {
-      if (runExtend(page, havePages, wantPages)) return ptr;
+      if (!admitsValueRun(wantPages, wantPages - havePages)) return 0;
+      if (runExtend(page, havePages, wantPages)) {
+        if (holdsValue) noteValueRun(wantPages);
+        return ptr;
+      }
     } else {
       store<u32>(info(page), wantPages, 4);
       used -= <u64>(havePages - wantPages) << PAGE_SHIFT;
       givePages(page + wantPages, havePages - wantPages);
+      if (holdsValue) noteValueRun(havePages);
       return ptr;
     }
   }
@@ -510,6 +626,28 @@ export function resize(ptr: u32, bytes: u32): u32 {
   return moved;
 }
 
+/** `resize` for a buffer, which may use the headroom even while a write runs. */
+export function resizeBuffer(ptr: u32, bytes: u32): u32 {
+  const cap = memoryUncap();
+  holdsValue = false;
+  const block = resize(ptr, bytes);
+  holdsValue = true;
+  memoryRecap(cap);
+  return block;
+}
+
+export function allocBuffer(bytes: u32): u32 {
+  return resizeBuffer(0, bytes);
+}
+
+/** `alloc` for a hash table, whose size the headroom does not follow. */
+export function allocTable(bytes: u32): u32 {
+  holdsValue = false;
+  const block = alloc(bytes);
+  holdsValue = true;
+  return block;
+}
+
 /** Pages kept clear of by fast paths, so that they never run out half-way. */
 const NEAR_LIMIT_PAGES: u32 = 1024;
 
@@ -517,5 +655,5 @@ const NEAR_LIMIT_PAGES: u32 = 1024;
 // @ts-ignore: decorator
 @inline
 export function memoryNearLimit(): bool {
-  return wilderness + NEAR_LIMIT_PAGES > pagesMax + largeFreePages;
+  return wilderness + NEAR_LIMIT_PAGES + headroomPages > pagesMax + largeFreePages;
 }

@@ -12,6 +12,7 @@
  * keyspace events, and so on (src/server/execution/lane.ts). Differential tests run with
  * the lane open and closed.
  */
+import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
 import { outputSelect, outputWritten } from "../resp/output";
@@ -409,8 +410,14 @@ export function laneRun(kernel: u32): bool {
       return false;
     }
   }
-  return isReading(kernel) ? runReading(kernel) : runWriting(kernel);
+  if (isReading(kernel)) return runReading(kernel);
+  // Kernels keep clear of the limit, but a table that doubles may not.
+  memoryCap(CAP_DATA);
+  const hasRun = runWriting(kernel);
+  memoryCap(CAP_NONE);
+  return hasRun;
 }
+
 /**
  * Takes the next command that needs its handler off the input: its id, with
  * the arguments in the current frame, or NEXT_*.

@@ -28,7 +28,7 @@
  * buckets are first written when their source is moved: starting to resize
  * touches no memory, however large the table.
  * */
-import { alloc, free, reserveOpen } from "../base/memory";
+import { alloc, allocTable, free, reserveOpen } from "../base/memory";
 import { siphash } from "../base/siphash";
 import { bytesEqual } from "../base/bytes";
 import { elementKey, elementKeyLength } from "./element_key";
@@ -277,7 +277,7 @@ function chainAdd(dict: u32, bucket: u32, element: u32, tag: u8): bool {
 }
 
 function resizeTo(dict: u32, newBits: u32): bool {
-  const fresh = alloc(BUCKET_BYTES << newBits);
+  const fresh = allocTable(BUCKET_BYTES << newBits);
   if (fresh == 0) return false;
   store<u32>(dict, fresh, 4);
   store<u8>(dict, <u8>newBits, 9);

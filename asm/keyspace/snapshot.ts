@@ -22,7 +22,13 @@
  * host to write their text (snapshot_documents.ts).
  */
 import { keySlot, SLOT_COUNT } from "../base/crc16";
-import { alloc, free } from "../base/memory";
+import {
+  alloc,
+  free,
+  memoryBufferMax,
+  memoryRecap,
+  memoryUncap,
+} from "../base/memory";
 import { outFailed, outTruncate, rdbOutLength } from "../rdb/out";
 import {
   recordAccess,
@@ -30,6 +36,7 @@ import {
   recordsBegin,
   recordWrite,
 } from "../rdb/record";
+import { spillAllow } from "../rdb/spill";
 import { goOnAt } from "../log/progress";
 import {
   commandsBegin,
@@ -216,8 +223,11 @@ function serialise(db: u32, entry: u32): void {
     return;
   }
   const start = rdbOutLength();
-  if (format == FORMAT_RDB) recordWrite(db, entry);
-  else if (format == FORMAT_STORE) coldWrite(spaceAt(db), entry);
+  if (format == FORMAT_RDB) {
+    spillAllow(true);
+    recordWrite(db, entry);
+    spillAllow(false);
+  } else if (format == FORMAT_STORE) coldWrite(spaceAt(db), entry);
   else commandsWrite(db, entry);
   breakIfFailed(start);
 }
@@ -235,7 +245,8 @@ function writePiece(db: u32, entry: u32): void {
 
 function breakIfFailed(start: u32): void {
   if (!outFailed()) return;
-  outTruncate(start);
+  // The beginning may have been spilled.
+  outTruncate(min<u32>(start, rdbOutLength()));
   broken = true;
 }
 
@@ -248,8 +259,11 @@ export function snapshotDocument(): u32 {
 export function snapshotDocumentText(text: u32, length: u32): void {
   const start = rdbOutLength();
   const waiting = documentFirst();
-  if (format == FORMAT_RDB) recordDocument(waiting, text, length);
-  else if (format == FORMAT_STORE) {
+  if (format == FORMAT_RDB) {
+    spillAllow(true);
+    recordDocument(waiting, text, length);
+    spillAllow(false);
+  } else if (format == FORMAT_STORE) {
     coldWriteDocument(
       spaceAt(documentDb(waiting)),
       documentWhen(waiting),
@@ -288,8 +302,10 @@ export function snapshotKeep(db: u32, entry: u32): void {
     return;
   }
   kept += entryUsage(entry);
+  const cap = memoryUncap();
   if (entry != large) serialise(number, entry);
   else while (large != 0) writePiece(number, entry);
+  memoryRecap(cap);
 }
 
 /** `keysScan` of the chosen slots. */
@@ -304,6 +320,11 @@ function scanChosen(keys: u32, cursor: u64): u64 {
   return slot == SLOT_COUNT ? 0 : <u64>slot;
 }
 
+/** Whether the output is to be taken before more is serialised. */
+function snapshotIsFull(): bool {
+  return rdbOutLength() > memoryBufferMax();
+}
+
 /**
  * Walks over `positions` buckets more; 1 while there are more, or a document
  * waits for its text; 0 when the snapshot is whole, -1 if it never will be.
@@ -314,6 +335,7 @@ export function snapshotStep(positions: u32): i32 {
     positions--;
     if (large != 0) {
       writePiece(walkDb, large);
+      if (snapshotIsFull()) break;
       continue;
     }
     const dict = dictOf(walkDb);
@@ -323,15 +345,18 @@ export function snapshotStep(positions: u32): i32 {
       next = chosen != 0 ? scanChosen(dict, cursor) : keysScan(dict, cursor);
     }
     if (emittedLost) broken = true;
-    for (let i: u32 = 0; i < emittedCount && large == 0; i++) {
+    let isFull = false;
+    for (let i: u32 = 0; i < emittedCount && large == 0 && !isFull; i++) {
       const entry = emittedAt(i);
       if (entryEpoch(entry) == newEpoch) continue;
       if (format == FORMAT_COMMANDS && entryType(entry) != TYPE_JSON) {
         goOnAt(0, 0);
         writePiece(walkDb, entry);
       } else serialise(walkDb, entry);
+      isFull = snapshotIsFull();
     }
-    // Entries behind a large one are met again.
+    // Entries behind a large one, or behind a full output, are met again.
+    if (isFull) break;
     if (large != 0) continue;
     cursor = next;
     if (cursor == 0) walkDb++;

@@ -2,8 +2,11 @@
  * Reading RDB from bytes in memory. Nothing is read outside the given range;
  * what is missing is a problem (problem.ts), after which everything reads as 0
  * or empty.
+ *
+ * A long record is paged: the host keeps its first segments, each of which ends
+ * with a string, and the given range is the last one.
  */
-import { alloc, free, usableSize } from "../base/memory";
+import { alloc, allocBuffer, free, usableSize } from "../base/memory";
 import { lzfDecompress } from "../base/lzf";
 import { writeI64 } from "../base/number";
 import { STRING_I16, STRING_I32, STRING_I8, STRING_LZF } from "./layout";
@@ -16,6 +19,27 @@ import {
   PROBLEM_STRING_ENCODING,
   problemNote,
 } from "./problem";
+
+/** Address of a segment's length (u32) and bytes; 0 when out of memory. */
+// @ts-ignore: declared by the host
+@external("host", "pageIn")
+declare function hostPageIn(segment: u32): u32;
+
+const UNPAGED: u32 = 0xffffffff;
+/** Stands for `end` in a paused place, with the segment's number: no block ends there. */
+const PAGED_MARK: u32 = 0xffff0000;
+
+/** The segment being read and its start; the host's segments; the range behind them. */
+let segment: u32 = UNPAGED;
+let segmentStart: u32 = 0;
+let segments: u32 = 0;
+let tailPtr: u32 = 0;
+let tailLength: u32 = 0;
+
+/** Address up to which the input would have had to reach when it was last too short. */
+export let wantedEnd: u64 = 0;
+/** Address behind the string that was last passed over. */
+export let passedEnd: u32 = 0;
 
 /** Where reading has come to. */
 export let at: u32 = 0;
@@ -40,16 +64,48 @@ const LZF_RATIO_MAX: u64 = 264;
 export function inputBegin(ptr: u32, length: u32): void {
   at = ptr;
   end = ptr + length;
+  segment = UNPAGED;
+}
+
+/** `inputBegin` behind so many segments that the host has; reading begins with those. */
+export function inputBeginPaged(count: u32, ptr: u32, length: u32): void {
+  segments = count;
+  tailPtr = ptr;
+  tailLength = length;
+  enter(0);
+}
+
+function enter(index: u32): void {
+  segment = index;
+  let length = tailLength;
+  segmentStart = tailPtr;
+  if (index < segments) {
+    const block = hostPageIn(index);
+    if (block == 0) problemNote(PROBLEM_MEMORY);
+    length = block == 0 ? 0 : load<u32>(block);
+    segmentStart = block + 4;
+  }
+  at = segmentStart;
+  end = at + length;
+}
+
+/** Bytes of the given range that have been read. */
+export function inputRead(ptr: u32): u32 {
+  return segment < segments ? 0 : at - ptr;
 }
 
 /** Where reading is, for `inputResume` after somebody else has read. */
 export function inputPause(): u64 {
-  return <u64>end << 32 | <u64>at;
+  if (segment == UNPAGED) return <u64>end << 32 | <u64>at;
+  return <u64>(PAGED_MARK | segment) << 32 | <u64>(at - segmentStart);
 }
 
 export function inputResume(place: u64): void {
-  at = <u32>place;
-  end = <u32>(place >> 32);
+  const high = <u32>(place >> 32);
+  if (high >= PAGED_MARK) {
+    enter(high - PAGED_MARK);
+    at = min<u32>(end, at + <u32>place);
+  } else inputBegin(<u32>place, high - <u32>place);
 }
 
 /** Bytes that are left to read. */
@@ -69,11 +125,11 @@ export function inputEnd(): void {
   }
 }
 
-/** Bytes left. */
+/** Bytes left, at most: a paged record has been measured, so its counts are true. */
 // @ts-ignore: decorator
 @inline
 export function left(): u32 {
-  return end - at;
+  return segment < segments ? 0xffffffff : end - at;
 }
 
 /** Whether so many bytes are there; if not, that is the problem. */
@@ -81,8 +137,18 @@ export function left(): u32 {
 @inline
 function need(bytes: u64): bool {
   if (problem != 0) return false;
-  if (bytes <= <u64>(end - at)) return true;
-  problemNote(PROBLEM_SHORT);
+  return bytes <= <u64>(end - at) || needMore(bytes);
+}
+
+function needMore(bytes: u64): bool {
+  if (segment < segments && at == end) {
+    enter(segment + 1);
+    if (problem != 0) return false;
+    if (bytes <= <u64>(end - at)) return true;
+  }
+  wantedEnd = <u64>at + min<u64>(bytes, 0xffffffff);
+  // A segment ends between two pieces, unless a length in it is wrong.
+  problemNote(segment == UNPAGED ? PROBLEM_SHORT : PROBLEM_LENGTH);
   return false;
 }
 
@@ -159,7 +225,7 @@ function scratch(bytes: u32): u32 {
   blockA = block;
   if (block != 0 && usableSize(block) >= bytes) return block;
   free(block);
-  blockA = alloc(bytes);
+  blockA = allocBuffer(bytes);
   if (blockA == 0) problemNote(PROBLEM_MEMORY);
   return blockA;
 }
@@ -229,6 +295,7 @@ export function passString(): void {
     readRaw(packed);
   } else if (value <= STRING_I32) readRaw(1 << value);
   else problemNote(PROBLEM_STRING_ENCODING);
+  if (problem == 0) passedEnd = at;
 }
 
 /** A block of one's own with the bytes of the string last read; 0 when out of memory. */

@@ -9,7 +9,13 @@ import {
   effectEnd,
   effectsRecording,
 } from "../keyspace/effects_log";
-import { alloc, free, usableSize } from "../base/memory";
+import {
+  alloc,
+  free,
+  memoryBufferMax,
+  usableSize,
+  usedBytes,
+} from "../base/memory";
 import { bless } from "../keyspace/blessed";
 import { nowMs, setAccess } from "../keyspace/clock";
 import { coldOn } from "../keyspace/cold";
@@ -34,8 +40,10 @@ import { isValkeyFile, numberFrom, VALKEY_SLOT_IMPORT } from "./dialect";
 import {
   at,
   inputBegin,
+  inputBeginPaged,
   inputEnd,
   inputPause,
+  inputRead,
   inputResume,
   read32,
   read64,
@@ -115,7 +123,6 @@ let mayReplace: bool = false;
 let dropsExpired: bool = true;
 let loadedCount: f64 = 0;
 let expiredCount: f64 = 0;
-let windowStart: u32 = 0;
 let consumed: u32 = 0;
 let parts: u32 = 0;
 let partsLength: u32 = 0;
@@ -392,19 +399,23 @@ function readRecord(): u32 {
 /**
  * Loads up to `limit` records from a window of the file; LOAD_*. LOAD_MORE: the
  * rest of the window (behind `loadConsumed`) is the beginning of a record.
+ * `segments` of the first record come before the window, and are the host's.
  */
-export function loadStep(ptr: u32, length: u32, limit: u32): u32 {
-  windowStart = ptr;
+export function loadStep(ptr: u32, length: u32, limit: u32, segments: u32): u32 {
   consumed = 0;
   measureReset();
-  inputBegin(ptr, length);
-  for (; limit > 0; limit--) {
-    problemReset();
+  problemReset();
+  if (segments == 0) inputBegin(ptr, length);
+  else inputBeginPaged(segments, ptr, length);
+  // Compressed values may be any size, and the host may have to make room.
+  const usedMax = usedBytes() + <u64>memoryBufferMax();
+  for (; limit > 0 && usedBytes() <= usedMax; limit--) {
     const result = readRecord();
     if (problem == PROBLEM_SHORT) return LOAD_MORE;
     if (problem != 0 && problem != PROBLEM_EMPTY) return LOAD_BAD;
-    consumed = at - windowStart;
+    consumed = inputRead(ptr);
     if (result != LOAD_MORE) return result;
+    problemReset();
   }
   return LOAD_BUSY;
 }

@@ -13,7 +13,16 @@
  */
 import { SCORE_NAN } from "./decode_zset";
 import { isValkeyFile, numberFrom, VALKEY_HASH } from "./dialect";
-import { at, inputBegin, passString, readByte, readLength, readRaw } from "./input";
+import {
+  at,
+  inputBegin,
+  passedEnd,
+  passString,
+  readByte,
+  readLength,
+  readRaw,
+  wantedEnd,
+} from "./input";
 import {
   ELEMENT_DOUBLE,
   ELEMENT_INTEGER,
@@ -65,6 +74,9 @@ let pattern: string = START;
 let next: i32 = 0;
 /** Bytes of the record that are behind us. */
 let measured: u32 = 0;
+/** Those up to the end of its last string, and how many the next piece needs in all. */
+let measuredStrings: u32 = 0;
+let wanted: f64 = 0;
 /** Repetitions that we are in: u64 how many are left, u32 where they begin. */
 const loops: u32 = <u32>memory.data(64);
 const LOOP_BYTES: u32 = 16;
@@ -75,6 +87,8 @@ export function measureReset(): void {
   pattern = START;
   next = 0;
   measured = 0;
+  measuredStrings = 0;
+  wanted = 0;
   depth = 0;
 }
 
@@ -239,8 +253,28 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
     step();
     if (problem != 0) break;
     measured = at - ptr;
+    if (passedEnd == at) measuredStrings = measured;
   }
   const isShort = problem == PROBLEM_SHORT;
+  if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
   return !isShort;
+}
+
+/** Bytes that the window must hold of the incomplete record for measuring to go on. */
+export function loadWanted(): f64 {
+  return wanted;
+}
+
+/**
+ * Cuts a segment off the incomplete record, if that would have at least so many
+ * bytes; returns its length, or 0. The window begins behind it from then on.
+ */
+export function loadCutSegment(bytesMin: u32): u32 {
+  const length = measuredStrings;
+  if (length < bytesMin) return 0;
+  measured -= length;
+  measuredStrings = 0;
+  wanted -= <f64>length;
+  return length;
 }

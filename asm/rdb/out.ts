@@ -6,7 +6,7 @@
  * Nothing here changes what other parts of the core have found or parsed: a
  * value may be written in the midst of anybody's work (keyspace/snapshot.ts).
  */
-import { alloc, free } from "../base/memory";
+import { allocBuffer, free, memoryBufferMax } from "../base/memory";
 import {
   bufferData,
   bufferLength,
@@ -19,6 +19,7 @@ import {
 import { lzfCompress } from "../base/lzf";
 import { writeI64 } from "../base/number";
 import { STRING_I16, STRING_I32, STRING_I8, STRING_LZF } from "./layout";
+import { spill, spillAt } from "./spill";
 
 /** Longest text that may be written as an integer. */
 const INTEGER_TEXT_BYTES_MAX: u32 = 11;
@@ -78,10 +79,16 @@ export function outTruncate(length: u32): void {
   failed = false;
 }
 
+function spillWith(ptr: u32, length: u32): void {
+  spill(ptr, length);
+  bufferSetLength(out, 0);
+}
+
 // @ts-ignore: decorator
 @inline
 function room(bytes: u32): bool {
   if (failed) return false;
+  if (<u64>bufferLength(out) > spillAt) spillWith(0, 0);
   if (!bufferReserve(out, bytes)) failed = true;
   return !failed;
 }
@@ -97,7 +104,8 @@ export function put64Bits(value: u64): void {
 
 /** Bytes as they are. */
 export function putRaw(ptr: u32, length: u32): void {
-  if (room(length)) memory.copy(bufferTake(out, length), ptr, length);
+  if (!failed && <u64>length > spillAt) spillWith(ptr, length);
+  else if (room(length)) memory.copy(bufferTake(out, length), ptr, length);
 }
 
 /** A stream's ID, so that bytes order as IDs do. */
@@ -177,8 +185,9 @@ export function putCompressed(ptr: u32, length: u32, bytes: u32): void {
 
 /** Writes a string compressed, if that is worth it. */
 function putShorter(ptr: u32, length: u32): bool {
-  const most = length - COMPRESS_GAIN_MIN;
-  const scratch = alloc(most);
+  // Loading holds the compressed bytes beside two copies of the string.
+  const most = min<u32>(length - COMPRESS_GAIN_MIN, memoryBufferMax() << 3);
+  const scratch = allocBuffer(most);
   // Without memory for it, it is written as it is.
   if (scratch == 0) return false;
   const packed = lzfCompress(ptr, length, scratch, most);

@@ -19,7 +19,7 @@
  * Blocks are moved by growing: bytes on their way to a socket must first be
  * taken with `outputTake`.
  */
-import { alloc, free, resize, usableSize } from "../base/memory";
+import { alloc, free, resizeBuffer, usableSize } from "../base/memory";
 import { bytesCopy } from "../base/bytes";
 
 /** Bytes were dropped: memory ran out. */
@@ -254,10 +254,10 @@ function grow(bytes: u32): bool {
     const step = capacity < DOUBLING_BYTES_MAX ? capacity : capacity >> 2;
     let size = max<u32>(capacity + step, CAPACITY_MIN);
     if (size < <u32> wanted) size = <u32> wanted;
-    let grown = resize(block, size);
+    let grown = resizeBuffer(block, size);
     if (grown == 0) {
       size = <u32> wanted;
-      grown = resize(block, size);
+      grown = resizeBuffer(block, size);
     }
     if (grown == 0) {
       reload();

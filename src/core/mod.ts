@@ -48,6 +48,10 @@ export interface ColdStore {
 export class Core {
   /** Set before `coldBegin`. */
   cold: ColdStore | undefined = undefined;
+  /** Set during a snapshot: takes the core's RDB output so far, and these bytes behind it. */
+  spill: ((ptr: number, length: number) => void) | undefined = undefined;
+  /** Set while a long record is loaded: gives the address of one of its segments. */
+  pageIn: ((segment: number) => number) | undefined = undefined;
   /** Every export, raw. Unsigned results may arrive negative. */
   readonly x: Exports;
   /** All of the memory; replaced when the memory grows. */
@@ -103,6 +107,9 @@ export class Core {
       env: { memory, abort: () => {} },
       host: {
         grown: () => started.core?.refreshViews(),
+        spill: (ptr: number, length: number) =>
+          started.core!.spill!(ptr, length),
+        pageIn: (segment: number) => started.core!.pageIn!(segment),
         fetch: (key: number, length: number) =>
           started.core!.cold!.fetch(key, length),
         fetchDocument: (

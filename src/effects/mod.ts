@@ -84,6 +84,8 @@ export interface Sink {
 export class Effects {
   /** Whether there is any sink; without one nothing is encoded. */
   isRecording = false;
+  /** Copies of an effect that the core's memory holds at once: its log's, and one per sink. */
+  copies = 0;
   /** Whether each effect has to be one on keys of one slot. */
   keepsSlotsApart = false;
   /**
@@ -128,6 +130,7 @@ export class Effects {
 
   #update(): void {
     this.isRecording = this.#sinks.length > 0 && !this.#isSuspended;
+    this.copies = this.isRecording ? this.#sinks.length + 1 : 0;
     this.#hasReplicas = this.#sinks.some(({ audience }) =>
       audience === "replicas"
     );

@@ -44,8 +44,12 @@ export type EvictionResult = "ok" | "running" | "fail" | "stalled";
 export interface StorageEngine extends ColdSlots {
   /** Bytes that data may take in memory: what the engine leaves of `maxmemory`. */
   readonly memoryMax: number;
-  /** Takes keys out of memory until the data fits, or the time is up. */
-  evict(settings: EvictionSettings, isTimeUp: () => boolean): EvictionResult;
+  /** Takes keys out of memory until the data fits in `memoryMax`, or the time is up. */
+  evict(
+    settings: EvictionSettings,
+    isTimeUp: () => boolean,
+    memoryMax: number,
+  ): EvictionResult;
 }
 
 /**
@@ -67,9 +71,9 @@ export function bytesOver(keyspace: Keyspace, maxmemory: number): number {
 }
 
 /**
- * Evicts until the data fits. What was flushed but not freed yet goes before any
- * key does. `running` means that the time was up: the rest is done by the
- * caller's cron, and commands may run meanwhile.
+ * Evicts until the data fits `maxmemory` and the heaps. `running` means that the
+ * time was up: the rest is done by the caller's cron, and commands may run
+ * meanwhile. Only `maxmemory` makes it fail; the heaps refuse writes themselves.
  */
 export function evict(
   keyspace: Keyspace,
@@ -77,20 +81,64 @@ export function evict(
   monotonicMs: () => number,
 ): EvictionResult {
   const maxmemory = keyspace.engine?.memoryMax ?? settings.maxmemory;
-  if (bytesOver(keyspace, maxmemory) === 0) return "ok";
+  const overBytes = bytesOver(keyspace, maxmemory);
+  const excessBytes = isEvicting(keyspace, settings)
+    ? keyspace.capacity.excessBytes
+    : 0;
+  const bytes = Math.max(overBytes, excessBytes);
+  if (bytes <= 0) return "ok";
+  const { result } = evictBytes(keyspace, settings, bytes, monotonicMs);
+  if (result !== "fail") return result;
+  return bytesOver(keyspace, maxmemory) === 0 || isTolerable(keyspace, settings)
+    ? "ok"
+    : "fail";
+}
+
+/** Whether keys leave memory when it is full. */
+export function isEvicting(
+  keyspace: Keyspace,
+  { maxmemoryPolicy }: EvictionSettings,
+): boolean {
+  return keyspace.engine !== undefined || maxmemoryPolicy !== "noeviction";
+}
+
+/**
+ * Frees so many bytes; what was flushed but not freed yet goes before any key
+ * does. Without a clock it takes as long as that needs.
+ */
+export function evictBytes(
+  keyspace: Keyspace,
+  settings: EvictionSettings,
+  bytes: number,
+  monotonicMs: () => number = () => 0,
+): { readonly result: EvictionResult; readonly leftBytes: number } {
+  const { x } = keyspace.core;
+  const target = x.memoryUsed() - bytes;
   const end = monotonicMs() +
     limitMicroseconds(settings.maxmemoryEvictionTenacity) / 1000;
-  while (keyspace.core.x.retiredCount() > 0) {
-    keyspace.freeRetired(FREE_BATCH);
-    if (bytesOver(keyspace, maxmemory) === 0) return "ok";
-    if (monotonicMs() > end) return "running";
+  const result = evictTo(keyspace, settings, target, () => monotonicMs() > end);
+  return { result, leftBytes: x.memoryUsed() - target };
+}
+
+function evictTo(
+  keyspace: Keyspace,
+  settings: EvictionSettings,
+  targetBytes: number,
+  isTimeUp: () => boolean,
+): EvictionResult {
+  const { x } = keyspace.core;
+  while (x.retiredCount() > 0) {
+    const hasMore = keyspace.freeRetired(FREE_BATCH);
+    if (x.memoryUsed() <= targetBytes) return "ok";
+    // A snapshot may still need the rest.
+    if (!hasMore) break;
+    if (isTimeUp()) return "running";
   }
   if (keyspace.engine !== undefined) {
-    return keyspace.engine.evict(settings, () => monotonicMs() > end);
+    return keyspace.engine.evict(settings, isTimeUp, targetBytes);
   }
-  const policy = settings.maxmemoryPolicy;
-  if (policy === "noeviction") return "fail";
-  return evictKeys(keyspace, settings, () => monotonicMs() > end);
+  if (!isEvicting(keyspace, settings)) return "fail";
+  return evictKeys(keyspace, settings, targetBytes, isTimeUp);
 }
 
 /** Share of `maxmemory` up to which data may grow that blessed keys keep from being evicted. */
@@ -99,15 +147,17 @@ const BLESSED_SHARE_MAX = 1.25;
 /** Whether nothing could be evicted because of blessed keys, and the data is not far too large. */
 function isTolerable(
   keyspace: Keyspace,
-  { maxmemory }: EvictionSettings,
+  { maxmemory, maxmemoryPolicy }: EvictionSettings,
 ): boolean {
-  return keyspace.core.x.evictMetBlessed() !== 0 &&
+  return keyspace.engine === undefined && maxmemoryPolicy !== "noeviction" &&
+    keyspace.core.x.evictMetBlessed() !== 0 &&
     bytesOver(keyspace, maxmemory * BLESSED_SHARE_MAX) === 0;
 }
 
 function evictKeys(
   keyspace: Keyspace,
   settings: EvictionSettings,
+  targetBytes: number,
   isTimeUp: () => boolean,
 ): EvictionResult {
   const x = keyspace.core.x;
@@ -116,9 +166,9 @@ function evictKeys(
   const volatileOnly = policy.startsWith("volatile") ? 1 : 0;
   for (let evicted = 1;; evicted++) {
     const entry = x.evictPick(how, volatileOnly, settings.maxmemorySamples);
-    if (entry === 0) return isTolerable(keyspace, settings) ? "ok" : "fail";
+    if (entry === 0) return "fail";
     keyspace.evictEntry(x.evictDb(), entry, settings.lazyfreeLazyEviction);
-    if (bytesOver(keyspace, settings.maxmemory) === 0) return "ok";
+    if (x.memoryUsed() <= targetBytes) return "ok";
     if ((evicted & 15) === 0 && isTimeUp()) return "running";
   }
 }

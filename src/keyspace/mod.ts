@@ -13,10 +13,18 @@ import {
   TYPE_SET,
 } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
+import { Capacity } from "./capacity.ts";
 import type { StorageEngine } from "./eviction.ts";
 import { SlotKeys } from "./slots.ts";
 
-export { accessKind, bytesOver, evict } from "./eviction.ts";
+export type { Capacity };
+export {
+  accessKind,
+  bytesOver,
+  evict,
+  evictBytes,
+  isEvicting,
+} from "./eviction.ts";
 export { LocalExpiries } from "./local_expiries.ts";
 export type { ColdKey, ColdKeys, SlotKeys, SlotRemoval } from "./slots.ts";
 export type {
@@ -131,6 +139,7 @@ export class Keyspace {
   readonly core: Core;
   readonly effects: Effects;
   readonly databases: number;
+  readonly capacity: Capacity;
   /** Keys by slot; undefined without a cluster. */
   readonly slots: SlotKeys | undefined;
   readonly stats: KeyspaceStats = {
@@ -163,6 +172,7 @@ export class Keyspace {
     this.core = core;
     this.effects = effects;
     this.databases = databases;
+    this.capacity = new Capacity(core);
     this.slots = core.hasSlots ? new SlotKeys(this) : undefined;
   }
 

@@ -56,6 +56,7 @@ import { Access } from "./execution/access.ts";
 import { Apply } from "./execution/apply.ts";
 import { Dispatcher } from "./execution/dispatch.ts";
 import { HeapDemand } from "./execution/heap_demand.ts";
+import { HeapPressure } from "./execution/heap_pressure.ts";
 import { HeapRoom } from "./execution/heap_room.ts";
 import { Lane } from "./execution/lane.ts";
 import { MemoryCheck } from "./execution/memory_check.ts";
@@ -135,6 +136,7 @@ export class Server implements Services, ServerFigures {
   readonly turns: Turns;
   readonly access: Access;
   readonly memoryCheck: MemoryCheck;
+  readonly heapPressure: HeapPressure;
   readonly heapRoom: HeapRoom;
   readonly heapDemand: HeapDemand;
   readonly refusals: Refusals;
@@ -217,9 +219,13 @@ export class Server implements Services, ServerFigures {
     this.replyGate = new ReplyGate(this.effects, clock);
     this.keyspace = new Keyspace(core, this.effects, config.values.databases);
     this.localExpiries = new LocalExpiries(core, this.keyspace);
+    const { capacity } = this.keyspace;
+    capacity.jsonBytesMax = Math.floor(
+      parts.process.heapLimitBytes() * JSON_HEAP_SHARE,
+    );
     this.json = new JsonDocuments(
       core,
-      Math.floor(parts.process.heapLimitBytes() * JSON_HEAP_SHARE),
+      capacity.jsonBytesMax,
       () => clock.monotonicMs(),
     );
     this.clients = new Registry(this);
@@ -256,7 +262,7 @@ export class Server implements Services, ServerFigures {
     this.clientEviction = new ClientEviction(this);
     this.backlog = new Backlog({
       usedBytes: () => core.x.memoryUsed(),
-      maxBytes: () => config.values.maxmemory,
+      maxBytes: () => capacity.effectiveLimit(config.values.maxmemory),
     });
     this.monitors = new Monitors(
       core,
@@ -267,6 +273,7 @@ export class Server implements Services, ServerFigures {
     this.persistence = new ServerPersistence(this);
     this.access = new Access(this, table);
     this.memoryCheck = new MemoryCheck(this);
+    this.heapPressure = new HeapPressure(this);
     this.heapRoom = new HeapRoom(parts.process, clock);
     this.heapDemand = new HeapDemand(core, table, this.heapRoom);
     this.refusals = new Refusals(this, table.entries);

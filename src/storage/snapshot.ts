@@ -158,6 +158,9 @@ export function putSlots(
   return table;
 }
 
+/** The most bytes that `takePiece` hands out. */
+const PIECE_BYTES = 1024 * 1024;
+
 /** Buckets walked over between two looks at the clock: some hundred keys. */
 const POSITIONS_A_STEP = 16;
 
@@ -174,6 +177,11 @@ export class Snapshot {
   readonly #documents: Documents;
   readonly #onClose: () => void;
   #isClosed = false;
+  /** Pending records of RDB that the core has had no room for; they come before its own. */
+  readonly #spilled: Uint8Array<ArrayBuffer>[] = [];
+  #spilledBytes = 0;
+  /** Bytes at the start of the core's output that `takePiece` has handed out. */
+  #takenBytes = 0;
 
   /** @ignore */
   constructor(
@@ -206,6 +214,20 @@ export class Snapshot {
     );
     if (isBegun === 0) throw new OutOfMemory();
     this.keysTotal = x.snapshotTotal();
+    core.spill = (ptr, length) => {
+      this.#spill(x.rdbOutData() + this.#takenBytes, this.#coreBytes);
+      this.#takenBytes = 0;
+      this.#spill(ptr, length);
+    };
+  }
+
+  #spill(ptr: number, length: number): void {
+    const bytes = this.#core.bytes(ptr, length);
+    const pieceBytes = Math.min(PIECE_BYTES, this.#core.x.memoryBufferMax());
+    for (let at = 0; at < bytes.length; at += pieceBytes) {
+      this.#spilled.push(bytes.subarray(at, at + pieceBytes));
+    }
+    this.#spilledBytes += bytes.length;
   }
 
   /** Keys serialised so far. */
@@ -224,12 +246,13 @@ export class Snapshot {
    */
   step(isTimeUp: () => boolean, positions = POSITIONS_A_STEP): boolean {
     const { x } = this.#core;
+    if (this.pendingBytes === 0) this.drop();
     for (;;) {
       const result = x.snapshotStep(positions);
       this.#documents.settle();
       if (result < 0) throw new OutOfMemory();
       if (result === 0) return false;
-      if (isTimeUp()) return true;
+      if (isTimeUp() || this.pendingBytes > x.memoryBufferMax()) return true;
     }
   }
 
@@ -248,10 +271,39 @@ export class Snapshot {
 
   /** Bytes serialised and not taken yet, those of keys that were about to change included. */
   get pendingBytes(): number {
-    return this.#core.x.rdbOutLength() >>> 0;
+    return this.#spilledBytes + this.#coreBytes;
   }
 
-  /** The pending bytes; valid until the core is called again. `drop` must follow. */
+  get #coreBytes(): number {
+    return (this.#core.x.rdbOutLength() >>> 0) - this.#takenBytes;
+  }
+
+  /**
+   * Takes the next pending bytes, which stand in the core until it changes anything;
+   * undefined if there are none. Throws `OutOfMemory`.
+   */
+  takePiece(): { readonly ptr: number; readonly length: number } | undefined {
+    // The core's output may be the next snapshot's by now.
+    if (this.#isClosed) return undefined;
+    const core = this.#core;
+    const spilled = this.#spilled.shift();
+    if (spilled !== undefined) {
+      this.#spilledBytes -= spilled.length;
+      const ptr = core.putBytes(spilled);
+      if (ptr === 0) throw new OutOfMemory();
+      return { ptr, length: spilled.length };
+    }
+    const length = Math.min(PIECE_BYTES, this.#coreBytes);
+    if (length === 0) return undefined;
+    const ptr = core.x.rdbOutData() + this.#takenBytes;
+    this.#takenBytes += length;
+    return { ptr, length };
+  }
+
+  /**
+   * The pending bytes of a format that is never spilled, which RDB may be; valid until
+   * the core is called again. `drop` must follow.
+   */
   pending(): Uint8Array<ArrayBuffer> {
     const { x } = this.#core;
     return this.#core.view(x.rdbOutData(), x.rdbOutLength());
@@ -266,15 +318,18 @@ export class Snapshot {
   /** Forgets what was pending. */
   drop(): void {
     this.#core.x.rdbOutReset();
+    this.#takenBytes = 0;
+    this.#spilled.length = 0;
+    this.#spilledBytes = 0;
   }
 
   /** Ends it, whole or not: from then on changing keys costs nothing again. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    const { x } = this.#core;
-    x.snapshotEnd();
-    x.rdbOutReset();
+    this.#core.x.snapshotEnd();
+    this.#core.spill = undefined;
+    this.drop();
     this.#onClose();
   }
 }

@@ -9,6 +9,7 @@ import {
 import { fromText } from "../../base/byte_string.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Call } from "../call.ts";
+import { FLAG_BITS } from "../entries.ts";
 import * as errors from "../errors.ts";
 import type { Handler } from "../spec.ts";
 
@@ -54,6 +55,9 @@ export function replying(handler: Handler): Handler {
       handler(call);
     } catch (error) {
       if (output !== 0) x.outputTruncate(output, mark);
+      // A write may run again when memory has been freed.
+      const isWrite = (call.entry.flagBits & FLAG_BITS.write) !== 0;
+      if (isWrite && error instanceof OutOfMemory) throw error;
       const message = messageOf(error);
       replyMessage(call, message);
     }

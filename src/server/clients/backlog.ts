@@ -16,7 +16,7 @@ import {
 /** Figures of the server's memory. */
 export interface MemoryFigures {
   usedBytes(): number;
-  /** `maxmemory`, 0 if there is none. */
+  /** `maxmemory`, or what the heap holds if that is less. */
   maxBytes(): number;
 }
 

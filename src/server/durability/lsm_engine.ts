@@ -189,9 +189,12 @@ export class LsmEngine implements StorageEngine {
     const { maxmemory } = this.#parts.config.values;
     const taken = PROCESS_BYTES + this.keys.store.memoryBytes +
       BATCHES_ON_THE_WAY * batchBytes(maxmemory);
-    const memoryMax = Math.max(
-      maxmemory * DATA_SHARE_MIN,
-      (maxmemory - taken) * ALLOCATED_SHARE,
+    const memoryMax = Math.min(
+      Math.max(
+        maxmemory * DATA_SHARE_MIN,
+        (maxmemory - taken) * ALLOCATED_SHARE,
+      ),
+      this.#parts.keyspace.capacity.heapBytesMax * ALLOCATED_SHARE,
     );
     if (memoryMax === this.memoryMax) return;
     this.memoryMax = memoryMax;
@@ -245,10 +248,13 @@ export class LsmEngine implements StorageEngine {
 
   // ----------------------------------------------------------------- eviction
 
-  evict(settings: EvictionSettings, isTimeUp: () => boolean): EvictionResult {
+  evict(
+    settings: EvictionSettings,
+    isTimeUp: () => boolean,
+    memoryMax: number = this.memoryMax,
+  ): EvictionResult {
     const { x } = this.#parts.core;
     const { maxmemoryPolicy, maxmemorySamples } = settings;
-    const { memoryMax } = this;
     if (x.memoryUsed() <= memoryMax) return "ok";
     const how = maxmemoryPolicy.endsWith("lfu")
       ? LFU

@@ -14,11 +14,10 @@ import { databaseBehind } from "../../commands/database_positions.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Executor, Services } from "../../commands/services.ts";
 import type { Reply } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
-import { StoreUnreadable } from "../../storage/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import { Accounting, type AccountingParts } from "./accounting.ts";
 import { CommandTimes, type CommandTimesParts } from "./command_times.ts";
+import { Invoker, type InvokerParts } from "./invoker.ts";
 import type { MemoryCheck } from "./memory_check.ts";
 import { NEVER_QUEUED } from "./never_queued.ts";
 import type { Pause } from "./pause.ts";
@@ -51,7 +50,7 @@ const MAY_RUN_ELSEWHERE =
 const HTTP_LOG_INTERVAL_MS = 60_000;
 
 /** Parts of the server that the dispatcher uses. */
-export interface DispatchParts extends AccountingParts {
+export interface DispatchParts extends AccountingParts, InvokerParts {
   readonly turns: Turns;
   readonly lane: { readonly lastCommandId: number };
   readonly memoryCheck: MemoryCheck;
@@ -111,6 +110,7 @@ interface SlowStore {
 /** Checks and runs commands. */
 export class Dispatcher implements Executor {
   readonly call: Call;
+  readonly invoker: Invoker;
   readonly #parts: DispatchParts;
   readonly #services: Services;
   readonly #entries: readonly CommandEntry[];
@@ -125,6 +125,7 @@ export class Dispatcher implements Executor {
     this.#entries = table.entries;
     this.#accounting = new Accounting(parts, services);
     this.#times = new CommandTimes(parts, services);
+    this.invoker = new Invoker(parts, services, this.postpone.bind(this));
     this.call = new Call(services);
     this.call.reply.onError = (text) => {
       services.stats.countError(text);
@@ -415,7 +416,7 @@ export class Dispatcher implements Executor {
     turns.closeEffects(client);
     this.#accounting.noteRequest(client, entry);
     const startMs = this.#times.start(entry);
-    this.#invoke(call, entry);
+    this.invoker.invoke(call, entry, entry.spec.handler!, true);
     const { scripting } = this.#parts;
     if (scripting.isSuspended(client)) {
       const { startedMs } = scripting;
@@ -575,52 +576,12 @@ export class Dispatcher implements Executor {
     return { services: this.#services, call };
   }
 
-  /** Runs the handler; what it propagates is recorded. */
   #invoke(
     call: Call,
     entry: CommandEntry,
     handler = entry.spec.handler!,
   ): void {
-    const x = this.#services.core.x;
-    const dirty = x.dirtyCount();
-    const { isNoTouch } = call.client;
-    call.client.knowsData ||= entry.tellsOfData;
-    // A reply begun before memory ran out, or a key could not be read, is taken back.
-    const mayFail = (entry.flagBits & WRITE) !== 0 ||
-      this.#parts.engine !== undefined;
-    const output = mayFail ? x.outputSelected() : 0;
-    const mark = output !== 0 ? x.outputLength(output) : 0;
-    call.beginEffects();
-    if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
-    try {
-      handler(call);
-    } catch (error) {
-      const isUnreadable = error instanceof StoreUnreadable;
-      if (!isUnreadable && !(error instanceof OutOfMemory)) {
-        this.#crash(call, error);
-      }
-      if (output !== 0) x.outputTruncate(output, mark);
-      call.reply.error(isUnreadable ? error.message : errors.OUT_OF_MEMORY);
-    } finally {
-      if (isNoTouch) x.setNoTouch(0);
-    }
-    call.endEffects(x.dirtyCount() !== dirty);
-  }
-
-  /** A handler threw, or the core trapped: a bug. What data is whole is not known. */
-  #crash(call: Call, error: unknown): never {
-    const { client, entry } = call;
-    this.#services.lifecycle.crash(
-      `command '${entry.fullName}' threw an unexpected error`,
-      error,
-      [
-        // Arguments may be secrets or users' data: only their number is told.
-        `command: ${entry.fullName}, ${call.argc} arguments, database ${call.db}`,
-        `client: id=${client.id} addr=${client.address} resp=${client.protocol} multi=${
-          client.inMulti ? client.queue.length : -1
-        }`,
-      ],
-    );
+    this.invoker.invoke(call, entry, handler, false);
   }
 
   /**

@@ -6,6 +6,7 @@ import type { Effects } from "../../effects/mod.ts";
 import {
   evict,
   type EvictionResult,
+  isEvicting,
   type Keyspace,
 } from "../../keyspace/mod.ts";
 
@@ -45,6 +46,13 @@ export class MemoryCheck {
       // A store loses no keys by that.
       !(parts.followsMaster && replicaIgnoreMaxmemory &&
         parts.engine === undefined);
+  }
+
+  /** Whether keys can be evicted at this moment, by the policy too. */
+  get mayEvict(): boolean {
+    const { config, engine, keyspace, persistence, scripting } = this.#parts;
+    return this.isAllowed && isEvicting(keyspace, config.values) &&
+      !scripting.isBusy && (engine !== undefined || !persistence.isLoading);
   }
 
   /** Evicts what `maxmemory` asks for; true if that is not enough. */

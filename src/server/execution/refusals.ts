@@ -25,7 +25,7 @@ const STALE = FLAG_BITS.stale;
 const NO_ASYNC_LOADING = FLAG_BITS.no_async_loading;
 
 /** Commands that run scripts: their flags depend on the script. */
-const RUN_SCRIPTS = new Set([
+export const RUN_SCRIPTS: ReadonlySet<string> = new Set([
   "eval",
   "eval_ro",
   "evalsha",
@@ -609,6 +609,12 @@ function noChecks(): Record<Asker, ScriptCheck[][]> {
     script: [],
     "replayed script": [],
   };
+}
+
+/** The error if the frame names no subcommand of `entry`, or has a wrong number of arguments. */
+export function malformed(core: Core, entry: CommandEntry): string | undefined {
+  return (entry.subcommands.length > 0 ? unknownSubcommand(core) : undefined) ??
+    (isArityWrong(core, entry) ? errors.wrongArityOf(entry) : undefined);
 }
 
 function unknownSubcommand(core: Core): string | undefined {

@@ -13,6 +13,7 @@ import {
   type KeyCounts,
   RdbFrame,
   type RecordOutput,
+  takePieces,
 } from "./frame.ts";
 import type { SnapshotFile } from "./save.ts";
 
@@ -104,19 +105,14 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   /** Writes what the snapshot has pending; a little is left for later unless `all` is wanted. */
   takePending(snapshot: Snapshot, all: boolean): void {
     if (!isWorthWriting(snapshot, all)) return;
-    const bytes = snapshot.pendingBytes;
-    const { x } = this.#core;
-    this.add(x.rdbOutData(), bytes);
-    snapshot.drop();
+    for (let piece; (piece = snapshot.takePiece()) !== undefined;) {
+      this.add(piece.ptr, piece.length);
+    }
   }
 
   /** `takePending` while the process goes on. */
-  async takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
-    if (!isWorthWriting(snapshot, all)) return;
-    const bytes = snapshot.pendingBytes;
-    const writing = this.addLater(this.#core.x.rdbOutData(), bytes);
-    snapshot.drop();
-    await writing;
+  takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
+    return takePieces(snapshot, all, this);
   }
 
   /** Writes records that stand in the core. */

@@ -57,6 +57,22 @@ export function isWorthWriting(snapshot: Snapshot, all: boolean): boolean {
   return snapshot.pendingBytes >= (all ? 1 : WRITE_BYTES_MIN);
 }
 
+/**
+ * Writes what a snapshot has pending, a piece at a time: while the output is slow,
+ * keys that change add to it. A snapshot that is closed meanwhile has nothing more.
+ */
+export async function takePieces(
+  snapshot: Snapshot,
+  all: boolean,
+  output: Pick<RecordOutput, "addLater">,
+): Promise<void> {
+  while (isWorthWriting(snapshot, all)) {
+    const piece = snapshot.takePiece();
+    if (piece === undefined) return;
+    await output.addLater(piece.ptr, piece.length);
+  }
+}
+
 /** Facts of the point in time that the data are of. */
 interface FixedMoment {
   readonly position: ReplicationPosition | undefined;

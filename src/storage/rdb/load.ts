@@ -24,11 +24,14 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Documents } from "../snapshot.ts";
 import type { ReplicationPosition } from "./bytes.ts";
 import { PROBLEM_MEMORY, problemText } from "./problems.ts";
+import { RecordSegments } from "./record_segments.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
 
-/** Bytes read at a time; a value that is larger makes the window larger. */
+/** Bytes read at a time; a string that is larger makes the window larger. */
 const WINDOW_BYTES = 1024 * 1024;
-/** The largest window: what one value may take. */
+/** A window that is so many times larger than needed is given back. */
+const SHRINK_AT = 8;
+/** The largest window: what one string may take. */
 const WINDOW_BYTES_MAX = 0xf000_0000;
 /** Records between two looks at the clock. */
 const RECORDS_A_STEP = 128;
@@ -100,6 +103,7 @@ export class RdbLoad {
   readonly #core: Core;
   readonly #options: RdbLoadOptions;
   readonly #source: RdbSource;
+  readonly #segments: RecordSegments;
   #window = 0;
   #windowBytes = 0;
   /** Bytes of the window that are filled, and where the unread ones start. */
@@ -128,6 +132,7 @@ export class RdbLoad {
     this.#core = core;
     this.#options = options;
     this.#source = source;
+    this.#segments = new RecordSegments(core);
     this.totalBytes = source.totalBytes;
     core.x.loadBegin(
       options.replaces ? 1 : 0,
@@ -189,23 +194,31 @@ export class RdbLoad {
   }
 
   /**
-   * Loads until the time is up, some at least, or the source has nothing yet; true
-   * while there is more.
+   * Loads until the time is up, some at least, the data have grown much, or the source
+   * has nothing yet; true while there is more.
    */
   step(isTimeUp: () => boolean): boolean {
     this.#isWaiting = false;
     if (this.#version === 0 && !this.#readMagic()) return true;
+    const { x } = this.#core;
+    const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
     do {
       if (this.#isBehindRecords) return !this.#readChecksum();
       if (this.#isPartial && !this.#completeRecord()) return true;
-      const { start, length } = this.#unread;
-      const result = this.#core.x.loadStep(start, length, RECORDS_A_STEP);
-      this.#consume(this.#core.x.loadConsumed() >>> 0);
-      if (result === LOAD_END) this.#isBehindRecords = true;
-      else if (result === LOAD_MORE) this.#isPartial = true;
-      else this.#hear(result);
-    } while (!isTimeUp());
+      if (this.#segments.count === 0) this.#loadRecords(RECORDS_A_STEP);
+      else this.#segments.lend(() => this.#loadRecords(1));
+    } while (!isTimeUp() && x.memoryUsed() <= usedBytesMax);
     return true;
+  }
+
+  #loadRecords(limit: number): void {
+    const { x } = this.#core;
+    const { start, length } = this.#unread;
+    const result = x.loadStep(start, length, limit, this.#segments.count);
+    this.#consume(x.loadConsumed() >>> 0);
+    if (result === LOAD_END) this.#isBehindRecords = true;
+    else if (result === LOAD_MORE) this.#isPartial = true;
+    else this.#hear(result);
   }
 
   /** Reads until the record at hand is there whole; false if the source has no more yet. */
@@ -214,8 +227,18 @@ export class RdbLoad {
       if (!this.#fill(this.#unread.length + 1)) return false;
       const { start, length } = this.#unread;
       this.#isPartial = this.#core.x.loadIsWhole(start, length) === 0;
+      if (this.#isPartial) this.#cutSegment();
     } while (this.#isPartial);
     return true;
+  }
+
+  /** Moves the beginning of a long record out of the core. */
+  #cutSegment(): void {
+    const { x } = this.#core;
+    const length = x.loadCutSegment(x.memoryBufferMax()) >>> 0;
+    if (length === 0) return;
+    this.#segments.add(this.#unread.start, length);
+    this.#consume(length);
   }
 
   /** Closes the source and gives the memory back; to be called whatever happened. */
@@ -388,7 +411,7 @@ export class RdbLoad {
     if (
       this.#filled === this.#windowBytes ||
       this.#start + bytes > this.#windowBytes
-    ) this.#makeRoom(Math.max(bytes, have * 2, WINDOW_BYTES));
+    ) this.#makeRoom(Math.max(bytes, this.#nextWindowBytes(have)));
     while (this.#filled < this.#windowBytes) {
       const read = this.#source.read(
         this.#core.view(
@@ -407,22 +430,30 @@ export class RdbLoad {
     return !this.#isWaiting;
   }
 
-  /** Moves the unread part to the front of a window of at least so many bytes. */
+  /** The window doubles, but hardly beyond what a long string needs. */
+  #nextWindowBytes(have: number): number {
+    const { x } = this.#core;
+    const least = Math.min(WINDOW_BYTES, x.memoryBufferMax());
+    const enough = Math.max(x.loadWanted(), have * 1.125) + least;
+    return Math.max(least, Math.ceil(Math.min(have * 2, enough)));
+  }
+
+  /** Moves the unread part to the front of a window of about so many bytes, or more. */
   #makeRoom(bytes: number): void {
     const core = this.#core;
-    const have = this.#filled - this.#start;
-    const from = this.#window + this.#start;
-    if (bytes <= this.#windowBytes) {
-      core.u8.copyWithin(this.#window, from, from + have);
+    const { start, length } = this.#unread;
+    if (bytes <= this.#windowBytes && this.#windowBytes <= bytes * SHRINK_AT) {
+      core.u8.copyWithin(this.#window, start, start + length);
     } else {
-      const window = bytes > WINDOW_BYTES_MAX ? 0 : core.x.alloc(bytes) >>> 0;
-      if (window === 0) throw this.#error("OOM loading a value");
-      core.u8.copyWithin(window, from, from + have);
+      // By way of a copy outside: the heap may have no room for two windows.
+      const unread = core.bytes(start, length);
       core.x.free(this.#window);
-      this.#window = window;
+      this.#window = bytes > WINDOW_BYTES_MAX ? 0 : core.x.alloc(bytes) >>> 0;
+      if (this.#window === 0) throw this.#error("OOM loading a value");
+      core.u8.set(unread, this.#window);
       this.#windowBytes = bytes;
     }
     this.#start = 0;
-    this.#filled = have;
+    this.#filled = length;
   }
 }

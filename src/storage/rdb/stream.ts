@@ -5,15 +5,12 @@ import { CopyBuffer } from "../copy_buffer.ts";
 import { type RdbForm, type Snapshot, SnapshotAborted } from "../snapshot.ts";
 import {
   type FrameOptions,
-  isWorthWriting,
   type KeyCounts,
   RdbFrame,
   type RecordOutput,
+  takePieces,
 } from "./frame.ts";
 import type { SnapshotOutput } from "./save.ts";
-
-/** Bytes that the sink is given at most at a time. */
-const WRITE_BYTES_MAX = 1024 * 1024;
 
 /** Taker of an RDB's bytes, in order. */
 export interface RdbSink {
@@ -58,21 +55,8 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
     this.#front.push(this.#frame.own(bytes));
   }
 
-  /**
-   * The bytes stay in the core until the sink has had them, in pieces: while it is
-   * slow, keys that change add to them, and a copy of it all would be as long.
-   */
-  async takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
-    if (!isWorthWriting(snapshot, all)) return;
-    const { x } = this.#core;
-    for (let at = 0; at < snapshot.pendingBytes;) {
-      const length = Math.min(WRITE_BYTES_MAX, snapshot.pendingBytes - at);
-      await this.addLater(x.rdbOutData() + at, length);
-      // The snapshot is closed then, and its bytes are gone.
-      if (this.#isDiscarded) return;
-      at += length;
-    }
-    snapshot.drop();
+  takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
+    return takePieces(snapshot, all, this);
   }
 
   async addLater(ptr: number, length: number): Promise<void> {

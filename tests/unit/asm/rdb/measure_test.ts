@@ -64,7 +64,7 @@ Deno.test("a record is whole with its last byte, and not before", async () => {
     const bytes = Uint8Array.of(...record, 255, 255);
     const ptr = core.putBytes(bytes);
     for (const step of [1, 5]) {
-      x.loadStep(ptr, 0, 1);
+      x.loadStep(ptr, 0, 1, 0);
       let length = 1;
       while (x.loadIsWhole(ptr, length) === 0) length += step;
       const isRight = length >= record.length && length < record.length + step;

@@ -132,9 +132,14 @@ Deno.test("a value that trickles in is read once", async () => {
   const { core } = other.test.server;
   const { x } = core;
   let steps = 0;
-  const loadStep = (ptr: number, length: number, limit: number) => {
+  const loadStep = (
+    ptr: number,
+    length: number,
+    limit: number,
+    segments: number,
+  ) => {
     steps++;
-    return x.loadStep(ptr, length, limit);
+    return x.loadStep(ptr, length, limit, segments);
   };
   Object.assign(core, { x: { ...x, loadStep } });
   const load = loadOf(other.test, new PieceSource(sink.bytes, () => 100));

@@ -1,0 +1,49 @@
+/** The limits on data that hold whatever `maxmemory` says. */
+
+import type { Core } from "../core/mod.ts";
+
+/** Eviction keeps this share of the headroom free in addition, for fragmentation. */
+const SLACK_SHARE = 0.5;
+/** Eviction keeps JSON documents within this share of their limit. */
+const JSON_SHARE = 0.9;
+
+/** The sizes of the core's heap and of the share of V8's heap that holds JSON documents. */
+export class Capacity {
+  /** Bytes that JSON documents may take. */
+  jsonBytesMax = Infinity;
+  readonly #core: Core;
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  get jsonBytes(): number {
+    return this.#core.x.jsonTotalBytes();
+  }
+
+  /** Bytes that data may take in the core's heap. */
+  get heapBytesMax(): number {
+    return this.#core.x.memoryDataMax();
+  }
+
+  /** Bytes of the heap's free pages; free slots in other pages fit one size only. */
+  get heapFreeBytes(): number {
+    return Math.max(0, this.#core.x.memoryDataFree());
+  }
+
+  /** The `used_memory` at which writes are refused or keys evicted; `maxmemory` may be 0. */
+  effectiveLimit(maxmemory: number): number {
+    return Math.min(maxmemory || Infinity, this.heapBytesMax + this.jsonBytes);
+  }
+
+  /** Bytes to evict so that neither heap is about to run out; 0 or less if none. */
+  get excessBytes(): number {
+    const { x } = this.#core;
+    const { jsonBytes } = this;
+    const heapLimit = this.heapBytesMax - x.memoryHeadroom() * SLACK_SHARE;
+    return Math.max(
+      x.memoryUsed() - jsonBytes - heapLimit,
+      jsonBytes - this.jsonBytesMax * JSON_SHARE,
+    );
+  }
+}

@@ -1,0 +1,152 @@
+/**
+ * Eviction after a failed allocation. A heap can run out below `maxmemory`: that may
+ * be larger than the heap, and free slots fit one size only. The command is then run
+ * again after keys have been evicted, twice as many bytes after each further failure.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { Client } from "../../commands/client.ts";
+import { humanBytes } from "../../commands/server/_info_text.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import { evictBytes, type Keyspace } from "../../keyspace/mod.ts";
+import type { Logs } from "../../observability/log.ts";
+import type { MemoryCheck } from "./memory_check.ts";
+
+/** The first attempt evicts at least this share of the heap: 1 MiB of 4 GiB. */
+const STEP_SHARE_MIN = 1 / 4096;
+/** Pause between two looks at a checkpoint that has to finish first. */
+const STALL_MS = 10;
+const LOG_INTERVAL_MS = 60_000;
+
+/** Parts of the server that relieving the heap uses. */
+export interface HeapPressureParts {
+  readonly core: Core;
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly log: Logs;
+  readonly keyspace: Keyspace;
+  readonly memoryCheck: MemoryCheck;
+  readonly effects: { close(): void };
+  settleTouched(current: undefined): void;
+  afterWaitingEvents(callback: () => void): void;
+}
+
+/** One command's attempt to get memory. */
+interface Attempt {
+  /** Bytes that were to be evicted for it. */
+  readonly stepBytes: number;
+  /** Nothing was left to evict: another failure is final. */
+  readonly isLast: boolean;
+  /** The count of changes when it began; a later count belongs to a later command. */
+  readonly dirty: number;
+}
+
+/** Evicts keys for commands whose allocations have failed. */
+export class HeapPressure {
+  readonly #parts: HeapPressureParts;
+  /** The attempt of the command that is running again, if one is. */
+  #attempt: Attempt | undefined = undefined;
+  #loggedMs = -Infinity;
+
+  constructor(parts: HeapPressureParts) {
+    this.#parts = parts;
+  }
+
+  /** Frees the memory of deleted values now; true if there was any. */
+  freeRetired(): boolean {
+    const { core: { x }, keyspace } = this.#parts;
+    const before = x.retiredCount();
+    if (before === 0) return false;
+    keyspace.freeAllRetired(0);
+    keyspace.stats.lazyFreedKeys += before - x.retiredCount();
+    return x.retiredCount() < before;
+  }
+
+  /**
+   * Bytes to evict before the command that has just failed runs again; 0 if
+   * eviction is not allowed or cannot help.
+   */
+  stepBytes(): number {
+    const { core, memoryCheck, keyspace: { capacity } } = this.#parts;
+    const failedBytes = core.x.memoryTakeFailure();
+    const isHeapFull = failedBytes > 0 && failedBytes <= capacity.heapBytesMax;
+    const isJsonFull = capacity.jsonBytes > capacity.jsonBytesMax / 2;
+    if (!isHeapFull && !isJsonFull) return 0;
+    const last = this.#attempt?.dirty === core.x.dirtyCount()
+      ? this.#attempt
+      : undefined;
+    const mayEvict = memoryCheck.mayEvict && last?.isLast !== true;
+    this.#log(isHeapFull, mayEvict);
+    if (!mayEvict) return 0;
+    return Math.max(
+      failedBytes,
+      capacity.heapBytesMax * STEP_SHARE_MIN,
+      2 * (last?.stepBytes ?? 0),
+    );
+  }
+
+  /** Evicts without yielding, then calls `retry`. For commands that cannot wait. */
+  evictNow(stepBytes: number, retry: () => void): void {
+    const { keyspace, config } = this.#parts;
+    const { result } = evictBytes(keyspace, config.values, stepBytes);
+    this.#retry(stepBytes, result !== "ok", retry);
+  }
+
+  /** Evicts in time slices, then resumes the client, whose command is postponed. */
+  evictFor(client: Client, stepBytes: number): void {
+    const parts = this.#parts;
+    const { clock, memoryCheck } = parts;
+    const resume = (isLast: boolean): void => {
+      client.isPaused = false;
+      this.#retry(stepBytes, isLast, () => client.port.resume());
+    };
+    let left = stepBytes;
+    const slice = (): void => {
+      if (client.isClosed) return;
+      if (!memoryCheck.mayEvict) return resume(false);
+      const { result, leftBytes } = evictBytes(
+        parts.keyspace,
+        parts.config.values,
+        left,
+        () => clock.monotonicMs(),
+      );
+      left = leftBytes;
+      parts.effects.close();
+      parts.settleTouched(undefined);
+      if (result === "running") parts.afterWaitingEvents(slice);
+      else if (result === "stalled") setTimeout(slice, STALL_MS);
+      else resume(result === "fail");
+    };
+    parts.afterWaitingEvents(slice);
+  }
+
+  #retry(stepBytes: number, isLast: boolean, run: () => void): void {
+    const outer = this.#attempt;
+    this.#attempt = {
+      stepBytes,
+      isLast,
+      dirty: this.#parts.core.x.dirtyCount(),
+    };
+    run();
+    this.#attempt = outer;
+  }
+
+  #log(isHeapFull: boolean, mayEvict: boolean): void {
+    const { clock, core, log, keyspace: { capacity } } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return;
+    this.#loggedMs = nowMs;
+    const { jsonBytes } = capacity;
+    const [what, usedBytes, bytesMax] = isHeapFull
+      ? ["The heap", core.x.memoryUsed() - jsonBytes, capacity.heapBytesMax]
+      : ["The memory for JSON documents", jsonBytes, capacity.jsonBytesMax];
+    log.server.warning(
+      `${what} has no room for a write (${humanBytes(usedBytes)} used of ${
+        humanBytes(bytesMax)
+      }): ${
+        mayEvict ? "evicting keys" : "the write is refused"
+      }. MEMORY DOCTOR has details.`,
+    );
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * Runs a command's handler: within the memory that the command may take, with its
+ * effects recorded, and again if memory ran out and some could be freed.
+ */
+
+import type { Call } from "../../commands/call.ts";
+import type { Client } from "../../commands/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
+import * as errors from "../../commands/errors.ts";
+import type { Services } from "../../commands/services.ts";
+import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import { StoreUnreadable } from "../../storage/mod.ts";
+import type { HeapPressure } from "./heap_pressure.ts";
+import { RUN_SCRIPTS } from "./refusals.ts";
+
+const WRITE = FLAG_BITS.write;
+const DENYOOM = FLAG_BITS.denyoom;
+
+type Handler = (call: Call) => void;
+
+/** Parts of the server that running a handler uses. */
+export interface InvokerParts {
+  readonly engine: unknown;
+  readonly heapPressure: HeapPressure;
+}
+
+/** Keeps a client's command until the client is resumed. */
+type Postpone = (
+  client: Client,
+  entry: CommandEntry,
+  until: { add(client: Client): void },
+) => void;
+
+/** Runs handlers for the dispatcher. */
+export class Invoker {
+  /** Counts the commands that failed for lack of memory or an unreadable store. */
+  resourceFailures = 0;
+  /** Counts those that failed for lack of memory. */
+  #memoryFailures = 0;
+  readonly #parts: InvokerParts;
+  readonly #services: Services;
+  readonly #postpone: Postpone;
+  /** By command id: 1 for commands that run scripts. */
+  readonly #runsScript: Uint8Array;
+
+  constructor(parts: InvokerParts, services: Services, postpone: Postpone) {
+    this.#parts = parts;
+    this.#services = services;
+    this.#postpone = postpone;
+    this.#runsScript = Uint8Array.from(
+      services.table.entries,
+      ({ fullName }) => RUN_SCRIPTS.has(fullName) ? 1 : 0,
+    );
+  }
+
+  /**
+   * Runs the handler and records what it propagates.
+   *
+   * @param mayWait the command comes straight from its client, and can be postponed
+   */
+  invoke(
+    call: Call,
+    entry: CommandEntry,
+    handler: Handler,
+    mayWait: boolean,
+  ): void {
+    const x = this.#services.core.x;
+    const dirty = x.dirtyCount();
+    const { resourceFailures } = this;
+    const memoryFailures = this.#memoryFailures;
+    const { isNoTouch } = call.client;
+    call.client.knowsData ||= entry.tellsOfData;
+    const isWrite = (entry.flagBits & WRITE) !== 0;
+    const runsScript = this.#runsScript[entry.id] !== 0;
+    // A reply begun before memory ran out, or a key could not be read, is taken back.
+    const mayFail = isWrite || runsScript || this.#parts.engine !== undefined;
+    const output = mayFail ? x.outputSelected() : 0;
+    const mark = output !== 0 ? x.outputLength(output) : 0;
+    let failure: OutOfMemory | StoreUnreadable | undefined = undefined;
+    call.beginEffects();
+    if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
+    try {
+      if (isWrite) this.#admit(call, entry);
+      handler(call);
+    } catch (error) {
+      if (!(error instanceof StoreUnreadable || error instanceof OutOfMemory)) {
+        this.#crash(call, error);
+      }
+      failure = error;
+    } finally {
+      if (isWrite) x.memoryCap(CAP_NONE);
+      if (isNoTouch) x.setNoTouch(0);
+    }
+    const hasChanged = x.dirtyCount() !== dirty;
+    // A script that failed for a command's lack of memory has been rolled back.
+    const isShort = runsScript
+      ? this.#memoryFailures !== memoryFailures && !call.client.isBlocked
+      : isWrite && failure instanceof OutOfMemory;
+    if (isShort && !hasChanged) {
+      const undoReply = () => output !== 0 && x.outputTruncate(output, mark);
+      const again = () => {
+        undoReply();
+        this.resourceFailures = resourceFailures;
+        this.invoke(call, entry, handler, mayWait);
+      };
+      if (this.#retry(call, entry, again, mayWait ? undoReply : undefined)) {
+        return;
+      }
+    }
+    if (failure !== undefined) {
+      this.resourceFailures++;
+      if (failure instanceof OutOfMemory) this.#memoryFailures++;
+      if (output !== 0) x.outputTruncate(output, mark);
+      call.reply.error(
+        failure instanceof OutOfMemory ? errors.OUT_OF_MEMORY : failure.message,
+      );
+    }
+    call.endEffects(hasChanged);
+  }
+
+  /**
+   * Keeps a write out of the heap's headroom. Deletions and a master's writes may
+   * take half of it, so a full server can free memory, and its replica has room for
+   * the same data. Loading may take all of it. Throws `OutOfMemory`.
+   */
+  #admit({ x, client }: Call, entry: CommandEntry): void {
+    const { effects, persistence } = this.#services;
+    if (persistence.isLoading) return;
+    if ((entry.flagBits & DENYOOM) === 0) {
+      if (entry.firstKey !== 0) x.memoryCap(CAP_CHANGES);
+      return;
+    }
+    const cap = client.isMaster ? CAP_CHANGES : CAP_DATA;
+    if (x.admitWrite(cap, effects.copies) === 0) throw new OutOfMemory();
+  }
+
+  /**
+   * Frees memory for a command that ran out of it and has changed nothing; true if
+   * the command has run again or will. `beforeWaiting` is absent if it cannot wait.
+   */
+  #retry(
+    call: Call,
+    entry: CommandEntry,
+    again: () => void,
+    beforeWaiting: (() => void) | undefined,
+  ): boolean {
+    const { heapPressure } = this.#parts;
+    // Within a script, deleted keys are kept for its rollback.
+    if (call.x.undoIsOpen() !== 0) return false;
+    if (heapPressure.freeRetired()) {
+      again();
+      return true;
+    }
+    const stepBytes = heapPressure.stepBytes();
+    if (stepBytes === 0) return false;
+    if (beforeWaiting === undefined) heapPressure.evictNow(stepBytes, again);
+    else {
+      beforeWaiting();
+      this.#postpone(call.client, entry, {
+        add: (client) => heapPressure.evictFor(client, stepBytes),
+      });
+    }
+    return true;
+  }
+
+  /** A handler threw, or the core trapped: a bug. What data is whole is not known. */
+  #crash(call: Call, error: unknown): never {
+    const { client, entry } = call;
+    this.#services.lifecycle.crash(
+      `command '${entry.fullName}' threw an unexpected error`,
+      error,
+      [
+        // Arguments may be secrets or users' data: only their number is told.
+        `command: ${entry.fullName}, ${call.argc} arguments, database ${call.db}`,
+        `client: id=${client.id} addr=${client.address} resp=${client.protocol} multi=${
+          client.inMulti ? client.queue.length : -1
+        }`,
+      ],
+    );
+  }
+}
