@@ -1,6 +1,6 @@
 /** Troubles of a server, also those to come, in words. */
 
-import { formatDuration } from "../keys/format.ts";
+import { formatBytes, formatDuration } from "../keys/format.ts";
 import { type Info, numberOf } from "./info.ts";
 
 /** Shares of a limit from which on it is worth a word. */
@@ -15,14 +15,34 @@ export function warningsOf(info: Info): string[] {
       ? 0
       : numberOf(info, name) / numberOf(info, limit);
   warn(info.get("loading") === "1", "The data are still being loaded.");
-  const memory = shareOf("used_memory", "maxmemory");
-  warn(
-    memory >= MEMORY_SHARE,
-    `Memory is at ${Math.floor(memory * 100)} % of maxmemory; then ${
-      info.get("maxmemory_policy") === "noeviction"
-        ? "writes are refused."
-        : `keys are evicted (${info.get("maxmemory_policy")}).`
-    }`,
+  const maxmemory = numberOf(info, "maxmemory");
+  const policy = info.get("maxmemory_policy");
+  const outcome = maxmemory === 0 || policy === "noeviction"
+    ? "writes are refused"
+    : `keys are evicted (${policy})`;
+  const warnOfMemory = (what: string, share: number, limit: string) =>
+    warn(
+      share >= MEMORY_SHARE,
+      `${what} at ${Math.floor(share * 100)} % of ${limit}; then ${outcome}.`,
+    );
+  const effective = numberOf(info, "aikv_maxmemory_effective");
+  if (effective > 0 && effective !== maxmemory) {
+    const limit = `the ${formatBytes(effective)} that one process holds`;
+    warnOfMemory(
+      "Memory is",
+      shareOf("used_memory", "aikv_maxmemory_effective"),
+      limit,
+    );
+    warn(maxmemory > 0, `maxmemory is more than ${limit}.`);
+  } else {warnOfMemory(
+      "Memory is",
+      shareOf("used_memory", "maxmemory"),
+      "maxmemory",
+    );}
+  warnOfMemory(
+    "JSON documents are",
+    shareOf("aikv_json_memory", "aikv_json_maxmemory"),
+    "their limit",
   );
   const clients = shareOf("connected_clients", "maxclients");
   warn(

@@ -163,7 +163,7 @@ function Figures({ info }: { info: Info }) {
     .reduce((sum, [, field]) => sum + partOf(field, "keys"), 0);
   const hits = numberOf(info, "keyspace_hits");
   const lookups = hits + numberOf(info, "keyspace_misses");
-  const limit = numberOf(info, "maxmemory");
+  const limit = numberOf(info, "aikv_maxmemory_effective");
   const facts: [name: string, value: string][] = [
     ["Keys", formatCount(keys)],
     [

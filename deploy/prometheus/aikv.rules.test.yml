@@ -10,7 +10,11 @@ tests:
         values: 95x20
       - series: redis_memory_max_bytes{instance="a"}
         values: 100x20
-      # Without a limit there is none to come near to.
+      - series: aikv_memory_limit_bytes{instance="a"}
+        values: 100x20
+      # Without maxmemory the limit is that of the process.
+      - series: aikv_memory_limit_bytes{instance="b"}
+        values: 100x20
       - series: redis_memory_used_bytes{instance="b"}
         values: 95x20
       - series: redis_memory_max_bytes{instance="b"}
@@ -36,6 +40,13 @@ tests:
             exp_annotations:
               summary: a uses 95% of maxmemory
               description: Beyond it keys are evicted, or writes refused, as maxmemory-policy says.
+      - eval_time: 6m
+        alertname: AikvProcessNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations:
+              summary: b uses 95% of what one process holds
+              description: This limit applies whatever maxmemory says. MEMORY DOCTOR has details.
       - eval_time: 2m
         alertname: AikvCannotSave
         exp_alerts:

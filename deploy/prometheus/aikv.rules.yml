@@ -16,6 +16,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of maxmemory"
           description: "Beyond it keys are evicted, or writes refused, as maxmemory-policy says."
+      - alert: AikvProcessNearlyFull
+        expr: >-
+          redis_memory_used_bytes / aikv_memory_limit_bytes > 0.9
+          unless aikv_memory_limit_bytes == redis_memory_max_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of what one process holds"
+          description: "This limit applies whatever maxmemory says. MEMORY DOCTOR has details."
       - alert: AikvHeapNearlyFull
         expr: aikv_heap_used_bytes / aikv_heap_limit_bytes > 0.9
         for: 5m

@@ -43,9 +43,36 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
     process.heapLimitBytes(),
   );
   text.gauge("aikv_json_documents", "JSON documents in memory.", json.count);
+  addLimitMetrics(text, services);
   addReplicationMetrics(text, replication);
   if (lsm !== undefined) addLsmMetrics(text, lsm);
   if (cluster !== undefined) addClusterMetrics(text, cluster);
+}
+
+function addLimitMetrics(
+  text: MetricsText,
+  { config, keyspace: { capacity } }: Services,
+): void {
+  text.gauge(
+    "aikv_memory_limit_bytes",
+    "The limit on used memory that applies: maxmemory, or what one process holds if that is less.",
+    capacity.effectiveLimit(config.values.maxmemory),
+  );
+  text.gauge(
+    "aikv_memory_free_pages_bytes",
+    "Bytes of free pages that data of any size may take.",
+    capacity.heapFreeBytes,
+  );
+  text.gauge(
+    "aikv_json_memory_bytes",
+    "Bytes that JSON documents take.",
+    capacity.jsonBytes,
+  );
+  text.gauge(
+    "aikv_json_memory_limit_bytes",
+    "Bytes that JSON documents may take.",
+    capacity.jsonBytesMax,
+  );
 }
 
 function addReplicationMetrics(

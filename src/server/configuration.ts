@@ -2,11 +2,13 @@
 
 import type { Clock } from "../base/interfaces.ts";
 import { ARGUMENTS_MAX } from "../base/limits.ts";
+import { limitText } from "../commands/server/memory_doctor.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import { accessKind, type Keyspace } from "../keyspace/mod.ts";
 import type { CommandLogs } from "../observability/command_log.ts";
 import type { LatencyMonitor } from "../observability/latency.ts";
+import type { Logs } from "../observability/log.ts";
 import type { CommandStats, ServerStats } from "../observability/stats.ts";
 import type { Notifications } from "../pubsub/mod.ts";
 import type { ClientEviction } from "./clients/client_eviction.ts";
@@ -19,6 +21,7 @@ export interface ConfiguredParts {
   readonly core: Core;
   readonly config: Config;
   readonly clock: Clock;
+  readonly log: Logs;
   readonly access: Access;
   readonly clientEviction: ClientEviction;
   readonly keyspace: Keyspace;
@@ -87,6 +90,7 @@ export function followConfiguration(parts: ConfiguredParts): void {
   });
   follow("maxmemory", () => {
     parts.limitLane(0);
+    logLimit(parts);
     if (config.values.maxmemory === 0) {
       parts.stats.noteExceeded(false, parts.clock.monotonicMs());
     }
@@ -121,6 +125,16 @@ export function followConfiguration(parts: ConfiguredParts): void {
   follow("lazyfree-lazy-expire", () => {
     parts.keyspace.lazyExpire = config.values.lazyfreeLazyExpire;
   });
+}
+
+/** Says so if `maxmemory` is not the limit that applies. */
+function logLimit(
+  { config, keyspace: { capacity }, log }: ConfiguredParts,
+): void {
+  const { maxmemory } = config.values;
+  const text = limitText(maxmemory, capacity);
+  if (maxmemory > capacity.heapBytesMax) log.server.warning(text);
+  else if (maxmemory > capacity.jsonBytesMax) log.server.notice(text);
 }
 
 function followCommandLogs(parts: ConfiguredParts, follow: Follow): void {

@@ -90,12 +90,18 @@ function scriptLines({ scripting }: Services): string[] {
   ];
 }
 
-function limitLines({ config }: Services): string[] {
+function limitLines({ config, keyspace: { capacity } }: Services): string[] {
   const { maxmemory, maxmemoryPolicy } = config.values;
+  const effective = capacity.effectiveLimit(maxmemory);
   return [
     `maxmemory:${maxmemory}`,
     `maxmemory_human:${humanBytes(maxmemory)}`,
     `maxmemory_policy:${maxmemoryPolicy}`,
+    `aikv_maxmemory_effective:${effective}`,
+    `aikv_maxmemory_effective_human:${humanBytes(effective)}`,
+    `aikv_free_pages_bytes:${capacity.heapFreeBytes}`,
+    `aikv_json_memory:${capacity.jsonBytes}`,
+    `aikv_json_maxmemory:${capacity.jsonBytesMax}`,
   ];
 }
 

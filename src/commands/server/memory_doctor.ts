@@ -1,5 +1,6 @@
 /** MEMORY DOCTOR: what is unusual in the use of memory, and what may help. */
 
+import type { Capacity } from "../../keyspace/mod.ts";
 import { humanBytes } from "./_info_text.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
 import type { Services } from "../services.ts";
@@ -8,25 +9,66 @@ import type { Services } from "../services.ts";
 const TOO_LITTLE_BYTES = 5 << 20;
 /** Differences below this are not worth a word. */
 const NOTABLE_BYTES = 10 << 20;
+/** Less than this share of a limit left is worth a word. */
+const LOW_SHARE = 0.15;
 const CLIENT_BYTES = 200 << 10;
 const REPLICA_BYTES = 10 << 20;
 
 /** The report, as a text of lines. */
 export function memoryReport(services: Services): string {
   const memory = memoryOverhead(services);
-  if (memory.used < TOO_LITTLE_BYTES) {
+  const limits = limitFindings(services);
+  if (memory.used < TOO_LITTLE_BYTES && limits.length === 0) {
     return `This instance uses very little memory (${
       humanBytes(memory.used)
     }): there is nothing to examine yet.\n`;
   }
   const replicas = services.replication.replicas.length;
-  const findings = findingsOf(memory, services.clients.count - replicas);
+  const findings = [
+    ...limits,
+    ...findingsOf(memory, services.clients.count - replicas),
+  ];
   if (findings.length === 0) {
     return "No memory problem was found in this instance.\n";
   }
   return `Found in this instance's memory:\n\n${
     findings.map((finding) => ` * ${finding}\n\n`).join("")
   }`;
+}
+
+/** Limits that apply before `maxmemory` does. */
+function limitFindings({ config, keyspace: { capacity } }: Services): string[] {
+  const { heapBytesMax, heapFreeBytes, jsonBytes, jsonBytesMax } = capacity;
+  const findings: string[] = [];
+  if (config.values.maxmemory > heapBytesMax) {
+    findings.push(`Limit: ${limitText(config.values.maxmemory, capacity)}`);
+  }
+  if (heapFreeBytes < heapBytesMax * LOW_SHARE) {
+    findings.push(
+      `Heap: only ${humanBytes(heapFreeBytes)} of its ${
+        humanBytes(heapBytesMax)
+      } are in free pages. When they are gone, writes that fit no free slot are refused, or evict keys if maxmemory and an eviction policy are set. A cluster or 'storage-engine lsm' holds more; a restart removes fragmentation.`,
+    );
+  }
+  if (jsonBytesMax - jsonBytes < jsonBytesMax * LOW_SHARE) {
+    findings.push(
+      `JSON: documents take ${humanBytes(jsonBytes)} of the ${
+        humanBytes(jsonBytesMax)
+      } that they may, whatever maxmemory says. V8's --max-old-space-size, in AIKV_V8_FLAGS, raises that limit.`,
+    );
+  }
+  return findings;
+}
+
+/** Says which limits apply instead of a `maxmemory` that is above one of them. */
+export function limitText(maxmemory: number, capacity: Capacity): string {
+  return `maxmemory is ${
+    humanBytes(maxmemory)
+  }, but one process holds at most ${
+    humanBytes(capacity.heapBytesMax)
+  } of data in memory, and ${
+    humanBytes(capacity.jsonBytesMax)
+  } of JSON documents. maxmemory-policy applies at whichever limit is reached first.`;
 }
 
 function findingsOf(memory: MemoryOverhead, clients: number): string[] {
