@@ -409,9 +409,9 @@ export const SERVER_OPTIONS = [
   ),
   oneOf(
     "propagation-error-behavior",
-    "ignore",
-    ["ignore", "panic", "panic-on-replicas"],
-    "What a failing command from a master or an AOF causes.",
+    "stop",
+    ["ignore", "panic", "panic-on-replicas", "stop"],
+    "What happens when a command from a master or an AOF fails. stop: loading is refused, and a replica drops its link and resynchronizes. ignore, Redis's default: the command is skipped, unless memory or the store is at fault. panic: the server exits.",
   ),
   number(
     "rdb-key-save-delay",

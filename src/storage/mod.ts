@@ -66,5 +66,6 @@ export type {
   LogRunner,
   Repair,
   RewriteStart,
+  RunFailure,
   RunStop,
 } from "./aof/mod.ts";

@@ -79,7 +79,7 @@ export function encodeCommand(
 }
 
 /** All commands, one after the other. */
-function encodeCommands(
+export function encodeCommands(
   commands: readonly (readonly Argument[])[],
 ): Uint8Array<ArrayBuffer> {
   // One call of the encoder for all that lies between two byte arrays: calls

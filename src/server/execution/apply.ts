@@ -11,12 +11,14 @@
  *
  * In all ways no check refuses a command, and nothing is past its time: the
  * stream itself removes what has expired, and what came before must find it.
+ * A command that fails all the same stops the stream: skipping it would lose a write.
  */
 
 import { User } from "../../acl/mod.ts";
 import { untilNul } from "../../base/byte_string.ts";
 import { Client, type ClientPort } from "../../commands/client.ts";
 import type { CommandTable } from "../../commands/entries.ts";
+import { OUT_OF_MEMORY as NO_MEMORY } from "../../commands/errors.ts";
 import { unwrap } from "../../commands/translation.ts";
 import type { Config } from "../../config/mod.ts";
 import {
@@ -34,14 +36,18 @@ import {
 import type { Effects } from "../../effects/mod.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { ServerStats } from "../../observability/stats.ts";
-import type { LogRunner, RunStop } from "../../storage/mod.ts";
+import type { LogRunner, RunFailure, RunStop } from "../../storage/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import { userContext } from "./access.ts";
 import type { Dispatcher } from "./dispatch.ts";
 import type { Lane } from "./lane.ts";
+import { malformed } from "./refusals.ts";
 import type { Turns } from "./turns.ts";
 import { noteUnexpectedError } from "./unexpected_error.ts";
 import { unknownCommand } from "./unknown_command.ts";
+
+/** Commands of a stream that change no data, so that their errors lose none. */
+const HARMLESS = new Set(["ping", "publish", "replconf", "spublish"]);
 
 /** The port of a client that hears nothing, because nobody is there. */
 export const silentPort = (core: Core): ClientPort => ({
@@ -97,6 +103,7 @@ export interface ApplyParts {
   readonly turns: Turns;
   readonly lane: Lane;
   readonly dispatcher: Dispatcher;
+  readonly heapPressure: { freeRetired(): boolean };
   readonly effects: Effects;
   readonly tracking: Tracking;
   settleTouched(current: undefined): void;
@@ -106,7 +113,8 @@ export interface ApplyParts {
 export class Apply implements LogRunner {
   taken = 0;
   unknownName = "";
-  /** Told when a command of the stream has failed: two copies may differ now. */
+  failure: RunFailure | undefined = undefined;
+  /** Told when a command of the stream has failed, whether that stops it or not. */
   onProblem: () => void = () => {};
   readonly #parts: ApplyParts;
   readonly #isLive: boolean;
@@ -141,6 +149,7 @@ export class Apply implements LogRunner {
     this.#client.isAuthenticated = true;
     this.#openBytes = 0;
     this.#isForRedis = false;
+    this.failure = undefined;
     this.#parser = x.alloc(PARSER_STATE_BYTES);
     if (this.#parser !== 0) {
       core.view(this.#parser, PARSER_STATE_BYTES).fill(0);
@@ -227,6 +236,9 @@ export class Apply implements LogRunner {
     const { core: { x }, lane } = this.#parts;
     x.outputSelect(0);
     x.laneInput(this.#parser, ptr, length);
+    // The cron, which frees deleted values otherwise, waits for the end of loading.
+    if (!this.#isLive) this.#parts.heapPressure.freeRetired();
+    const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
     for (;;) {
       const { client } = this;
       const mode = this.#isLive ? lane.modeForMaster : READS | WRITES;
@@ -234,14 +246,17 @@ export class Apply implements LogRunner {
       x.laneMode(client.db, isHeld ? LOG : LOG | mode);
       const next = x.laneNext();
       const taken = length - lane.left;
+      const isCommand = next >= 0 || next === UNKNOWN_COMMAND && this.#isLive;
       if (next >= 0) this.#take(next, taken);
-      this.#count(taken);
-      if (next >= 0) {
-        if (this.isWaiting) return "waiting";
-        continue;
+      else if (isCommand) this.#reportUnknown();
+      if (this.failure !== undefined) {
+        this.taken = Math.max(0, taken - x.laneCommandLength());
+        return "failed";
       }
-      if (next === UNKNOWN_COMMAND && this.#isLive) {
-        this.#passOver();
+      this.#count(taken);
+      if (isCommand) {
+        if (this.isWaiting) return "waiting";
+        if (x.memoryUsed() > usedBytesMax) return "grown";
         continue;
       }
       if (next === UNKNOWN_COMMAND) return this.#unknown();
@@ -265,7 +280,7 @@ export class Apply implements LogRunner {
     if (this.#isForRedis) return;
     const own = kind === "run" ? this.#parts.core.x.nameFind() : id;
     if (own >= 0) this.#process(own, taken);
-    else this.#passOver();
+    else this.#reportUnknown();
   }
 
   #count(taken: number): void {
@@ -274,20 +289,38 @@ export class Apply implements LogRunner {
   }
 
   #process(id: number, taken: number): void {
-    const { dispatcher, stats, table, core: { x } } = this.#parts;
+    const { dispatcher, stats, table, core } = this.#parts;
+    const { x } = core;
     const { client } = this;
+    const entry = table.entries[id];
+    const mistake = malformed(core, entry);
+    if (mistake !== undefined) {
+      dispatcher.flagTransaction(client);
+      return this.#report(mistake, entry.fullName, false);
+    }
     const wasOpen = client.inMulti;
     const errors = stats.errorReplies;
-    const { reply } = dispatcher.call;
+    const { call, invoker } = dispatcher;
+    const { resourceFailures } = invoker;
+    const { onError } = call.reply;
     let problem = "";
-    const { onError } = reply;
-    reply.onError = (text) => problem = text;
+    let failed = entry.fullName;
+    call.reply.onError = (text) => {
+      // A script may expect the errors of its commands, and catch them.
+      if (call.client !== client || problem !== "") return;
+      problem = text;
+      failed = call.entry.fullName;
+    };
     // Effects of the fast lane before belong to no transaction of this command.
     if (this.#isLive && !wasOpen) this.#parts.effects.close();
     dispatcher.apply(client, id, this.#isLive);
-    reply.onError = onError;
+    call.reply.onError = onError;
     stats.errorReplies = errors;
-    if (problem !== "") this.#report(problem, table.entries[id].fullName);
+    const isResource = invoker.resourceFailures !== resourceFailures ||
+      problem === NO_MEMORY;
+    if (isResource || problem !== "") {
+      this.#report(problem || NO_MEMORY, failed, isResource);
+    }
     if (this.#isLive) this.#tell();
     x.outputSelect(0);
     if (client.inMulti === wasOpen) return;
@@ -296,14 +329,20 @@ export class Apply implements LogRunner {
     this.taken = taken;
   }
 
-  /** Nobody but the log is told of an error: the stream expects no replies. */
-  #report(problem: string, command: string): void {
+  /**
+   * Nobody but the log is told of an error: the stream expects no replies.
+   *
+   * @param isResource the command is valid, but this server lacks memory or a readable store
+   */
+  #report(problem: string, command: string, isResource: boolean): void {
     const { config: { values }, lifecycle, log } = this.#parts;
+    const failure = { command, problem, isResource };
     if (this.#isLive && !this.#isMasters) {
       log.commands.warning(
         `A command for keys on their way here failed: ${problem}`,
       );
-      return this.onProblem();
+      this.failure = failure;
+      return;
     }
     const [self, sender] = this.#isLive
       ? ["replica", "master"] as const
@@ -311,19 +350,24 @@ export class Apply implements LogRunner {
     noteUnexpectedError(this.#parts, self, sender, problem, command);
     this.onProblem();
     const behavior = values.propagationErrorBehavior;
-    const isFatal = this.#isLive
-      ? behavior !== "ignore" && values.replicaReadOnly
-      : behavior === "panic";
-    if (!isFatal) return;
-    lifecycle.fatal(
-      `This ${self} panicked sending an error to its ${sender} after processing the command '${command}'`,
-    );
+    // A writable replica may differ from its master by its own clients' writes.
+    const mayDiffer = this.#isLive && !values.replicaReadOnly;
+    const isPanic = behavior === "panic" ||
+      behavior === "panic-on-replicas" && this.#isLive;
+    if (isPanic && !mayDiffer) {
+      lifecycle.fatal(
+        `This ${self} panicked sending an error to its ${sender} after processing the command '${command}'`,
+      );
+    }
+    const isSkipped = mayDiffer || behavior === "ignore" ||
+      HARMLESS.has(command);
+    if (isResource || !isSkipped) this.failure = failure;
   }
 
-  /** A master knows a command that this server does not: the others go on. */
-  #passOver(): void {
+  /** The sender knows a command that this server does not. */
+  #reportUnknown(): void {
     this.#parts.dispatcher.flagTransaction(this.#client);
-    this.#report(unknownCommand(this.#parts.core), "<unknown>");
+    this.#report(unknownCommand(this.#parts.core), "<unknown>", false);
   }
 
   #unknown(): RunStop {

@@ -48,7 +48,7 @@ export interface MasterStreamParts extends ApplyParts {
 
 /** See the top of the file. */
 export class MasterStream {
-  /** The stream cannot be gone on with: it is no RESP, or there is no memory. */
+  /** The stream cannot be gone on with: it is no RESP, or a write could not be applied. */
   onBroken: (reason: string) => void = () => {};
   readonly #parts: MasterStreamParts;
   readonly #stream: ReplicationStream;
@@ -226,12 +226,23 @@ export class MasterStream {
       if (x.dirtyCount() !== dirty) this.#checkDisk();
       // Somebody has closed the link.
       if (this.#client === undefined) return true;
+      if (stop === "failed") {
+        // Nothing of this step is passed on or acknowledged.
+        const { command, problem } = apply.failure!;
+        this.onBroken(
+          `the command '${command}' cannot be applied ('${problem}'), so this replica needs a full resynchronization`,
+        );
+        return true;
+      }
       const { taken } = apply;
       this.#passOn(ptr, taken);
       const left = query.length - taken;
-      if (left === 0) query.clear();
+      // The room of a long command is given back: the master's data may need it.
+      if (left === 0 && length > STREAM_STEP_BYTES) query.free();
+      else if (left === 0) query.clear();
       else query.keep(ptr + taken, left, apply.needed);
       if (stop === "waiting") return true;
+      if (stop === "grown") return false;
       if (stop !== "more") {
         this.onBroken(stop === "outOfMemory" ? "out of memory" : "no commands");
         return true;

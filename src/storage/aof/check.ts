@@ -41,6 +41,7 @@ const PROBLEMS: Readonly<Record<Damage["reason"], string>> = {
   openTransaction: "ends in the middle of a transaction",
   badFormat: "is not in the format of an append-only file",
   badChecksum: "does not hold what was written: wrong checksum",
+  failed: "",
   unknownCommand: "",
   outOfMemory: "has a command that does not fit into memory",
 };

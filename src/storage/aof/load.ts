@@ -12,6 +12,7 @@ import {
   type LogPosition,
   LogReader,
   type LogRunner,
+  type RunFailure,
   type Stretch,
 } from "./log_reader.ts";
 import { Surveyor } from "./survey.ts";
@@ -216,14 +217,14 @@ class Loader {
   }
 
   *#readAll(name: string, reader: LogReader): Generator<number, LogEnd> {
-    const { clock, log, runner } = this.#parts;
+    const { clock, log } = this.#parts;
     let sliceMs = clock.monotonicMs();
     try {
       for (;;) {
         const end = reader.step();
         if (end !== undefined) return end;
         const hasTime = clock.monotonicMs() - sliceMs < SLICE_MS;
-        if (hasTime && !runner.isWaiting) continue;
+        if (hasTime && !reader.isInterrupted) continue;
         yield this.#doneBytes + reader.offset;
         sliceMs = clock.monotonicMs();
       }
@@ -288,11 +289,28 @@ class Loader {
         );
       case "badFormat":
         return this.#badFormat(name);
+      case "failed":
+        return this.#failCommand(name, end.offset, runner.failure!);
       case "outOfMemory":
-        return this.#fail(
-          `Out of memory reading the append only file ${name} at offset ${end.offset}`,
-        );
+        return this.#failMemory(name, end.offset);
     }
+  }
+
+  #failMemory(name: string, offset: number): never {
+    return this.#fail(
+      `Out of memory reading the append only file ${name} at offset ${offset}. The file is unchanged; with 'storage-engine lsm' AiKv loads more data than fit in memory.`,
+    );
+  }
+
+  #failCommand(name: string, offset: number, failure: RunFailure): never {
+    const { command, problem, isResource } = failure;
+    if (problem.startsWith("OOM ")) return this.#failMemory(name, offset);
+    const advice = isResource
+      ? ""
+      : " To start without this write, make a backup of the file and set 'propagation-error-behavior ignore'.";
+    return this.#fail(
+      `The command '${command}' at offset ${offset} of the append only file ${name} cannot be applied: '${problem}'. The file is unchanged.${advice}`,
+    );
   }
 
   #hasCommands(name: string, offset: number): boolean {

@@ -19,6 +19,9 @@ const CHUNK_BYTES = 256 * 1024;
 /** A block larger than this grows by half rather than to the double. */
 const DOUBLED_BYTES_MAX = 64 * 1024 * 1024;
 
+/** A block that is so many times larger than needed shrinks. */
+const SHRINK_AT = 4;
+
 /** Why a runner stopped. */
 export type RunStop =
   /** All is run that is whole. */
@@ -27,9 +30,22 @@ export type RunStop =
   | "annotation"
   /** The last command goes on, and needs a look at the world between. */
   | "waiting"
+  /** The data have grown much: room may have to be made before the rest is run. */
+  | "grown"
+  /** A command could not be applied; `taken` ends before it. */
+  | "failed"
   | "badFormat"
   | "unknownCommand"
   | "outOfMemory";
+
+/** A command of a log or of a master that could not be applied. */
+export interface RunFailure {
+  readonly command: string;
+  /** Its error reply. */
+  readonly problem: string;
+  /** The command is valid, but the server lacks memory or a readable store. */
+  readonly isResource: boolean;
+}
 
 /** Runs the commands of a log. */
 export interface LogRunner {
@@ -47,6 +63,8 @@ export interface LogRunner {
   readonly isWaiting: boolean;
   /** After `unknownCommand`. */
   readonly unknownName: string;
+  /** After `failed`. */
+  readonly failure?: RunFailure;
   /** The log has ended: what has begun and not ended is dropped. */
   end(): void;
 }
@@ -67,6 +85,7 @@ export interface LogEnd {
     | "openTransaction"
     | "badFormat"
     | "badChecksum"
+    | "failed"
     | "unknownCommand"
     | "outOfMemory";
   /** Up to here the file is whole. */
@@ -103,6 +122,8 @@ export class LogReader {
   /** Offset in the file of the first unread byte. */
   #offset: number;
   #isAtEnd = false;
+  /** The last run stopped early: the block has more to run. */
+  #hasRest = false;
   #crc = 0;
   #uncheckedBytes = 0;
   /** Offset behind the last checksum. */
@@ -153,6 +174,11 @@ export class LogReader {
     return this.#unverified;
   }
 
+  /** Whether the last step stopped early, for the server to do something else first. */
+  get isInterrupted(): boolean {
+    return this.#hasRest;
+  }
+
   /** Offset of what is not run yet. */
   get offset(): number {
     return this.#offset;
@@ -163,7 +189,9 @@ export class LogReader {
    */
   step(): LogEnd | undefined {
     if (this.#runner.isWaiting) return undefined;
-    if (!this.#fill()) return this.#end("outOfMemory");
+    this.#shrink();
+    if (!this.#hasRest && !this.#fill()) return this.#end("outOfMemory");
+    this.#hasRest = false;
     const runner = this.#runner;
     for (;;) {
       if (this.#holeOffset >= 0) {
@@ -178,6 +206,8 @@ export class LogReader {
         case "more":
           return this.#isAtEnd ? this.#endOfFile() : undefined;
         case "waiting":
+        case "grown":
+          this.#hasRest = true;
           return undefined;
         case "annotation": {
           const end = this.#annotation();
@@ -232,16 +262,26 @@ export class LogReader {
     this.#offset += bytes;
   }
 
+  #moveToFront(): void {
+    const from = this.#ptr >>> 0;
+    this.#core.u8.copyWithin(this.#block >>> 0, from, from + this.#length);
+    this.#start = 0;
+  }
+
+  /** Gives back the room of a long command: the data may need it. */
+  #shrink(): void {
+    const wanted = Math.max(this.#length + CHUNK_BYTES, this.#runner.needed);
+    if (this.#room <= wanted * SHRINK_AT) return;
+    const { x } = this.#core;
+    this.#moveToFront();
+    this.#block = x.resize(this.#block, wanted) || this.#block;
+    this.#room = x.usableSize(this.#block) >>> 0;
+  }
+
   /** Reads on; false when out of memory. */
   #fill(): boolean {
     const core = this.#core;
-    const block = this.#block >>> 0;
-    core.u8.copyWithin(
-      block,
-      block + this.#start,
-      block + this.#start + this.#length,
-    );
-    this.#start = 0;
+    this.#moveToFront();
     const wanted = Math.max(this.#length + CHUNK_BYTES, this.#runner.needed);
     if (wanted > this.#room && !this.#grow(wanted)) return false;
     do {

@@ -15,6 +15,6 @@ export { CommandFile } from "./command_file.ts";
 export { AofDirectory, AofError } from "./directory.ts";
 export { loadAof, sizeToLoad } from "./load.ts";
 export type { LoadParts, LoadResult } from "./load.ts";
-export type { LogRunner, RunStop } from "./log_reader.ts";
+export type { LogRunner, RunFailure, RunStop } from "./log_reader.ts";
 export type { AofLog } from "./directory.ts";
 export { Manifest } from "./manifest.ts";

@@ -80,6 +80,10 @@ export class SimulatedServer implements Clock {
   onServing: (server: Server) => void | Promise<void> = () => {};
   /** Milliseconds that its wall clock is ahead of the world's. */
   aheadMs = 0;
+  /** Size of the heap of its next process, in pages of 64 KiB. */
+  heapPages = 65535;
+  /** Size of V8's heap, as its next process believes. */
+  v8HeapBytes = 4 * 1024 ** 3;
   readonly #world: ServerWorld;
   #actor = new Actor();
   #clockRate = 1;
@@ -147,6 +151,7 @@ export class SimulatedServer implements Clock {
     const core = await time.outside(() =>
       Core.start(moduleOf("aikv"), databases, seed, clusterEnabled)
     );
+    core.x.memoryLimitPages(this.heapPages);
     let isReady = false;
     time.schedule(0, actor, () => {
       this.#serve(config, core, actor).then(
@@ -225,7 +230,7 @@ export class SimulatedServer implements Clock {
   ): ServerParts {
     const { time, network } = this.#world;
     const process = {
-      heapLimitBytes: () => 4 * 1024 ** 3,
+      heapLimitBytes: () => this.v8HeapBytes,
       heapUsedBytes: () => 0,
       collectGarbage: () => {},
       residentBytes: () => 0,

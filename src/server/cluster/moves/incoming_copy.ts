@@ -72,8 +72,6 @@ export class IncomingCopy implements FlowEvents {
   #doneOffset = 0;
   #takenOffset = 0;
   #marks: Mark[] = [];
-  /** A command had no effect: the copy is not what it should be. */
-  #hasFailed = false;
   /** The slots have no old keys any more. */
   #isReady = false;
   /** Present when all keys have come; resolves when the disk has them. */
@@ -94,7 +92,6 @@ export class IncomingCopy implements FlowEvents {
     this.attempt = attempt;
     this.#events = events;
     this.#apply = new Apply(parts, "take");
-    this.#apply.onProblem = () => this.#hasFailed = true;
     this.#query = new QueryBuffer(parts.core, 0);
     this.#apply.begin();
     ready.then(() => {
@@ -204,7 +201,10 @@ export class IncomingCopy implements FlowEvents {
       const left = query.length - taken;
       if (left === 0) query.clear();
       else query.keep(ptr + taken, left, apply.needed);
-      if (this.#hasFailed) return "a command failed";
+      if (stop === "failed") {
+        return apply.failure!.isResource ? NO_ROOM : "a command failed";
+      }
+      if (stop === "grown") return undefined;
       if (stop !== "more") {
         return stop === "outOfMemory" ? NO_ROOM : "no commands";
       }
