@@ -99,6 +99,7 @@ export {
   RDB_VERSION,
   RDB_VERSION_MAX,
   RDB_VERSION_VALKEY,
+  RDB_VERSION_VALKEY_MAX,
 } from "./rdb/layout";
 export {
   LOAD_AUX,
@@ -113,7 +114,12 @@ export {
   LOAD_MORE,
   LOAD_RECOUNTED,
 } from "./rdb/load";
-export { PROBLEM_MEMORY } from "./rdb/problem";
+export {
+  PROBLEM_KEY_META,
+  PROBLEM_MEMORY,
+  PROBLEM_MODULE_VALUE,
+  PROBLEM_TYPE,
+} from "./rdb/problem";
 
 // Options and results of commands' operations.
 export {

@@ -602,7 +602,9 @@ export {
   restoreStore,
 } from "./rdb/payload";
 export { rdbCompress } from "./rdb/out";
-export { documentRefuse, rdbProblem } from "./rdb/problem";
+export { rdbExportModuleDocuments } from "./rdb/record";
+export { decodedIsCbor } from "./rdb/decode";
+export { documentRefuse, rdbProblem, rdbProblemSubject } from "./rdb/problem";
 export { rdbOutData, rdbOutLength, rdbOutReset } from "./rdb/out";
 export {
   loadBegin,
@@ -612,6 +614,7 @@ export {
   loadedExpired,
   loadedKeys,
   loadEnd,
+  loadModuleType,
   loadName,
   loadNameLength,
   loadParts,

@@ -36,8 +36,8 @@ function documentsOf(core: Core): Documents {
   const documents = new JsonDocuments(core, Infinity);
   return {
     settle: () => documents.settle(),
-    storeText: (db, keyPtr, keyLength, text) =>
-      documents.tryParseOwn(text) === undefined
+    storeText: (db, keyPtr, keyLength, text, encoding) =>
+      documents.tryParseOwn(text, encoding) === undefined
         ? undefined
         : documents.store(db, keyPtr, keyLength, null),
   };

@@ -1,5 +1,5 @@
 /**
- * Values from RDB: every type that Redis up to 8.8 and Valkey 9 write, verified to the last
+ * Values from RDB: every type that Redis up to 8.12 and Valkey 9 write that we have, verified to the last
  * byte whatever their source. What is not sound is a problem (problem.ts), and
  * leaves nothing behind.
  */
@@ -22,6 +22,8 @@ import {
 import { undoResume, undoSuspend } from "../keyspace/undo";
 import { valueFree } from "../types/value";
 import { decodeArray } from "./decode_array";
+import { decodeBitmap } from "./decode_bitmap";
+import { decodeModuleDocument, isModuleDocument } from "./decode_document";
 import { decodeHash, hashEncoding } from "./decode_hash";
 import { decodeList, listEncoding } from "./decode_list";
 import { decodeSet, setEncoding } from "./decode_set";
@@ -29,15 +31,21 @@ import { decodeStream } from "./decode_stream";
 import { decodeVectorSet } from "./decode_vector_set";
 import { decodeScored, scoredEncoding } from "./decode_zset";
 import { VALKEY_HASH } from "./dialect";
-import { readString } from "./input";
+import { readLength, readString } from "./input";
 import {
+  MODULE_VECTOR_SET,
   RDB_ARRAY,
+  RDB_BITMAP,
   RDB_HASH,
   RDB_HASH_LISTPACK,
   RDB_HASH_LISTPACK_EX,
   RDB_HASH_LISTPACK_EX_OLD,
   RDB_HASH_METADATA,
   RDB_HASH_METADATA_OLD,
+  RDB_HASH_TEMPLATE_ARRAY,
+  RDB_HASH_TEMPLATE_ARRAY_REF,
+  RDB_HASH_TEMPLATE_LISTPACK,
+  RDB_HASH_TEMPLATE_LISTPACK_REF,
   RDB_HASH_ZIPLIST,
   RDB_HASH_ZIPMAP,
   RDB_JSON,
@@ -50,7 +58,9 @@ import {
   RDB_SET,
   RDB_SET_INTSET,
   RDB_SET_LISTPACK,
+  RDB_SET_LISTPACK_EX,
   RDB_SET_METADATA,
+  RDB_SET_TABLE_EX,
   RDB_STREAM,
   RDB_STREAM_2,
   RDB_STREAM_3,
@@ -66,18 +76,20 @@ import {
   problem,
   PROBLEM_MODULE_VALUE,
   PROBLEM_TYPE,
-  problemNote,
+  problemNoteAbout,
 } from "./problem";
 
 /** The value last decoded, nobody's yet: a string, or a document's text, is the input's (`textPtr`). */
 export let decodedType: u32 = 0;
 export let decodedEncoding: u32 = 0;
 export let decodedPtr: u32 = 0;
+let isCbor: bool = false;
 
 /** The type of value that an RDB type is of; -1 for those we do not read. */
 export function typeOf(rdbType: u32): i32 {
   switch (rdbType) {
     case RDB_STRING:
+    case RDB_BITMAP:
       return 0;
     case RDB_LIST:
     case RDB_LIST_ZIPLIST:
@@ -88,6 +100,8 @@ export function typeOf(rdbType: u32): i32 {
     case RDB_SET_INTSET:
     case RDB_SET_LISTPACK:
     case RDB_SET_METADATA:
+    case RDB_SET_LISTPACK_EX:
+    case RDB_SET_TABLE_EX:
       return TYPE_SET;
     case RDB_ZSET:
     case RDB_ZSET_2:
@@ -102,6 +116,10 @@ export function typeOf(rdbType: u32): i32 {
     case RDB_HASH_LISTPACK_EX_OLD:
     case RDB_HASH_METADATA:
     case RDB_HASH_METADATA_OLD:
+    case RDB_HASH_TEMPLATE_LISTPACK:
+    case RDB_HASH_TEMPLATE_LISTPACK_REF:
+    case RDB_HASH_TEMPLATE_ARRAY:
+    case RDB_HASH_TEMPLATE_ARRAY_REF:
     case VALKEY_HASH:
       return TYPE_HASH;
     case RDB_STREAM:
@@ -113,7 +131,7 @@ export function typeOf(rdbType: u32): i32 {
     case RDB_ARRAY:
       return TYPE_ARRAY;
     case RDB_MODULE_2:
-      // Values of other modules are refused when they are read.
+      // Or a document, or refused: the ID of the module's type tells.
       return TYPE_VECTOR_SET;
     case RDB_JSON:
       return TYPE_JSON;
@@ -127,13 +145,27 @@ export function typeOf(rdbType: u32): i32 {
  */
 export function decodeValue(rdbType: u32): bool {
   decodedPtr = 0;
+  isCbor = false;
+  if (rdbType == RDB_MODULE || rdbType == RDB_MODULE_2) {
+    const id = readLength();
+    if (rdbType == RDB_MODULE_2 && isModuleDocument(id)) {
+      decodedType = TYPE_JSON;
+      isCbor = decodeModuleDocument(id);
+      return problem == 0;
+    }
+    if (rdbType == RDB_MODULE || id != MODULE_VECTOR_SET) {
+      problemNoteAbout(PROBLEM_MODULE_VALUE, id);
+      return false;
+    }
+  }
   const type = typeOf(rdbType);
   if (type < 0) {
-    problemNote(rdbType == RDB_MODULE ? PROBLEM_MODULE_VALUE : PROBLEM_TYPE);
+    problemNoteAbout(PROBLEM_TYPE, rdbType);
     return false;
   }
   decodedType = <u32>type;
   if (rdbType == RDB_STRING || rdbType == RDB_JSON) return readString();
+  if (rdbType == RDB_BITMAP) return decodeBitmap();
   const wasOpen = undoSuspend();
   switch (type) {
     case TYPE_LIST:
@@ -176,6 +208,11 @@ export function decodedStream(): u32 {
 /** Whether the value last decoded is the text of a document, which the host must store. */
 export function decodedIsDocument(): bool {
   return decodedType == TYPE_JSON;
+}
+
+/** Whether the document last decoded is CBOR rather than JSON text. */
+export function decodedIsCbor(): bool {
+  return isCbor;
 }
 
 /** Frees the value last decoded. */

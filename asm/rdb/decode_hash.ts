@@ -24,6 +24,14 @@ import {
 import { lpAppend, lpCount, lpFirst, lpGet, lpInt, lpNew, lpNext } from "../types/listpack";
 import { VALKEY_HASH } from "./dialect";
 import {
+  isTemplateType,
+  templateBegin,
+  templateEnd,
+  templateField,
+  templateFieldLength,
+  templateNext,
+} from "./hash_templates";
+import {
   read64,
   readCount,
   readLength,
@@ -64,7 +72,7 @@ import {
 } from "./problem";
 
 /** Times beyond 48 bits are none (Redis: EB_EXPIRE_TIME_MAX). */
-const WHEN_MAX: u64 = 0xffffffffffff;
+export const WHEN_MAX: u64 = 0xffffffffffff;
 
 /** Encoding of the hash that `decodeHash` made last. */
 export let hashEncoding: u32 = 0;
@@ -140,6 +148,14 @@ function readPair(): bool {
   return readString();
 }
 
+/** `readPair` of a hash with a template. */
+function readTemplatePair(): bool {
+  const isRead = templateNext();
+  name = templateField;
+  nameLength = templateFieldLength;
+  return isRead;
+}
+
 /** Adds the pair read to a table. */
 function addPair(table: u32, whenMs: i64): void {
   if (tableFind(table, name, nameLength) != 0) {
@@ -150,8 +166,7 @@ function addPair(table: u32, whenMs: i64): void {
 }
 
 /** Fields and values one by one, small for as long as they may be. */
-function readPairs(): u32 {
-  const count = readCount();
+function readPairs(count: u32, hasTemplate: bool): u32 {
   if (problem == 0 && count == 0) problemNote(PROBLEM_EMPTY);
   if (problem != 0) return 0;
   let lp: u32 = 0;
@@ -160,7 +175,7 @@ function readPairs(): u32 {
   else table = tableNew();
   if (lp == 0 && table == 0) return refuse(0, PROBLEM_MEMORY);
   for (let i: u32 = 0; i < count; i++) {
-    if (!readPair()) break;
+    if (!(hasTemplate ? readTemplatePair() : readPair())) break;
     if (
       table == 0 && !hashBelongsSmall(count, max<u32>(nameLength, textLength))
     ) {
@@ -279,7 +294,12 @@ function addExpiring(lp: u32, whenMs: i64): u32 {
 
 /** A hash, or the table of a set; 0 if there is a problem. No undo log may be open. */
 export function decodeHash(type: u32): u32 {
-  if (type == RDB_HASH) return readPairs();
+  if (type == RDB_HASH) return readPairs(readCount(), false);
+  if (isTemplateType(type)) {
+    const hash = readPairs(templateBegin(type), true);
+    templateEnd();
+    return hash;
+  }
   const isExpiring = type == RDB_HASH_METADATA ||
     type == RDB_HASH_METADATA_OLD || type == RDB_SET_METADATA ||
     type == VALKEY_HASH;

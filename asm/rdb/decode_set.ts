@@ -23,7 +23,14 @@ import {
 } from "../types/set/member";
 import { copyText, readCount, readString, textLength, textPtr } from "./input";
 import { decodeHash } from "./decode_hash";
-import { RDB_SET, RDB_SET_INTSET, RDB_SET_METADATA } from "./layout";
+import { decodeTimedSet } from "./decode_timed_set";
+import {
+  RDB_SET,
+  RDB_SET_INTSET,
+  RDB_SET_LISTPACK_EX,
+  RDB_SET_METADATA,
+  RDB_SET_TABLE_EX,
+} from "./layout";
 import {
   countVerified,
   isUnique,
@@ -125,6 +132,10 @@ export function decodeSet(type: u32): u32 {
   if (type == RDB_SET_METADATA) {
     setEncoding = ENCODING_TABLE;
     return decodeHash(type);
+  }
+  if (type == RDB_SET_LISTPACK_EX || type == RDB_SET_TABLE_EX) {
+    setEncoding = ENCODING_TABLE;
+    return decodeTimedSet(type);
   }
   if (type == RDB_SET_INTSET) return readIntset();
   return type == RDB_SET ? readMembers() : readPack();

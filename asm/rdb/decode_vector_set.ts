@@ -60,7 +60,6 @@ import {
   MODULE_END,
   MODULE_STRING,
   MODULE_UNSIGNED,
-  MODULE_VECTOR_SET,
   VECTORS_HAVE_ATTRIBUTES,
   VECTORS_HAVE_MATRIX,
 } from "./layout";
@@ -68,7 +67,6 @@ import {
   problem,
   PROBLEM_EMPTY,
   PROBLEM_MEMORY,
-  PROBLEM_MODULE_VALUE,
   PROBLEM_VECTORS,
   problemNote,
 } from "./problem";
@@ -326,11 +324,8 @@ function readAll(set: u32): void {
   if (!graphMend()) problemNote(PROBLEM_MEMORY);
 }
 
-/** A vector set; 0 if there is a problem. No undo log may be open. */
+/** A vector set, behind the ID of its type; 0 if there is a problem. No undo log may be open. */
 export function decodeVectorSet(): u32 {
-  const id = readLength();
-  if (problem == 0 && id != MODULE_VECTOR_SET) problemNote(PROBLEM_MODULE_VALUE);
-  if (problem != 0) return 0;
   const set = readSet();
   if (set == 0) return 0;
   ids = bufferNew();

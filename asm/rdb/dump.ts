@@ -1,17 +1,22 @@
 /** Writing payloads of DUMP (payload.ts has their form). */
 import { crc64 } from "../base/crc64";
 import { encodeValue, rdbTypeOf } from "./encode";
-import { RDB_JSON, RDB_VERSION } from "./layout";
+import { RDB_VERSION } from "./layout";
 import {
   outFailed,
   outTruncate,
   put64Bits,
   putByte,
-  putString,
   rdbOutData,
   rdbOutLength,
 } from "./out";
-import { encodeAs, typeFor } from "./record";
+import {
+  documentType,
+  encodeAs,
+  FORM_AIKV,
+  putDocument,
+  typeFor,
+} from "./record";
 
 /** Where the last `dump` wrote, to be forgotten with `dumpDone`. */
 let dumpStart: u32 = 0;
@@ -40,8 +45,8 @@ export function dumpAppend(entry: u32): void {
 /** `dump` of a document of this text. */
 export function dumpDocument(text: u32, length: u32): u32 {
   dumpStart = rdbOutLength();
-  putByte(RDB_JSON);
-  putString(text, length);
+  putByte(documentType(FORM_AIKV));
+  putDocument(text, length);
   putFooter(dumpStart);
   return dumpEnd();
 }

@@ -164,6 +164,22 @@ function scratch(bytes: u32): u32 {
   return blockA;
 }
 
+/**
+ * Makes a block of so many bytes the string last read, for the caller to fill; false
+ * when out of memory. The string that was read before stays valid.
+ */
+export function textReserve(length: u32): bool {
+  textPtr = scratch(max<u32>(length, 1));
+  textLength = length;
+  return textPtr != 0;
+}
+
+/** Makes these bytes the string last read. */
+export function textSet(ptr: u32, length: u32): void {
+  textPtr = ptr;
+  textLength = length;
+}
+
 function readInteger(bytes: u32): void {
   let value: i64 = 0;
   if (!need(bytes)) return;

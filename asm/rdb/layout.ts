@@ -9,10 +9,11 @@
 
 /** The version we write: what Redis 7.0 reads. */
 export const RDB_VERSION: u32 = 10;
-/** The last version whose encodings we know: Redis 8.8's. */
-export const RDB_VERSION_MAX: u32 = 14;
-/** The one version of Valkey 9 (dialect.ts). */
+/** The last version whose encodings we know: Redis 8.12's. */
+export const RDB_VERSION_MAX: u32 = 17;
+/** The versions of Valkey 9.0 and 9.2 (dialect.ts). */
 export const RDB_VERSION_VALKEY: u32 = 80;
+export const RDB_VERSION_VALKEY_MAX: u32 = 81;
 
 export const RDB_STRING: u32 = 0;
 export const RDB_LIST: u32 = 1;
@@ -43,12 +44,27 @@ export const RDB_HASH_LISTPACK_EX: u32 = 25;
 export const RDB_STREAM_4: u32 = 26;
 export const RDB_STREAM_5: u32 = 27;
 export const RDB_ARRAY: u32 = 28;
+/** Hashes whose field names are inline, or (REF) in a template of the file. */
+export const RDB_HASH_TEMPLATE_LISTPACK: u32 = 29;
+export const RDB_HASH_TEMPLATE_LISTPACK_REF: u32 = 30;
+export const RDB_HASH_TEMPLATE_ARRAY: u32 = 31;
+export const RDB_HASH_TEMPLATE_ARRAY_REF: u32 = 32;
+export const RDB_BITMAP: u32 = 33;
+/** Redis's sets with expiring members. */
+export const RDB_SET_LISTPACK_EX: u32 = 34;
+export const RDB_SET_TABLE_EX: u32 = 35;
 
 /** Ours, in the middle between Redis's types and its opcodes: a document, as a string of its text. */
 export const RDB_JSON: u32 = 128;
 /** Ours, too: a set of which members expire, as the hash of them with empty values (RDB_HASH_METADATA). */
 export const RDB_SET_METADATA: u32 = 129;
 
+/** Redis Enterprise's: hints about the key that follows, each a length. */
+export const OPCODE_RAM_LRU: u32 = 107;
+export const OPCODE_SLOT_NUMBER: u32 = 121;
+/** The key that follows is exempt from eviction (BLESS). */
+export const OPCODE_KEY_NO_EVICT: u32 = 241;
+export const OPCODE_HASH_TEMPLATE: u32 = 242;
 /** Data that modules keep about the key that follows. */
 export const OPCODE_KEY_META: u32 = 243;
 export const OPCODE_SLOT_INFO: u32 = 244;
@@ -91,6 +107,11 @@ export const MODULE_STRING: u64 = 5;
 
 /** ID of the type `vectorset`, by which its values begin: 9 letters of 6 bits, and version 0. */
 export const MODULE_VECTOR_SET: u64 = 0xbde72da2bb1eb400;
+/** IDs of RedisJSON's type `ReJSON-RL`, by version (decode_document.ts). */
+export const MODULE_JSON_TREE: u64 = 0x45e25238df912c00;
+export const MODULE_JSON_INDEXED: u64 = MODULE_JSON_TREE | 2;
+export const MODULE_JSON_TEXT: u64 = MODULE_JSON_TREE | 3;
+export const MODULE_JSON_CBOR: u64 = MODULE_JSON_TREE | 4;
 /** Flags of a vector set: parts that it has. */
 export const VECTORS_HAVE_MATRIX: u32 = 1;
 export const VECTORS_HAVE_ATTRIBUTES: u32 = 2;

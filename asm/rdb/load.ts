@@ -27,10 +27,12 @@ import {
   decodedIsDocument,
   decodedStream,
   decodeValue,
+  typeOf,
 } from "./decode";
 import { decodedStore } from "./decode_store";
 import { takeRecounted } from "./decode_stream";
 import { isValkeyFile, numberFrom, VALKEY_SLOT_IMPORT } from "./dialect";
+import { readTemplate, templatesDrop } from "./hash_templates";
 import {
   at,
   inputBegin,
@@ -41,19 +43,12 @@ import {
   read64,
   readByte,
   readLength,
-  readRaw,
   readString,
   textLength,
   textPtr,
 } from "./input";
 import { measureReset } from "./measure";
 import {
-  MODULE_DOUBLE,
-  MODULE_END,
-  MODULE_FLOAT,
-  MODULE_SIGNED,
-  MODULE_STRING,
-  MODULE_UNSIGNED,
   OPCODE_AUX,
   OPCODE_EOF,
   OPCODE_EXPIRETIME,
@@ -61,13 +56,19 @@ import {
   OPCODE_FREQ,
   OPCODE_FUNCTION,
   OPCODE_FUNCTION_2,
+  OPCODE_HASH_TEMPLATE,
   OPCODE_IDLE,
   OPCODE_KEY_META,
+  OPCODE_KEY_NO_EVICT,
   OPCODE_MODULE_AUX,
+  OPCODE_RAM_LRU,
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
+  OPCODE_SLOT_NUMBER,
+  RDB_MODULE,
 } from "./layout";
+import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
 import {
   problem,
   PROBLEM_DATABASE,
@@ -75,10 +76,11 @@ import {
   PROBLEM_KEY_DUPLICATE,
   PROBLEM_KEY_META,
   PROBLEM_MEMORY,
-  PROBLEM_MODULE,
   PROBLEM_SHORT,
   PROBLEM_SLOT_IMPORT,
+  PROBLEM_TYPE,
   problemNote,
+  problemNoteAbout,
   problemReset,
 } from "./problem";
 
@@ -93,7 +95,7 @@ export const LOAD_AUX: u32 = 4;
 export const LOAD_FUNCTION: u32 = 5;
 /** A key that holds a collection of nothing, at `loadName…`, was passed over. */
 export const LOAD_EMPTY: u32 = 6;
-/** Data that a module keeps beside keys was passed over. */
+/** Data that a module keeps beside keys was passed over; `loadModuleType` names it. */
 export const LOAD_MODULE_AUX: u32 = 7;
 
 /** A document, which the host is to store: its text at `rdbText…`, its key at `loadName…`. */
@@ -108,6 +110,9 @@ export const LOAD_RECOUNTED: u32 = 10;
 /** A name longer than this is not kept room for. */
 const KEEP_BYTES: u32 = 65536;
 
+/** Bytes from here on are taken for opcodes, behind which there is no key to be named. */
+const OPCODE_MIN: u32 = 192;
+
 let db: u32 = 0;
 /** The file's database 0. */
 let firstDb: u32 = 0;
@@ -119,6 +124,7 @@ let windowStart: u32 = 0;
 let consumed: u32 = 0;
 let parts: u32 = 0;
 let partsLength: u32 = 0;
+let moduleType: u64 = 0;
 
 /** The key being read, or the name of an AUX field: what follows may overwrite where it stood. */
 let name: u32 = 0;
@@ -128,6 +134,10 @@ let nameLength: u32 = 0;
 let whenMs: i64 = -1;
 let idle: i64 = -1;
 let counter: i32 = -1;
+/** The key is exempt from eviction. */
+let isBlessed: bool = false;
+/** A class of the key's metadata that must not be dropped. */
+let requiredClass: i64 = NO_CLASS;
 
 /**
  * Before the first step. `replace`: a key that is there already is replaced,
@@ -189,9 +199,15 @@ export function loadPartsLength(): u32 {
   return partsLength;
 }
 
+/** The ID of the module's type of LOAD_MODULE_AUX. */
+export function loadModuleType(): u64 {
+  return moduleType;
+}
+
 /** Gives back what loading took. */
 export function loadEnd(): void {
   inputEnd();
+  templatesDrop();
   forgetConsumerTimes();
   free(name);
   name = 0;
@@ -220,22 +236,6 @@ function readName(): bool {
   return true;
 }
 
-/** Passes over what a module has written. */
-function passModule(): void {
-  readLength();
-  readLength();
-  readLength();
-  while (problem == 0) {
-    const opcode = readLength();
-    if (opcode == MODULE_END) return;
-    if (opcode == MODULE_SIGNED || opcode == MODULE_UNSIGNED) readLength();
-    else if (opcode == MODULE_FLOAT) readRaw(4);
-    else if (opcode == MODULE_DOUBLE) readRaw(8);
-    else if (opcode == MODULE_STRING) readString();
-    else problemNote(PROBLEM_MODULE);
-  }
-}
-
 /** Passes over a library: its name, engine, description if there is one, code. */
 function passParts(): void {
   readString();
@@ -249,14 +249,18 @@ function expiryMs(): i64 {
   return whenMs < 0 ? 0 : max<i64>(whenMs, 1);
 }
 
+/** Applies what stood before the key's type to its entry; false when out of memory. */
+function finishKey(entry: u32): bool {
+  setAccess(entry, idle, counter);
+  loadedCount++;
+  return !isBlessed || bless(db, name, nameLength) >= 0;
+}
+
 /** The host has stored the document of LOAD_DOCUMENT; false when out of memory. */
 export function loadedDocument(entry: u32): bool {
   const expiry = expiryMs();
   const expiring = expiry == 0 ? entry : setExpiry(db, entry, expiry);
-  if (expiring == 0) return false;
-  setAccess(expiring, idle, counter);
-  loadedCount++;
-  return true;
+  return expiring != 0 && finishKey(expiring);
 }
 
 const DEL: usize = memory.data<u8>([0x44, 0x45, 0x4c]);
@@ -270,9 +274,22 @@ function tellExpired(): void {
   effectEnd();
 }
 
+/** Refuses an unknown type or opcode, with the name of the key if one follows. */
+function refuseType(type: u32): u32 {
+  if ((type & 255) < OPCODE_MIN) readName();
+  problemReset();
+  problemNoteAbout(PROBLEM_TYPE, type);
+  return LOAD_BAD;
+}
+
 /** Puts the key into its database. */
 function readKey(type: u32): u32 {
+  if (typeOf(type) < 0 && type != RDB_MODULE) return refuseType(type);
   if (!readName()) return LOAD_BAD;
+  if (requiredClass != NO_CLASS) {
+    problemNoteAbout(PROBLEM_KEY_META, requiredClass);
+    return LOAD_BAD;
+  }
   if (coldOn) {
     // Whatever the key holds is fetched now, as that reads, too.
     const place = inputPause();
@@ -301,8 +318,7 @@ function readKey(type: u32): u32 {
     problemNote(PROBLEM_KEY_DUPLICATE);
     return LOAD_BAD;
   }
-  setAccess(entry, idle, counter);
-  loadedCount++;
+  if (!finishKey(entry)) problemNote(PROBLEM_MEMORY);
   return takeRecounted() ? LOAD_RECOUNTED : LOAD_MORE;
 }
 
@@ -322,6 +338,9 @@ function readRecord(): u32 {
   whenMs = -1;
   idle = -1;
   counter = -1;
+  isBlessed = false;
+  requiredClass = NO_CLASS;
+  nameLength = 0;
   while (problem == 0) {
     const opcode = numberFrom(isValkeyFile, readByte());
     switch (opcode) {
@@ -333,6 +352,10 @@ function readRecord(): u32 {
         break;
       case OPCODE_IDLE:
         idle = <i64>min<u64>(readLength(), i64.MAX_VALUE);
+        break;
+      case OPCODE_RAM_LRU:
+      case OPCODE_SLOT_NUMBER:
+        readLength();
         break;
       case OPCODE_FREQ:
         counter = <i32>readByte();
@@ -372,11 +395,17 @@ function readRecord(): u32 {
         partsLength = at - parts;
         return LOAD_FUNCTION_PARTS;
       case OPCODE_MODULE_AUX:
-        passModule();
+        moduleType = skipModuleAux();
         return LOAD_MODULE_AUX;
       case OPCODE_KEY_META:
-        problemNote(PROBLEM_KEY_META);
+        requiredClass = max<i64>(requiredClass, skipKeyMetadata());
         break;
+      case OPCODE_KEY_NO_EVICT:
+        isBlessed = true;
+        break;
+      case OPCODE_HASH_TEMPLATE:
+        readTemplate();
+        return LOAD_MORE;
       case VALKEY_SLOT_IMPORT:
         problemNote(PROBLEM_SLOT_IMPORT);
         break;

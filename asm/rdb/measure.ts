@@ -10,29 +10,35 @@
  *   (…) as often as a length in front says   ? another record, to which this belongs
  *   # a length that says how often […]   O 0, or 1 and a length   E an array's element
  *   M what a module has written, up to its end
+ *   T the ID of a hash template, whose number of fields says how often […]
  */
 import { SCORE_NAN } from "./decode_zset";
 import { isValkeyFile, numberFrom, VALKEY_HASH } from "./dialect";
+import { templateFieldCount } from "./hash_templates";
 import { at, inputBegin, passString, readByte, readLength, readRaw } from "./input";
 import {
   ELEMENT_DOUBLE,
   ELEMENT_INTEGER,
-  MODULE_DOUBLE,
-  MODULE_FLOAT,
-  MODULE_SIGNED,
-  MODULE_STRING,
-  MODULE_UNSIGNED,
   OPCODE_AUX,
   OPCODE_EXPIRETIME,
   OPCODE_EXPIRETIME_MS,
   OPCODE_FREQ,
   OPCODE_FUNCTION_2,
+  OPCODE_HASH_TEMPLATE,
   OPCODE_IDLE,
+  OPCODE_KEY_META,
+  OPCODE_KEY_NO_EVICT,
+  OPCODE_MODULE_AUX,
+  OPCODE_RAM_LRU,
+  OPCODE_SLOT_NUMBER,
   RDB_ARRAY,
+  RDB_BITMAP,
   RDB_HASH,
   RDB_HASH_LISTPACK,
   RDB_HASH_LISTPACK_EX,
   RDB_HASH_METADATA,
+  RDB_HASH_TEMPLATE_ARRAY_REF,
+  RDB_HASH_TEMPLATE_LISTPACK_REF,
   RDB_HASH_ZIPLIST,
   RDB_HASH_ZIPMAP,
   RDB_JSON,
@@ -45,6 +51,8 @@ import {
   RDB_SET_INTSET,
   RDB_SET_METADATA,
   RDB_SET_LISTPACK,
+  RDB_SET_LISTPACK_EX,
+  RDB_SET_TABLE_EX,
   RDB_STREAM,
   RDB_STREAM_2,
   RDB_STREAM_3,
@@ -56,6 +64,7 @@ import {
   RDB_ZSET_LISTPACK,
   RDB_ZSET_ZIPLIST,
 } from "./layout";
+import { skipModulePart } from "./module_data";
 import { problem, PROBLEM_SHORT, problemReset } from "./problem";
 
 const START = "?";
@@ -86,9 +95,19 @@ function patternOf(opcode: u32): string {
     case OPCODE_EXPIRETIME_MS:
       return "8?";
     case OPCODE_IDLE:
+    case OPCODE_RAM_LRU:
+    case OPCODE_SLOT_NUMBER:
       return "L?";
     case OPCODE_FREQ:
       return "1?";
+    case OPCODE_KEY_NO_EVICT:
+      return "?";
+    case OPCODE_KEY_META:
+      return "(4M)?";
+    case OPCODE_MODULE_AUX:
+      return "LM";
+    case OPCODE_HASH_TEMPLATE:
+      return "L(S)";
     case OPCODE_FUNCTION_2:
       return "S";
     case OPCODE_AUX:
@@ -102,6 +121,7 @@ function patternOf(opcode: u32): string {
     case RDB_HASH_ZIPMAP:
     case RDB_HASH_ZIPLIST:
     case RDB_HASH_LISTPACK:
+    case RDB_HASH_TEMPLATE_LISTPACK_REF:
       return "SS";
     case RDB_LIST:
     case RDB_SET:
@@ -119,7 +139,14 @@ function patternOf(opcode: u32): string {
     case RDB_SET_METADATA:
       return "S8(LSS)";
     case RDB_HASH_LISTPACK_EX:
+    case RDB_SET_LISTPACK_EX:
       return "S8S";
+    case RDB_SET_TABLE_EX:
+      return "S8(LS)";
+    case RDB_HASH_TEMPLATE_ARRAY_REF:
+      return "ST[S]";
+    case RDB_BITMAP:
+      return "SLS";
     case RDB_STREAM:
       return "S(SS)LLL(SLL(888L)(S8(88)))";
     case RDB_STREAM_2:
@@ -140,7 +167,7 @@ function patternOf(opcode: u32): string {
   return "";
 }
 
-/** The length that `#` has read. */
+/** The count that `#` or `T` has found. */
 let repetitions: u64 = 0;
 
 /** Passes over a repetition that happens not once. */
@@ -189,18 +216,6 @@ function passElement(): void {
   else passString();
 }
 
-/** Passes over a piece of what a module has written; true if that was its end. */
-function passWritten(): bool {
-  const opcode = readLength();
-  if (opcode == MODULE_STRING) passString();
-  else if (opcode == MODULE_FLOAT) readRaw(4);
-  else if (opcode == MODULE_DOUBLE) readRaw(8);
-  else if (opcode == MODULE_SIGNED || opcode == MODULE_UNSIGNED) readLength();
-  // Reading says what is wrong with anything else.
-  else return true;
-  return false;
-}
-
 /** Passes over what the pattern says next; leaves it there if there is a problem. */
 function step(): void {
   const symbol = pattern.charCodeAt(next);
@@ -218,10 +233,11 @@ function step(): void {
   else if (symbol == 0x4c) readLength();
   else if (symbol == 0x44) passScoreText();
   else if (symbol == 0x23) repetitions = readLength();
+  else if (symbol == 0x54) repetitions = templateFieldCount(readLength());
   else if (symbol == 0x4f) passOptional();
   else if (symbol == 0x45) passElement();
   else if (symbol == 0x4d) {
-    if (!passWritten()) return;
+    if (skipModulePart()) return;
   }
   else readRaw(symbol - 0x30);
   if (problem == 0) next++;

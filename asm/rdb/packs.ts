@@ -15,9 +15,10 @@
 import { alloc, free } from "../base/memory";
 import { siphash } from "../base/siphash";
 import {
+  elementBytes,
+  LP_HEADER_BYTES,
   lpAppend,
   lpAppendInt,
-
   lpCount,
   lpEquals,
   lpFind,
@@ -32,6 +33,9 @@ import {
 import { textLength, textPtr } from "./input";
 import { problem, PROBLEM_MEMORY, problemNote } from "./problem";
 
+/** An element of a listpack that is a long string: this byte, and a u32 length. */
+const STRING_32: u32 = 0xf0;
+const STRING_32_HEAD_BYTES: u32 = 5;
 const ZIPLIST_HEADER_BYTES: u32 = 10;
 const ZIPMAP_LONG: u32 = 254;
 const END: u32 = 0xff;
@@ -61,14 +65,61 @@ export function takeListpack(code: u32): u32 {
   if (problem != 0) return 0;
   verified++;
   // Checked in place; a length beyond the string is seen first.
-  if (!lpValidate(textPtr, textLength)) {
-    problemNote(code);
-    return 0;
-  }
+  if (!lpValidate(textPtr, textLength)) return takeWidened(code);
   const lp = alloc(textLength);
   if (lp == 0) problemNote(PROBLEM_MEMORY);
   else memory.copy(lp, textPtr, textLength);
   return lp;
+}
+
+/**
+ * Bytes of the length behind the long string at `p`, if that is one of those that Redis
+ * writes a byte shorter since 8.8 than we and older versions do; else 0. These are
+ * the lengths 2^14 - 1, 2^21 - 1 and 2^28 - 1: 0x7f and then 0xff, where we begin with
+ * 0 and 0xff.
+ */
+function shortBackBytes(p: u32, room: u32): u32 {
+  const length = STRING_32_HEAD_BYTES + load<u32>(p, 1);
+  for (let bytes: u32 = 2; bytes <= 4; bytes++) {
+    if (length != (1 << 7 * bytes) - 1) continue;
+    return length + bytes <= room && load<u8>(p + length) == 0x7f ? bytes : 0;
+  }
+  return 0;
+}
+
+/** `takeListpack` of a string that is no listpack unless such lengths are widened. */
+function takeWidened(code: u32): u32 {
+  if (textLength <= LP_HEADER_BYTES || load<u32>(textPtr) != textLength) {
+    return refuse(0, code);
+  }
+  // Only elements of more than 16 KiB grow.
+  const lp = alloc(textLength + (textLength >> 14));
+  if (lp == 0) return refuse(0, PROBLEM_MEMORY);
+  memory.copy(lp, textPtr, LP_HEADER_BYTES);
+  const last = textPtr + textLength - 1;
+  let to = lp + LP_HEADER_BYTES;
+  for (let p = textPtr + LP_HEADER_BYTES; p < last;) {
+    const room = last - p;
+    const isLong = <u32>load<u8>(p) == STRING_32;
+    if (isLong && (room < STRING_32_HEAD_BYTES || load<u32>(p, 1) > room)) {
+      return refuse(lp, code);
+    }
+    const back = isLong ? shortBackBytes(p, room) : 0;
+    const bytes = elementBytes(p) - (back == 0 ? 0 : 1);
+    if (bytes > room) return refuse(lp, code);
+    const kept = bytes - back;
+    memory.copy(to, p, kept);
+    to += kept;
+    if (back != 0) {
+      store<u16>(to, 0xff00);
+      memory.copy(to + 2, p + kept + 1, back - 1);
+      to += back + 1;
+    }
+    p += bytes;
+  }
+  store<u8>(to, load<u8>(last));
+  store<u32>(lp, to + 1 - lp);
+  return lpValidate(lp, to + 1 - lp) ? lp : refuse(lp, code);
 }
 
 /** Frees a listpack that cannot be used, and says why; returns 0. */

@@ -2,6 +2,8 @@
  * Reading payloads of RESTORE. They are a type and a value as RDB, then
  *
  *   u16 version of RDB, u64 CRC-64 of all that stands before it, low bytes first
+ *
+ * A checksum of 0 is none, as in a file: Redis writes such when it migrates slots.
  */
 import { crc64 } from "../base/crc64";
 import { accessNew, setAccess } from "../keyspace/clock";
@@ -11,10 +13,28 @@ import { decodedDrop, decodedIsDocument, decodeValue } from "./decode";
 import { decodedStore } from "./decode_store";
 import { inputBegin, inputEnd, readByte } from "./input";
 import { numberFrom } from "./dialect";
-import { RDB_VERSION_MAX, RDB_VERSION_VALKEY } from "./layout";
-import { problemReset } from "./problem";
+import { isTemplateReference } from "./hash_templates";
+import {
+  OPCODE_KEY_META,
+  RDB_VERSION_MAX,
+  RDB_VERSION_VALKEY,
+  RDB_VERSION_VALKEY_MAX,
+} from "./layout";
+import { NO_CLASS, skipKeyMetadata } from "./module_data";
+import {
+  problem,
+  PROBLEM_KEY_META,
+  PROBLEM_TEMPLATE,
+  problemNote,
+  problemNoteAbout,
+  problemReset,
+} from "./problem";
 
 const FOOTER_BYTES: u32 = 10;
+
+function isValkeyVersion(version: u32): bool {
+  return version >= RDB_VERSION_VALKEY && version <= RDB_VERSION_VALKEY_MAX;
+}
 
 /** Whether a payload's version is one we know and, if wanted, its checksum right. */
 export function payloadIsSound(
@@ -25,8 +45,9 @@ export function payloadIsSound(
   if (length < FOOTER_BYTES) return false;
   const footer = ptr + length - FOOTER_BYTES;
   const version = <u32>load<u16>(footer);
-  if (version > RDB_VERSION_MAX && version != RDB_VERSION_VALKEY) return false;
-  return !checksum || crc64(0, ptr, length - 8) == load<u64>(footer, 2);
+  if (version > RDB_VERSION_MAX && !isValkeyVersion(version)) return false;
+  const stated = load<u64>(footer, 2);
+  return !checksum || stated == 0 || crc64(0, ptr, length - 8) == stated;
 }
 
 /**
@@ -37,10 +58,20 @@ export function payloadIsSound(
 export function restoreDecode(ptr: u32, length: u32): bool {
   problemReset();
   const bytes = length - FOOTER_BYTES;
-  const isValkey = <u32>load<u16>(ptr + bytes) == RDB_VERSION_VALKEY;
+  const isValkey = isValkeyVersion(<u32>load<u16>(ptr + bytes));
   inputBegin(ptr, bytes);
-  if (decodeValue(numberFrom(isValkey, readByte()))) return true;
-  decodedDrop();
+  let type = numberFrom(isValkey, readByte());
+  if (type == OPCODE_KEY_META) {
+    const required = skipKeyMetadata();
+    if (required != NO_CLASS) problemNoteAbout(PROBLEM_KEY_META, required);
+    type = readByte();
+  }
+  // The templates of a file that is being loaded meanwhile are not the payload's.
+  if (isTemplateReference(type)) problemNote(PROBLEM_TEMPLATE);
+  if (problem == 0) {
+    if (decodeValue(type)) return true;
+    decodedDrop();
+  }
   inputEnd();
   return false;
 }

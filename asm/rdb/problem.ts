@@ -50,8 +50,13 @@ export const PROBLEM_KEY_META: u32 = 41;
 export const PROBLEM_SLOT_IMPORT: u32 = 42;
 export const PROBLEM_ARRAY: u32 = 43;
 export const PROBLEM_VECTORS: u32 = 44;
+export const PROBLEM_TEMPLATE: u32 = 45;
+export const PROBLEM_BITMAP: u32 = 46;
+export const PROBLEM_BITMAP_LENGTH: u32 = 47;
+export const PROBLEM_MEMBER_EXPIRY: u32 = 48;
 
 export let problem: u32 = 0;
+let subject: u64 = 0;
 
 export function problemReset(): void {
   problem = 0;
@@ -60,6 +65,20 @@ export function problemReset(): void {
 /** Notes a problem, unless there is one already. */
 export function problemNote(code: u32): void {
   if (problem == 0) problem = code;
+}
+
+/**
+ * `problemNote` of data that we do not support, with the number that names it: a
+ * type or opcode (dialect.ts), the ID of a module's type, a class of key metadata.
+ */
+export function problemNoteAbout(code: u32, number: u64): void {
+  if (problem == 0) subject = number;
+  problemNote(code);
+}
+
+/** For the host: the number that `problemNoteAbout` was given. */
+export function rdbProblemSubject(): u64 {
+  return subject;
 }
 
 /** For the host: what was to be a document's text is no JSON. */

@@ -18,6 +18,9 @@ import { putConsumerTimes } from "./consumer_times";
 import { encodeLasting, encodeValue, rdbTypeOf } from "./encode";
 import { encodeStream } from "./encode_stream";
 import {
+  MODULE_END,
+  MODULE_JSON_TEXT,
+  MODULE_STRING,
   OPCODE_EXPIRETIME_MS,
   OPCODE_FREQ,
   OPCODE_IDLE,
@@ -25,6 +28,7 @@ import {
   RDB_HASH,
   RDB_HASH_LISTPACK_EX,
   RDB_JSON,
+  RDB_MODULE_2,
   RDB_STREAM_2,
   RDB_STREAM_5,
   RDB_STRING,
@@ -107,9 +111,26 @@ export function keyHead(
   putString(key, keyLength);
 }
 
+/** `json-export-format redisjson`: every reader gets documents as RedisJSON's values. */
+let exportsModuleDocuments: bool = false;
+
+export function rdbExportModuleDocuments(value: bool): void {
+  exportsModuleDocuments = value;
+}
+
 /** The type that a document is written as. */
 export function documentType(form: u32): u32 {
+  if (exportsModuleDocuments) return RDB_MODULE_2;
   return form == FORM_AIKV ? RDB_JSON : RDB_STRING;
+}
+
+/** Writes the text of a document as the value of the type that `documentType` has given. */
+export function putDocument(text: u32, length: u32): void {
+  if (!exportsModuleDocuments) return putString(text, length);
+  putLength(MODULE_JSON_TEXT);
+  putLength(MODULE_STRING);
+  putString(text, length);
+  putLength(MODULE_END);
 }
 
 /** The type that an entry is written as: an older one if the reader does not know its own. */
@@ -152,5 +173,5 @@ export function recordDocument(waiting: u32, text: u32, length: u32): void {
     documentKey(waiting),
     documentKeyLength(waiting),
   );
-  putString(text, length);
+  putDocument(text, length);
 }

@@ -42,6 +42,7 @@ import {
   FORM_REDIS_7_0,
   FORM_REDIS_8_8,
   keyHead,
+  putDocument,
 } from "./record";
 
 /** Where the records begin: behind what a snapshot under way has pending. */
@@ -104,8 +105,10 @@ export function storedRecord(
   keyHead(access, whenMs, accessed, typeThere, key, keyLength);
   if (type == RDB_STRING && flags >> 4 == ENCODING_INT) {
     putInteger(load<i64>(value + head));
-  } else if (type == RDB_STRING || type == RDB_JSON) {
+  } else if (type == RDB_STRING) {
     putString(value + head, valueLength - head);
+  } else if (type == RDB_JSON) {
+    putDocument(value + head, valueLength - head);
   } else if (lasting) {
     problemReset();
     inputBegin(value + head + 8, valueLength - head - 8);

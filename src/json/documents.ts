@@ -10,9 +10,10 @@
 
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
+import { parseCbor } from "./cbor.ts";
 import { JsonDocument, JsonEdit } from "./document.ts";
 import { DOCUMENT_DEPTH_MAX, TEXT_DEPTH_MAX } from "./limits.ts";
-import { parseJson } from "./parse.ts";
+import { parseJson, parseJsonPrefix, type ParseLimits } from "./parse.ts";
 import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
 import { DOCUMENT_BYTES, valueBytes } from "./size.ts";
@@ -21,6 +22,9 @@ import { JsonWork } from "./work.ts";
 
 /** Memory a command may take besides that of documents, as a share of theirs. */
 const WORK_SHARE = 0.25;
+
+/** Encodings in which a whole document is stored. */
+export type DocumentEncoding = "json" | "cbor";
 
 /** See the top of the file. */
 export class JsonDocuments {
@@ -150,18 +154,25 @@ export class JsonDocuments {
    * @throws JsonSyntaxError, OutOfMemory
    */
   parse(bytes: Uint8Array, otherBytes = 0): JsonValue {
-    return this.#parse(bytes, TEXT_DEPTH_MAX, otherBytes);
+    return this.#parse(parseJson, bytes, TEXT_DEPTH_MAX, otherBytes);
   }
 
-  /** A text that this server wrote, which may be deeper. */
-  parseOwn(bytes: Uint8Array, otherBytes = 0): JsonValue {
-    return this.#parse(bytes, DOCUMENT_DEPTH_MAX, otherBytes);
+  /**
+   * A text in a log or from a master. It may be deeper than a client's, and text behind
+   * the value is ignored, as RedisJSON 2 did when it accepted the command.
+   */
+  parseReplayed(bytes: Uint8Array, otherBytes = 0): JsonValue {
+    return this.#parse(parseJsonPrefix, bytes, DOCUMENT_DEPTH_MAX, otherBytes);
   }
 
-  /** As `parseOwn`; undefined if it is no JSON. @throws OutOfMemory */
-  tryParseOwn(bytes: Uint8Array): JsonValue | undefined {
+  /** A stored document; undefined if the bytes are none. @throws OutOfMemory */
+  tryParseOwn(
+    bytes: Uint8Array,
+    encoding: DocumentEncoding = "json",
+  ): JsonValue | undefined {
+    const parse = encoding === "json" ? parseJson : parseCbor;
     try {
-      return this.parseOwn(bytes);
+      return this.#parse(parse, bytes, DOCUMENT_DEPTH_MAX, 0);
     } catch (error) {
       if (error instanceof JsonSyntaxError) return undefined;
       throw error;
@@ -169,12 +180,13 @@ export class JsonDocuments {
   }
 
   #parse(
+    parse: (bytes: Uint8Array, limits: ParseLimits) => JsonValue,
     bytes: Uint8Array,
     depthMax: number,
     otherBytes: number,
   ): JsonValue {
     const bytesMax = Math.max(0, this.#room - otherBytes);
-    return orOutOfMemory(() => parseJson(bytes, { depthMax, bytesMax }));
+    return orOutOfMemory(() => parse(bytes, { depthMax, bytesMax }));
   }
 
   /** The document of an entry of type TYPE_JSON. */
@@ -204,7 +216,7 @@ export class JsonDocuments {
   }
 
   /**
-   * `store` of a text that this server wrote; undefined if it is none.
+   * `store` of a stored document; undefined if it is none.
    * @throws OutOfMemory
    */
   storeText(
@@ -212,8 +224,9 @@ export class JsonDocuments {
     keyPtr: number,
     keyLength: number,
     text: Uint8Array,
+    encoding?: DocumentEncoding,
   ): number | undefined {
-    const root = this.tryParseOwn(text);
+    const root = this.tryParseOwn(text, encoding);
     return root === undefined
       ? undefined
       : this.store(db, keyPtr, keyLength, root);

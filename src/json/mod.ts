@@ -7,6 +7,7 @@ export {
   type JsonLocation,
 } from "./document.ts";
 export { JsonDocuments } from "./documents.ts";
+export { FLOAT_FORMATS, roundArrays, type Rounding } from "./float_formats.ts";
 export {
   calculate,
   formatNumber,

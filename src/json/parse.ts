@@ -41,11 +41,11 @@ const NINE = 0x39;
 const END = -1;
 
 /** Least heap an element, a key and a value with a header may take. */
-const ELEMENT_BYTES = 16;
+export const ELEMENT_BYTES = 16;
 /** An escaped character may be two of many bytes each. */
 const ESCAPE_BYTES = 2;
-const KEY_BYTES = 96;
-const CONTAINER_BYTES = 160;
+export const KEY_BYTES = 96;
+export const CONTAINER_BYTES = 160;
 
 /** Longest string that is put together here: a call of the decoder costs as much as 200 bytes. */
 const SHORT_STRING_BYTES_MAX = 192;
@@ -84,6 +84,14 @@ export function parseJson(
   limits: ParseLimits = { depthMax: TEXT_DEPTH_MAX, bytesMax: Infinity },
 ): JsonValue {
   return new Parser(bytes, limits).parse();
+}
+
+/** `parseJson` of the value that a text begins with. */
+export function parseJsonPrefix(
+  bytes: Uint8Array,
+  limits: ParseLimits,
+): JsonValue {
+  return new Parser(bytes, limits).parsePrefix();
 }
 
 /** Text whose UTF-8 the bytes are. @throws JsonSyntaxError */
@@ -125,8 +133,12 @@ class Parser {
     this.#bytesLeft = limits.bytesMax;
   }
 
+  parsePrefix(): JsonValue {
+    return this.#value("EOF while parsing a value");
+  }
+
   parse(): JsonValue {
-    const value = this.#value("EOF while parsing a value");
+    const value = this.parsePrefix();
     if (this.#peek() !== END) throw this.#unexpected("trailing characters");
     return value;
   }

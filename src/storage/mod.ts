@@ -41,7 +41,7 @@ export type { RdbFileOptions } from "./rdb/file.ts";
 export { fileSource, RdbError, RdbLoad } from "./rdb/load.ts";
 export { noData } from "./rdb/no_data.ts";
 export type { RdbLoadOptions, RdbSource } from "./rdb/load.ts";
-export { PROBLEM_MEMORY, problemText } from "./rdb/problems.ts";
+export { lastProblemText, PROBLEM_MEMORY } from "./rdb/problems.ts";
 export { BackgroundSave, writeNow } from "./rdb/save.ts";
 export type { SaveParts, SnapshotFile, SnapshotOutput } from "./rdb/save.ts";
 export {

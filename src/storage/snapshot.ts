@@ -98,7 +98,7 @@ export function findUnfitKey(
     if (x.vectorSetTotal() > 0) return new UnfitKey(0, "", "vectorset");
   }
   for (let db = 0; db < databases; db++) {
-    // Members of sets expire since Redis 8.12, whose form is not known here.
+    // Members of sets expire since Redis 8.12, whose form is not written here.
     const entry = form === "redis-7.0"
       ? x.fieldExpiresAny(db)
       : x.memberExpiresAny(db);
@@ -117,14 +117,15 @@ export interface Documents {
   /** Writes those that the snapshot waits for, which is broken if that cannot be. */
   settle(): void;
   /**
-   * The key holds the document of a text, whatever it held before. Returns its
-   * entry, or undefined if the text is none. Throws `OutOfMemory`.
+   * The key holds the document of a text, or of CBOR, whatever it held before. Returns
+   * its entry, or undefined if the bytes are none. Throws `OutOfMemory`.
    */
   storeText(
     db: number,
     keyPtr: number,
     keyLength: number,
     text: Uint8Array,
+    encoding?: "json" | "cbor",
   ): number | undefined;
 }
 

@@ -84,10 +84,10 @@ export function valueAt(
   index: number,
   otherBytes = 0,
 ): JsonValue {
-  const { json, persistence } = call.services;
+  const { json } = call.services;
   const bytes = call.core.view(call.argPtr(index), call.argLength(index));
-  return persistence.isLoading
-    ? json.parseOwn(bytes, otherBytes)
+  return call.isReplay
+    ? json.parseReplayed(bytes, otherBytes)
     : json.parse(bytes, otherBytes);
 }
 

@@ -1,5 +1,6 @@
 /** Values as bytes: DUMP and RESTORE. */
 
+import { toText } from "../../base/byte_string.ts";
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
@@ -14,6 +15,9 @@ import {
   string,
   token,
 } from "../spec.ts";
+
+/** Bytes of a key that the log shows when its payload is refused. */
+const LOGGED_KEY_BYTES_MAX = 128;
 
 /** `DUMP` */
 export const dump: CommandSpec = {
@@ -223,8 +227,10 @@ function decodeOrReply(call: Call): Decoded | undefined {
   }
   const problem = services.persistence.problemOfCore();
   if (problem === undefined) throw new OutOfMemory();
+  const keyLength = Math.min(call.argLength(1), LOGGED_KEY_BYTES_MAX);
+  const name = toText(call.core.text(call.argPtr(1), keyLength));
   services.log.commands.warning(
-    `Internal error in RDB reading of RESTORE: ${problem}`,
+    `Internal error in RDB reading of RESTORE: ${problem} (key '${name}')`,
   );
   call.reply.error("ERR Bad data format");
   return undefined;
@@ -235,7 +241,8 @@ function parse(call: Call): Decoded | undefined {
   const { core, services, x } = call;
   try {
     const text = core.view(x.rdbText(), x.rdbTextLength());
-    const root = services.json.tryParseOwn(text);
+    const encoding = x.decodedIsCbor() === 0 ? "json" : "cbor";
+    const root = services.json.tryParseOwn(text, encoding);
     if (root !== undefined) return { root };
     x.documentRefuse();
     return undefined;

@@ -20,8 +20,8 @@ import {
   type CommandOutput,
   findUnfitKey,
   type FrameOptions,
+  lastProblemText,
   PROBLEM_MEMORY,
-  problemText,
   RdbFile,
   type RdbFileOptions,
   type RdbForm,
@@ -181,8 +181,9 @@ export class ServerPersistence implements Persistence, BaseWriter {
   }
 
   problemOfCore(): string | undefined {
-    const code = this.#parts.core.x.rdbProblem();
-    return code === PROBLEM_MEMORY ? undefined : problemText(code);
+    const { core } = this.#parts;
+    const isMemory = core.x.rdbProblem() === PROBLEM_MEMORY;
+    return isMemory ? undefined : lastProblemText(core);
   }
 
   writeRefusal(): string | undefined {

@@ -192,15 +192,20 @@ export class RdbLoading {
       );
       return;
     }
-    const { message, offset, key } = error;
+    const { message, offset } = error;
     log.storage.warning(
       `Internal error in RDB reading offset ${offset} -> ${message}`,
     );
     log.storage.warning("--- RDB ERROR DETECTED ---");
     log.storage.warning(`[offset ${offset}] ${message}`);
-    if (key !== undefined) {
-      log.storage.warning(`[additional info] Reading key '${toText(key)}'`);
-    }
+    this.#logKey(error);
+  }
+
+  #logKey({ key }: RdbError): void {
+    if (key === undefined) return;
+    this.#parts.log.storage.warning(
+      `[additional info] Reading key '${toText(key)}'`,
+    );
   }
 
   /**
@@ -334,6 +339,7 @@ export class RdbLoading {
         log.storage.warning(
           `Internal error in RDB reading at offset ${error.offset}`,
         );
+        this.#logKey(error);
       }
       throw error;
     } finally {

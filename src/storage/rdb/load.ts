@@ -4,6 +4,7 @@
  */
 
 import type { Files } from "../../base/interfaces.ts";
+import { moduleTypeName } from "../../base/rdb_names.ts";
 import {
   type Core,
   LOAD_AUX,
@@ -19,11 +20,12 @@ import {
   LOAD_RECOUNTED,
   RDB_VERSION_MAX,
   RDB_VERSION_VALKEY,
+  RDB_VERSION_VALKEY_MAX,
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Documents } from "../snapshot.ts";
 import type { ReplicationPosition } from "./bytes.ts";
-import { PROBLEM_MEMORY, problemText } from "./problems.ts";
+import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
 
 /** Bytes read at a time; a value that is larger makes the window larger. */
@@ -233,8 +235,8 @@ export class RdbLoad {
     const { x } = core;
     const name = core.text(x.loadName(), x.loadNameLength());
     if (result === LOAD_BAD) {
-      const problem = problemText(x.rdbProblem());
-      throw new RdbError(problem, this.#offset, name);
+      const key = name === "" ? undefined : name;
+      throw new RdbError(lastProblemText(core), this.#offset, key);
     }
     if (result === LOAD_DOCUMENT) this.#storeDocument(name);
     else if (result === LOAD_AUX) {
@@ -255,9 +257,10 @@ export class RdbLoad {
         `The stream ${name} has not the length that the RDB file says: its entries have been counted anew`,
       );
     } else if (result === LOAD_MODULE_AUX) {
+      const type = moduleTypeName(x.loadModuleType());
       this.#options.log(
         "warning",
-        "The RDB file contains AUX module data, which was passed over",
+        `The RDB file contains AUX module data of the type '${type}', which was skipped`,
       );
     }
   }
@@ -276,6 +279,7 @@ export class RdbLoad {
         x.loadName(),
         x.loadNameLength(),
         this.#core.view(x.rdbText(), x.rdbTextLength()),
+        x.decodedIsCbor() === 0 ? "json" : "cbor",
       );
       if (entry === undefined) {
         x.documentRefuse();
@@ -325,7 +329,7 @@ export class RdbLoad {
     const { isValkey } = magic;
     const version = Number(magic.version);
     const isKnown = isValkey
-      ? version === RDB_VERSION_VALKEY
+      ? version >= RDB_VERSION_VALKEY && version <= RDB_VERSION_VALKEY_MAX
       : version >= 1 && version <= RDB_VERSION_MAX;
     if (!isKnown) {
       throw this.#error(`Can't handle RDB format version ${magic.version}`);

@@ -1,5 +1,17 @@
 /** Texts for the core's problems with RDB bytes, in Redis's words where it has any. */
 
+import {
+  keyMetadataText,
+  moduleValueText,
+  unknownTypeText,
+} from "../../base/rdb_names.ts";
+import {
+  type Core,
+  PROBLEM_KEY_META,
+  PROBLEM_MODULE_VALUE,
+  PROBLEM_TYPE,
+} from "../../core/mod.ts";
+
 /** By the numbers of asm/rdb/problem.ts. */
 const TEXTS: readonly string[] = [
   "No problem",
@@ -47,6 +59,10 @@ const TEXTS: readonly string[] = [
   "Slots that Valkey was importing, of which not all keys are there: save again once it has them",
   "Array integrity check failed.",
   "Vector set integrity check failed.",
+  "Hash template integrity check failed.",
+  "Bitmap integrity check failed.",
+  "A bitmap of more than 512 MiB, which AiKv cannot hold as a string",
+  "Invalid expiry of a set member",
 ];
 
 /** The core's problem that is none of the bytes'. */
@@ -55,4 +71,15 @@ export { PROBLEM_MEMORY } from "../../core/mod.ts";
 /** The text for a problem of the core's. */
 export function problemText(code: number): string {
   return TEXTS[code] || `Unknown problem ${code}`;
+}
+
+/** The text for the problem that the core met last; it names what is not supported. */
+export function lastProblemText({ x }: Core): string {
+  const code = x.rdbProblem();
+  const subject = BigInt.asUintN(64, x.rdbProblemSubject());
+  if (code === PROBLEM_MODULE_VALUE) return moduleValueText(subject);
+  if (code === PROBLEM_KEY_META) return keyMetadataText(subject);
+  if (code !== PROBLEM_TYPE) return problemText(code);
+  // Valkey's own numbers are 256 more than in the data (asm/rdb/dialect.ts).
+  return unknownTypeText(Number(subject & 255n), subject > 255n);
 }

@@ -153,7 +153,7 @@ Deno.test("values that would nest too deep are refused, wherever they are put", 
   assert.equal(after, before);
   // What this server wrote, it can read, whatever the limit on clients' texts.
   assert.equal(
-    JSON.stringify(space.json.parseOwn(new TextEncoder().encode(after))),
+    JSON.stringify(space.json.tryParseOwn(new TextEncoder().encode(after))),
     after,
   );
 });

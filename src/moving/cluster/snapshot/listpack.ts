@@ -44,14 +44,16 @@ export function* listpackElements(pack: Uint8Array): Generator<Uint8Array> {
       element = number(9, view.getBigInt64(at + 1, true));
     } else throw new RdbProblem("a listpack is damaged");
     yield element;
-    at += bytes! + lengthBytes(bytes!);
+    at += bytes!;
+    at += lengthBytes(bytes!, pack[at]);
   }
 }
 
-/** Bytes of the length behind an element, seven bits a byte. */
-function lengthBytes(length: number): number {
-  if (length < 1 << 7) return 1;
-  if (length < (1 << 14) - 1) return 2;
-  if (length < (1 << 21) - 1) return 3;
-  return length < (1 << 28) - 1 ? 4 : 5;
+/**
+ * Bytes of the length behind an element, seven bits a byte. Before Redis 8.8, a length
+ * that just fills two or more bytes has a zero in front.
+ */
+function lengthBytes(length: number, first: number): number {
+  const bytes = Math.ceil((32 - Math.clz32(length)) / 7);
+  return first === 0 ? bytes + 1 : bytes;
 }

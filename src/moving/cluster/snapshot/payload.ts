@@ -12,6 +12,9 @@ export const RDB_ARRAY = 28;
 export const RDB_DOCUMENT = 128;
 /** AiKv's, too: a set of which members expire. */
 export const RDB_TIMED_SET = 129;
+/** Types from here on are Valkey's own in its snapshots, and in payloads of its version. */
+export const VALKEY_TYPE_MIN = 22;
+const VALKEY_VERSION = 80;
 const CHECKSUM_BYTES = 8;
 export const FOOTER_BYTES = 2 + CHECKSUM_BYTES;
 /** Halves of the reflected polynomial 0x95ac9329ac4bc9b5. */
@@ -40,21 +43,21 @@ for (let byte = 0; byte < 256; byte++) {
  * Version of RDB since which there is a type: a server refuses payloads of a later
  * one than its own, whatever they hold.
  */
-function versionOf(type: number): number {
+function versionOf(type: number, isValkey: boolean): number {
+  if (isValkey && type >= VALKEY_TYPE_MIN) return VALKEY_VERSION;
   if (type < 20 || type >= RDB_DOCUMENT) return 10;
   return VERSIONS[type] ?? 12;
 }
 
 const VERSIONS: Readonly<Record<number, number>> = {
   ...{ 20: 11, 21: 11, 26: 13, 27: 14, [RDB_ARRAY]: 14 },
-  // Valkey's.
-  22: 80,
+  ...{ 29: 15, 31: 15, 33: 16, 34: 17, 35: 17 },
 };
 
 /** Writes the last bytes of a payload that has room for them. */
-export function finishPayload(payload: Uint8Array): void {
+export function finishPayload(payload: Uint8Array, isValkey = false): void {
   const end = payload.length - CHECKSUM_BYTES;
-  payload[end - 2] = versionOf(payload[0]);
+  payload[end - 2] = versionOf(payload[0], isValkey);
   payload[end - 1] = 0;
   let high = 0;
   let low = 0;

@@ -9,7 +9,13 @@
  * asm/rdb/measure.ts has the same for a server.
  */
 
-import { RDB_ARRAY, RDB_DOCUMENT, RDB_TIMED_SET } from "./payload.ts";
+import { unknownTypeText } from "../../../base/rdb_names.ts";
+import {
+  RDB_ARRAY,
+  RDB_DOCUMENT,
+  RDB_TIMED_SET,
+  VALKEY_TYPE_MIN,
+} from "./payload.ts";
 import { type RdbInput, RdbProblem } from "./rdb_input.ts";
 
 const PATTERNS: Readonly<Record<number, string>> = {
@@ -34,29 +40,42 @@ const PATTERNS: Readonly<Record<number, string>> = {
   19: "(SS)LLLLLLLL(SLLL(888L)(S8(88)))",
   20: "S",
   21: "(SS)LLLLLLLL(SLLL(888L)(S88(88)))",
-  // Valkey's; to Redis the number means nothing that it still writes.
-  22: "(SS8)",
+  22: "(LSS)",
+  23: "S",
   24: "8(LSS)",
   25: "8S",
   26: "(SS)LLLLLLLL(SLLL(888L)(S88(88)))LL(S(SLL))LL",
   27: "(SS)LLLLLLLL(SLLL(888L)(S88(88))(88))LL(S(SLL))LL",
   [RDB_ARRAY]: "#O[LE]",
+  // 29 to 32 are hashes with templates (hash_templates.ts).
+  33: "LS",
+  34: "8S",
+  35: "8(LS)",
   [RDB_DOCUMENT]: "S",
   [RDB_TIMED_SET]: "8(LSS)",
 };
+const VALKEY_PATTERNS: Readonly<Record<number, string>> = { 22: "(SS8)" };
 /** Lengths of scores as text from here on stand for a score themselves. */
 const SCORE_NAN = 253;
 /** Kinds of elements of arrays that are 8 bytes: integers and doubles. */
 const NUMBERS = [1, 2];
 const ZERO = 0x30;
 
-/** Passes over a value of a type. */
-export function skipValue(input: RdbInput, type: number): void {
-  const pattern = PATTERNS[type];
-  if (pattern === undefined) {
-    throw new RdbProblem(`values of type ${type} are unknown`);
-  }
+/** Passes over a value of a type, in a snapshot of Redis or of Valkey. */
+export function skipValue(
+  input: RdbInput,
+  type: number,
+  isValkey: boolean,
+): void {
+  const isOwn = isValkey && type >= VALKEY_TYPE_MIN;
+  const pattern = (isOwn ? VALKEY_PATTERNS : PATTERNS)[type];
+  if (pattern === undefined) throw new RdbProblem(unknownTypeText(type, isOwn));
   skipPattern(input, pattern, 0);
+}
+
+/** Skips the parts that a module has written, up to their end. */
+export function skipModuleParts(input: RdbInput): void {
+  while (skipPart(input, input.length()));
 }
 
 /** Passes over what a pattern says from a place on, to its end or a closing bracket. */
@@ -96,7 +115,7 @@ function skipPattern(input: RdbInput, pattern: string, start: number): void {
         else input.skipString();
         break;
       case "M":
-        while (skipPart(input, input.length()));
+        skipModuleParts(input);
         break;
       default:
         input.skip(symbol.charCodeAt(0) - ZERO);

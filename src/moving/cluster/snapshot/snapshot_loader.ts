@@ -72,6 +72,11 @@ export class SnapshotLoader {
           ? [["PEXPIREAT", name, expiry]]
           : [],
       ];
-    if (!writes.load({ slot, id }, ...commands)) doubts.addKey(slot, id);
+    const blessing = key.isBlessed && key.isLast
+      ? [["BLESS", "SET", name, "NO-EVICT"]]
+      : [];
+    if (!writes.load({ slot, id }, ...commands, ...blessing)) {
+      doubts.addKey(slot, id);
+    }
   }
 }

@@ -3,9 +3,16 @@
  * the payload by which RESTORE makes it, or as several commands if it is large.
  */
 
+import { fromBytes, toText } from "../../../base/byte_string.ts";
+import {
+  keyMetadataText,
+  OPCODE_MIN,
+  unknownTypeText,
+} from "../../../base/rdb_names.ts";
+import { HashTemplates } from "./hash_templates.ts";
 import { finishPayload, FOOTER_BYTES } from "./payload.ts";
 import { RdbInput, RdbProblem, Short } from "./rdb_input.ts";
-import { skipValue } from "./rdb_values.ts";
+import { skipModuleParts, skipValue } from "./rdb_values.ts";
 import { ValuePieces } from "./value_pieces.ts";
 
 const MAGIC = /^(REDIS\d{4}|VALKEY\d{3})$/;
@@ -14,8 +21,19 @@ const CHECKSUM_BYTES = 8;
 const BUFFER_BYTES = 4 * 1024 * 1024;
 const WHOLE_BYTES_MAX = 16 * 1024 * 1024;
 
+/** Flag of a class of key metadata: a server without the module may drop it. */
+const CLASS_IS_OPTIONAL = 1;
+
+/** Hints of Redis Enterprise. */
+const RAM_LRU = 107;
+const SLOT_NUMBER = 121;
+/** These three are Redis's; Valkey has other opcodes of the same numbers. */
+const NO_EVICT = 241;
+const HASH_TEMPLATE = 242;
+const KEY_METADATA = 243;
 const SLOT_INFO = 244;
 const FUNCTION = 245;
+const MODULE_AUX = 247;
 const IDLE = 248;
 const FREQUENCY = 249;
 const AUX = 250;
@@ -33,6 +51,8 @@ export interface SnapshotKey {
   readonly expiryMs: number | undefined;
   /** Options of RESTORE that tell how much the key is used. */
   readonly usage: readonly string[];
+  /** It is exempt from eviction (BLESS). */
+  readonly isBlessed: boolean;
   /** Its value, or the next command that adds to it. */
   readonly payload: Uint8Array | undefined;
   readonly command: readonly (string | Uint8Array)[] | undefined;
@@ -42,7 +62,10 @@ export interface SnapshotKey {
 }
 
 /** Facts about a key that stand before its value. */
-type KeyHead = Pick<SnapshotKey, "db" | "name" | "expiryMs" | "usage">;
+type KeyHead = Pick<
+  SnapshotKey,
+  "db" | "name" | "expiryMs" | "usage" | "isBlessed"
+>;
 
 /** See the top of the file. Throws `RdbProblem`. */
 export class SnapshotReader {
@@ -51,7 +74,9 @@ export class SnapshotReader {
   /** Less than that is not worth another look at an unfinished record. */
   #needed = MAGIC_BYTES;
   #hasBegun = false;
+  #isValkey = false;
   #db = 0;
+  readonly #templates = new HashTemplates();
   #payload = new Uint8Array(1024);
   /** The large value that is being read, and its key. */
   #pieces: ValuePieces | undefined = undefined;
@@ -123,6 +148,7 @@ export class SnapshotReader {
     );
     if (!MAGIC.test(magic)) throw new RdbProblem("this is no snapshot");
     this.#hasBegun = true;
+    this.#isValkey = magic.startsWith("VALKEY");
   }
 
   /** Reads a record; undefined if it is not a key. */
@@ -130,9 +156,31 @@ export class SnapshotReader {
     const input = this.#input;
     let expiryMs: number | undefined = undefined;
     let usage: readonly string[] = [];
+    let isBlessed = false;
+    let refusal: string | undefined = undefined;
     for (;;) {
       const type = input.byte();
+      if (this.#isValkey && type >= OPCODE_MIN && type < SLOT_INFO) {
+        throw new RdbProblem(unknownTypeText(type, true));
+      }
       switch (type) {
+        case RAM_LRU:
+        case SLOT_NUMBER:
+          input.length();
+          break;
+        case NO_EVICT:
+          isBlessed = true;
+          break;
+        case KEY_METADATA:
+          refusal = skipKeyMetadata(input);
+          break;
+        case HASH_TEMPLATE:
+          this.#templates.add(input);
+          return undefined;
+        case MODULE_AUX:
+          input.length();
+          skipModuleParts(input);
+          return undefined;
         case EXPIRY_MS:
           expiryMs = input.number(8);
           break;
@@ -166,24 +214,31 @@ export class SnapshotReader {
           input.skip(CHECKSUM_BYTES);
           this.isOver = true;
           return undefined;
-        default:
-          return this.#key(type, expiryMs, usage);
+        default: {
+          if (type >= OPCODE_MIN) {
+            throw new RdbProblem(unknownTypeText(type, false));
+          }
+          const name = input.string();
+          if (refusal !== undefined) throw keyProblem(refusal, name);
+          const head = { db: this.#db, name, expiryMs, usage, isBlessed };
+          return this.#key(type, head);
+        }
       }
     }
   }
 
-  #key(
-    type: number,
-    expiryMs: number | undefined,
-    usage: readonly string[],
-  ): SnapshotKey | undefined {
+  #key(type: number, head: KeyHead): SnapshotKey | undefined {
     const input = this.#input;
-    const name = input.string();
-    const head = { db: this.#db, name, expiryMs, usage };
+    const { name } = head;
     const start = input.at;
     try {
-      skipValue(input, type);
+      if (!this.#isValkey && HashTemplates.has(type)) {
+        const inline = this.#templates.read(input, type);
+        return this.#whole(head, inline.type, inline.bytes);
+      }
+      skipValue(input, type, this.#isValkey);
     } catch (error) {
+      if (error instanceof RdbProblem) throw keyProblem(error.message, name);
       const isLarge = input.end - start > this.#wholeBytesMax;
       if (!(error instanceof Short && isLarge && ValuePieces.has(type))) {
         throw error;
@@ -195,24 +250,28 @@ export class SnapshotReader {
       this.#isFirst = true;
       return undefined;
     }
+    return this.#whole(head, type, this.#buffer.subarray(start, input.at));
+  }
+
+  #whole(head: KeyHead, type: number, value: Uint8Array): SnapshotKey {
     return {
       ...head,
-      payload: this.#payloadOf(type, start, input.at),
+      payload: this.#payloadOf(type, value),
       command: undefined,
       isFirst: true,
       isLast: true,
     };
   }
 
-  #payloadOf(type: number, start: number, end: number): Uint8Array {
-    const length = 1 + end - start + FOOTER_BYTES;
+  #payloadOf(type: number, value: Uint8Array): Uint8Array {
+    const length = 1 + value.length + FOOTER_BYTES;
     if (length > this.#payload.length) {
       this.#payload = new Uint8Array(2 * length);
     }
     const payload = this.#payload.subarray(0, length);
     payload[0] = type;
-    payload.set(this.#buffer.subarray(start, end), 1);
-    finishPayload(payload);
+    payload.set(value, 1);
+    finishPayload(payload, this.#isValkey);
     return payload;
   }
 
@@ -232,4 +291,22 @@ export class SnapshotReader {
       isLast: pieces.isOver,
     };
   }
+}
+
+/** A problem with the value of a key. */
+function keyProblem(text: string, name: Uint8Array): RdbProblem {
+  return new RdbProblem(`${text} (key '${toText(fromBytes(name))}')`);
+}
+
+/** Skips what modules have attached to a key; returns why that must not be, if so. */
+function skipKeyMetadata(input: RdbInput): string | undefined {
+  let refusal: string | undefined = undefined;
+  for (let left = input.length(); left > 0; left--) {
+    const keyClass = input.number(4);
+    if ((keyClass & CLASS_IS_OPTIONAL) === 0) {
+      refusal = keyMetadataText(BigInt(keyClass));
+    }
+    skipModuleParts(input);
+  }
+  return refusal;
 }

@@ -120,8 +120,8 @@ for (
     ],
     [
       "a version that is not known yet",
-      fileOf("VALKEY081"),
-      /Can't handle RDB format version 081/,
+      fileOf("VALKEY082"),
+      /Can't handle RDB format version 082/,
     ],
   ] as const
 ) {

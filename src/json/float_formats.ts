@@ -1,0 +1,77 @@
+/**
+ * The floating-point formats in which RedisJSON keeps arrays of numbers. Here every such
+ * number is the double of the same value.
+ */
+
+import { fromDouble, toDouble } from "./number.ts";
+import { isNumber, JsonObject, type JsonValue } from "./value.ts";
+
+/** Rounds to the nearest value of a format, ties to even; infinite if it is out of range. */
+export type Rounding = (value: number) => number;
+
+const FLOAT_16_MAX = 65504;
+const BFLOAT_16_MAX = (2 - 2 ** -7) * 2 ** 127;
+
+/** Formats by their names in `JSON.SET … FPHA`. */
+export const FLOAT_FORMATS: ReadonlyMap<string, Rounding> = new Map([
+  ["fp16", (value: number) => narrow(value, 10, -14, FLOAT_16_MAX)],
+  ["bf16", (value: number) => narrow(value, 7, -126, BFLOAT_16_MAX)],
+  ["fp32", Math.fround],
+  ["fp64", (value: number) => value],
+]);
+
+const scratch = new DataView(new ArrayBuffer(4));
+
+/** The value of the bits of an IEEE 754 half-precision number. */
+export function fromFloat16(bits: number): number {
+  const sign = bits & 0x8000 ? -1 : 1;
+  const exponent = bits >> 10 & 31;
+  const fraction = bits & 1023;
+  if (exponent === 31) return fraction === 0 ? sign * Infinity : NaN;
+  if (exponent === 0) return sign * fraction * 2 ** -24;
+  return sign * (1024 + fraction) * 2 ** (exponent - 25);
+}
+
+/** The value of the bits of a bfloat16: the high half of a single-precision number. */
+export function fromBfloat16(bits: number): number {
+  scratch.setUint32(0, bits << 16);
+  return scratch.getFloat32(0);
+}
+
+/** Rounds to single precision, as RedisJSON does first, and then to fewer bits. */
+function narrow(
+  value: number,
+  fractionBits: number,
+  exponentMin: number,
+  max: number,
+): number {
+  scratch.setFloat32(0, value);
+  const single = scratch.getFloat32(0);
+  const exponent = (scratch.getUint32(0) >>> 23 & 255) - 127;
+  const unit = 2 ** (Math.max(exponent, exponentMin) - fractionBits);
+  // Doubles of this size are a unit apart, so that the addition rounds.
+  const bias = unit * 2 ** 52;
+  const size = Math.abs(single) + bias - bias;
+  return Math.sign(single) * (size > max ? Infinity : size);
+}
+
+/**
+ * Rounds the numbers that each array within a value begins with, as RedisJSON does for
+ * `FPHA`; false if one is out of range.
+ */
+export function roundArrays(value: JsonValue, round: Rounding): boolean {
+  let isInRange = true;
+  const visit = (each: JsonValue): void => {
+    if (each instanceof JsonObject) each.forEach((_, member) => visit(member));
+    if (!Array.isArray(each)) return;
+    for (const [index, element] of each.entries()) {
+      if (!isNumber(element)) break;
+      const rounded = round(toDouble(element));
+      isInRange &&= Number.isFinite(rounded);
+      each[index] = fromDouble(rounded);
+    }
+    each.forEach(visit);
+  };
+  visit(value);
+  return isInRange;
+}
