@@ -12,7 +12,6 @@ import {
   RDB_VERSION,
 } from "../core/mod.ts";
 
-/** The version of what Redis 7.0 writes, and the newest that is read. */
 const FOOTER_BYTES = 10;
 
 /** Shorter strings are not compressed. */
@@ -105,11 +104,7 @@ function checksum(core: Core, bytes: Uint8Array): bigint {
 }
 
 function isIntact(core: Core, payload: Uint8Array): boolean {
-  if (payload.length < FOOTER_BYTES) return false;
-  const view = new DataView(payload.buffer, payload.byteOffset);
-  const body = payload.length - 8;
-  return view.getUint16(body - 2, true) <= RDB_VERSION &&
-    view.getBigUint64(body, true) === checksum(core, payload.subarray(0, body));
+  return core.x.payloadIsSound(core.putBytes(payload), payload.length, 1) !== 0;
 }
 
 function encodeLength(length: number): Uint8Array {
