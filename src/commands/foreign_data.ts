@@ -5,11 +5,14 @@
  *
  *   SET key text [PXAT ms]
  *   REPLCONF capa json:key
+ *
+ * With `json-export-format redisjson` all replicas get a RESTORE of the module's value.
  */
 
 import type { EffectArgument } from "../effects/mod.ts";
 import { TYPE_JSON, TYPE_STRING } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
+import { recordValue } from "./effects_by_slot.ts";
 
 /** Capability that says of a key that its string is a document. */
 const DOCUMENT_CAPABILITY = "json:";
@@ -45,7 +48,10 @@ export function documentKeys(call: Call): readonly number[] {
 }
 
 function recordDocument(call: Call, key: number): void {
-  const { services: { effects, json }, x, db } = call;
+  const { services: { config, effects, json }, x, db } = call;
+  if (config.values.jsonExportFormat === "redisjson") {
+    return recordValue(call, effects, key);
+  }
   const entry = call.lookupWrite(key);
   const name = call.effectArg(key);
   if (entry === 0) {

@@ -64,6 +64,13 @@ export const PERSISTENCE_OPTIONS = [
     validate: checkDbFilename,
   }),
   bool("rdbcompression", true, "Compress strings in the RDB file."),
+  oneOf(
+    "json-export-format",
+    "aikv",
+    ["aikv", "redisjson"],
+    "How JSON documents are written to RDB files, DUMP payloads and replicas. With `aikv`, a Redis replica gets them as strings. With `redisjson` they are values of the RedisJSON module, which every Redis that reads them must have.",
+    { since: "aikv" },
+  ),
   bool("rdbchecksum", true, "Write and check the RDB file's CRC64.", {
     isImmutable: true,
   }),

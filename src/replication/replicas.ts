@@ -341,6 +341,20 @@ export class Replicas {
     }
   }
 
+  /** Forces a full sync of the replicas that are a Redis: they hold data in another form. */
+  resyncRedis(reason: string): void {
+    if (!this.hasRedis) return;
+    const { log, stream } = this.#parts;
+    stream.requireForm("aikv");
+    // Moves the stream past that offset.
+    this.requestAcknowledgements();
+    for (const link of this.links) {
+      if (!this.#isRedisServer(link) || this.#forms.isAikv(link)) continue;
+      log.notice(`Replica ${link.name} is closed for a full sync: ${reason}`);
+      link.close();
+    }
+  }
+
   /** Disconnects all: what they have does not lead to what there is now. */
   disconnectAll(): void {
     for (const link of this.links) link.close();

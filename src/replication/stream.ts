@@ -221,6 +221,11 @@ export class ReplicationStream implements Sink {
     this.#foreign.add(form);
   }
 
+  /** Only readers of this form may resume from the present offset, or an earlier one. */
+  requireForm(form: RdbForm): void {
+    this.#foreignOffsets.set(form, this.offset + 1);
+  }
+
   #placeForeign(): void {
     if (this.#foreign.size === 0) return;
     for (const form of this.#foreign) {

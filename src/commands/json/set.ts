@@ -2,6 +2,7 @@
 
 import {
   compilePath,
+  FLOAT_FORMATS,
   type JsonEdit,
   type JsonLocation,
   JsonObject,
@@ -9,6 +10,8 @@ import {
   type JsonValue,
   type JsonWork,
   keysTo,
+  roundArrays,
+  type Rounding,
   valueBytes,
   withRoot,
 } from "../../json/mod.ts";
@@ -97,9 +100,20 @@ interface Update {
   readonly newKey?: string;
 }
 
+interface SetOptions {
+  readonly condition: Condition;
+  /** `FPHA`, which only a master or its log may ask for. */
+  readonly rounding: Rounding | undefined;
+}
+
 /** @throws JsonError about an option that is none */
-function conditionFrom(call: Call, index: number, hasCondition: boolean) {
+function optionsFrom(
+  call: Call,
+  index: number,
+  hasCondition: boolean,
+): SetOptions {
   let condition: Condition = undefined;
+  let rounding: Rounding | undefined = undefined;
   for (let i = index; i < call.argc; i++) {
     const word = shortText(call, i).toLowerCase();
     if (hasCondition && condition === undefined && isCondition(word)) {
@@ -112,9 +126,12 @@ function conditionFrom(call: Call, index: number, hasCondition: boolean) {
       if (!["STRING", "JSON"].includes(shortText(call, i))) {
         throw new JsonError("ERR wrong format");
       }
+    } else if (word === "fpha" && call.isReplay && ++i < call.argc) {
+      rounding = FLOAT_FORMATS.get(shortText(call, i).toLowerCase());
+      if (rounding === undefined) throw new JsonError("ERR invalid FPHA type");
     } else throw new JsonError(errors.SYNTAX);
   }
-  return condition;
+  return { condition, rounding };
 }
 
 function isCondition(word: string): word is "nx" | "xx" {
@@ -190,11 +207,14 @@ function replyStored(call: Call, isStored: boolean, isNew = false): void {
 
 function setHandler(call: Call): void {
   const { services: { json }, db } = call;
-  const condition = conditionFrom(call, 4, true);
+  const { condition, rounding } = optionsFrom(call, 4, true);
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
   const value = valueAt(call, 3);
+  if (rounding !== undefined && !roundArrays(value, rounding)) {
+    throw new JsonError("ERR value out of range for the FPHA type");
+  }
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
@@ -311,7 +331,7 @@ function msetHandler(call: Call): void {
 
 function mergeHandler(call: Call): void {
   const { services: { json }, db } = call;
-  conditionFrom(call, 4, false);
+  optionsFrom(call, 4, false);
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);

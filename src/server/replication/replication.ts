@@ -217,8 +217,17 @@ export class Replication implements ReplicationControl {
       replicas.remove(client.id);
       this.#awaitedCopies.remove(client);
     });
-    parts.config.onChange("repl-backlog-size", () => {
-      stream.backlog?.resize(values.replBacklogSize);
+    this.#followOptions();
+  }
+
+  #followOptions(): void {
+    const { config } = this.#parts;
+    config.onChange("json-export-format", () => {
+      this.#replicas.resyncRedis("json-export-format has changed");
+      return null;
+    });
+    config.onChange("repl-backlog-size", () => {
+      this.#stream.backlog?.resize(config.values.replBacklogSize);
       return null;
     });
   }
