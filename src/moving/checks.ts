@@ -2,6 +2,7 @@
 
 import { count, megabytes } from "./_words.ts";
 import type { ServerFacts } from "./facts.ts";
+import { checkDocuments } from "./json_format.ts";
 import { type Address, isLoopback } from "./link.ts";
 import type { MovingOptions } from "./options.ts";
 import type { Info } from "./server.ts";
@@ -29,7 +30,7 @@ type Check = (
 
 const AIKV_MEMORY_BYTES_MAX = 2 ** 32;
 /** Modules whose data AiKv has as well. */
-const KNOWN_MODULES = ["ReJSON", "vectorset"];
+const KNOWN_MODULES = ["ReJSON", "json", "vectorset"];
 /** Settings that clients notice, and those that keep data. */
 const COPIED_SETTINGS = [
   ...["maxmemory", "maxmemory-policy", "maxclients", "timeout"],
@@ -261,7 +262,7 @@ export function checkData(
   const known = to.isAikv ? KNOWN_MODULES : modulesOf(to);
   const missing = modulesOf(from).filter((name) => !known.includes(name));
   if (from.isAikv) {
-    if (!to.isAikv) found.push(...checkForRedis(from, to));
+    if (!to.isAikv) found.push(...checkForRedis(to));
   } else if (missing.length > 0) {
     found.push(...risk(
       `The old server has modules that the new one lacks: ${
@@ -289,24 +290,12 @@ export function checkData(
 }
 
 /** Data of AiKv's that Redis does not have. */
-function checkForRedis(from: Info, to: Info): Found {
+function checkForRedis(to: Info): Found {
   const found: Finding[] = [];
   if (!to.isSince(7, 0)) {
     found.push(...stop(
       `${to.product} cannot read AiKv's snapshots, which are for Redis 7.0 and later.`,
     ));
-  }
-  const documents = from.number("json_documents");
-  // Documents that are only on disk are not counted.
-  const isOnDisk = from.get("lsm_file_bytes") !== "";
-  if (documents > 0 || isOnDisk) {
-    const amount = isOnDisk
-      ? "JSON documents, if there are any,"
-      : count(documents, "JSON document");
-    found.push({
-      kind: "loss",
-      text: `${amount}: strings with their text there, for GET and SET`,
-    });
   }
   return found;
 }
@@ -351,5 +340,6 @@ const CHECKS: readonly Check[] = [
   checkDatabases,
   checkMemory,
   checkData,
+  checkDocuments,
   checkSurroundings,
 ];

@@ -10,6 +10,11 @@ import { check, isFollowing } from "./checks.ts";
 import { factsOf } from "./facts.ts";
 import { tellFindings } from "./findings.ts";
 import {
+  MODULE_SETTING,
+  needsModuleFormat,
+  useModuleFormat,
+} from "./json_format.ts";
+import {
   type Address,
   addressOfNew,
   checkHistory,
@@ -103,6 +108,13 @@ class Move {
     const findings = check(from, to, this.#options);
     const exitCode = tellFindings(this.#screen, findings, this.#options);
     if (exitCode !== undefined) return exitCode;
+    if (needsModuleFormat(from, to)) await useModuleFormat(this.#from);
+    if (isSwitching && needsModuleFormat(to, from)) {
+      await useModuleFormat(this.#to);
+      this.#screen.line(
+        `For the way back, the new server is set to ${MODULE_SETTING}.`,
+      );
+    }
     await this.#follow(from.info, to.info);
     return await this.#watch() ?? await this.#switch();
   }

@@ -12,6 +12,7 @@ import {
   KINDS,
   stop,
 } from "../checks.ts";
+import { checkDocuments } from "../json_format.ts";
 import type { MovingOptions } from "../options.ts";
 import type { ClusterMap } from "./cluster_map.ts";
 import type { ClusterFacts } from "./facts.ts";
@@ -28,6 +29,7 @@ export function checkClusters(
     ...checkKeys(to.info, options),
     ...checkMemoryOf(from, to, to.masterCount),
     ...checkData(from, to),
+    ...checkDocuments(from, to),
     ...checkSurroundings(from, to),
   ];
   return found.map(ofCluster)

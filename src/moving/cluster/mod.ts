@@ -8,6 +8,7 @@
 import { count } from "../_words.ts";
 import { highestDatabase } from "../checks.ts";
 import { tellFindings } from "../findings.ts";
+import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import type { MovingOptions } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
 import { Server, ServerError } from "../server.ts";
@@ -100,6 +101,9 @@ class ClusterMove {
     );
     const exitCode = tellFindings(screen, findings, this.#options);
     if (exitCode !== undefined || onlyChecks) return exitCode ?? EXIT.done;
+    if (needsModuleFormat(oldFacts, newFacts)) {
+      await from.tell(from.nodes, useModuleFormat);
+    }
     await to.tell(to.nodes, unfence);
     if (newFacts.info.keys > 0) await emptied(to);
     return await this.#follow(oldFacts, newFacts);

@@ -157,6 +157,21 @@ Deno.test("Sentinels must not see the switch", () => {
   assert.deepEqual(found({ sentinels: 3 }, {}), []);
 });
 
+Deno.test("documents stay documents in a Redis with RedisJSON, and only it may get its values", () => {
+  const back: [string[], string[]] = [AIKV, REDIS];
+  const aikv = (format: string) => ({
+    info: ["json_documents:2"],
+    settings: { "json-export-format": format },
+  });
+  const module = { info: ["module:name=ReJSON,ver=80800"] };
+  assertFound(found(aikv("aikv"), module, "", back), /^note: .*set to json-/);
+  assert.deepEqual(found(aikv("redisjson"), module, "", back), []);
+  assertFound(found(aikv("redisjson"), {}, "", back), /^stop: .*RedisJSON/);
+  // A release without the option.
+  const older = { info: ["json_documents:2"] };
+  assertFound(found(older, module, "", back), /^loss: 2 JSON documents/);
+});
+
 Deno.test("on the way back, documents become strings and fields that expire need Redis 7.4", () => {
   const back: [string[], string[]] = [AIKV, REDIS];
   assert.deepEqual(found({}, {}, "", back), []);

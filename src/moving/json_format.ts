@@ -1,0 +1,67 @@
+/**
+ * JSON documents on their way from AiKv to a Redis. They stay documents if that has a
+ * module for them, and AiKv is set to write the module's values; else they become strings.
+ */
+
+import { count } from "./_words.ts";
+import type { Found } from "./checks.ts";
+import type { ServerFacts } from "./facts.ts";
+import type { Server } from "./server.ts";
+
+const SETTING = "json-export-format";
+const MODULE_FORMAT = "redisjson";
+export const MODULE_SETTING = `${SETTING} ${MODULE_FORMAT}`;
+/** RedisJSON, and Valkey's module, which reads the same values. */
+const JSON_MODULE = /^module:name=(ReJSON|json),/gm;
+
+/** Whether `source` is an AiKv that can write documents for the module of `reader`. */
+function canKeepDocuments(source: ServerFacts, reader: ServerFacts): boolean {
+  return source.settings.has(SETTING) && !reader.info.isAikv &&
+    reader.info.lines(JSON_MODULE).length > 0;
+}
+
+/** Whether `source` can do so, and is not set to yet. */
+export function needsModuleFormat(
+  source: ServerFacts,
+  reader: ServerFacts,
+): boolean {
+  return canKeepDocuments(source, reader) &&
+    source.settings.get(SETTING) !== MODULE_FORMAT;
+}
+
+/** Sets an AiKv to write documents as the module's values. */
+export async function useModuleFormat(server: Server): Promise<void> {
+  await server.call("CONFIG", "SET", SETTING, MODULE_FORMAT);
+}
+
+/** Findings about the documents of an old server that is an AiKv, if the new one is not. */
+export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
+  if (!aikv.info.isAikv || redis.info.isAikv) return [];
+  if (needsModuleFormat(aikv, redis)) {
+    return [{
+      kind: "note",
+      text:
+        `AiKv will be set to ${MODULE_SETTING}, so that ${redis.info.product} gets JSON documents as such.`,
+    }];
+  }
+  if (canKeepDocuments(aikv, redis)) return [];
+  if (aikv.settings.get(SETTING) === MODULE_FORMAT) {
+    return [{
+      kind: "stop",
+      text:
+        `AiKv writes JSON documents for the RedisJSON module, which ${redis.info.product} lacks. ` +
+        `Load the module, or send AiKv CONFIG SET ${SETTING} aikv.`,
+    }];
+  }
+  const documents = aikv.info.number("json_documents");
+  // Documents that are only on disk are not counted.
+  const isOnDisk = aikv.info.get("lsm_file_bytes") !== "";
+  if (documents === 0 && !isOnDisk) return [];
+  const amount = isOnDisk
+    ? "JSON documents, if there are any,"
+    : count(documents, "JSON document");
+  return [{
+    kind: "loss",
+    text: `${amount}: strings with their text there, for GET and SET`,
+  }];
+}
