@@ -19,7 +19,7 @@ export function parseAclFile(
   let errors = "";
   for (const [index, untrimmed] of text.split("\n").entries()) {
     const line = untrimmed.replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, "");
-    if (line === "") continue;
+    if (line === "" || line[0] === "#") continue;
     errors += readLine(line, `${name}:${index + 1}`, users, context);
   }
   return errors === "" ? { users } : {

@@ -34,3 +34,4 @@ export {
   type UserDefinition,
   Users,
 } from "./users.ts";
+export { loadWarnings } from "./warnings.ts";

@@ -8,6 +8,7 @@ import {
   lowerCase,
   untilNul,
 } from "../base/byte_string.ts";
+import { isKnownElsewhere } from "./absent.ts";
 import type { AclCommand, Catalogue } from "./catalogue.ts";
 import {
   compilePattern,
@@ -27,6 +28,8 @@ export interface CommandRule {
   readonly isAllowed: boolean;
   /** Command or category, in lower case. */
   readonly name: string;
+  /** Only other servers have it (see absent.ts). */
+  readonly isAbsent: boolean;
 }
 
 /** See the top of the file. */
@@ -197,12 +200,12 @@ export class Selector {
   }
 
   /** Keeps a rule that has been applied, in place of those that it overrules. */
-  #keepRule(name: string, isAllowed: boolean): void {
+  #keepRule(name: string, isAllowed: boolean, isAbsent = false): void {
     const parts = `${name}|`;
     this.commandRules = this.commandRules.filter((rule) =>
       rule.name !== name && !rule.name.startsWith(parts)
     );
-    this.commandRules.push({ name, isAllowed });
+    this.commandRules.push({ name, isAllowed, isAbsent });
   }
 
   /** Allows or forbids a command; a container with all its subcommands. */
@@ -227,6 +230,15 @@ export class Selector {
   }
 
   #changeCommands(rule: string): RuleProblem | undefined {
+    const problem = this.#changeKnownCommands(rule);
+    if (problem !== "unknown") return problem;
+    const name = lowerCase(rule.slice(1));
+    if (!isKnownElsewhere(name)) return problem;
+    this.#keepRule(name, rule[0] === "+", true);
+    return undefined;
+  }
+
+  #changeKnownCommands(rule: string): RuleProblem | undefined {
     const isAllowed = rule[0] === "+";
     if (rule[1] === "@") {
       const bit = this.catalogue.categoryBit(rule.slice(2));

@@ -161,10 +161,11 @@ function entryOf(
   };
 }
 
-/** The categories a spec names and those its flags imply (Redis: `setImplicitACLCategories`). */
+/** The categories a spec names and those its group and flags imply (Redis: `setImplicitACLCategories`). */
 function aclBitsOf(spec: CommandSpec): number {
   let bits = 0;
   for (const category of spec.acl ?? []) bits |= ACL_BITS[category];
+  if (spec.group === "json") bits |= ACL_BITS.json;
   const has = (flag: CommandFlag) => spec.flags.includes(flag);
   if (has("write")) bits |= ACL_BITS.write;
   // A script may read, but is not a reader: it can do more than that.

@@ -107,6 +107,7 @@ export const ACL_CATEGORIES = [
   "connection",
   "transaction",
   "scripting",
+  "json",
 ] as const;
 
 /** One of {@link ACL_CATEGORIES}. */

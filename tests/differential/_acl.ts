@@ -33,7 +33,7 @@ export const OTHER_GROUPS: readonly string[] = ["json", "lsm"];
 
 /** Categories that the reference has, too. */
 export const COMMON_CATEGORIES: readonly string[] = ACL_CATEGORIES
-  .filter((category) => category !== "array");
+  .filter((category) => category !== "array" && category !== "json");
 
 /** Full names of the commands that both servers have, in the same categories. */
 export const COMMON_COMMANDS: readonly string[] = COMMAND_TABLE.entries

@@ -335,7 +335,6 @@ const BROKEN_FILES = [
   "user a\tb on",
   `${ACL_FILE}\nuser alice on`,
   "user x +nosuch nosuch\nuser y (+nosuch) ~* ~a",
-  "# comment",
   "User a on",
 ];
 

@@ -59,9 +59,8 @@ Deno.test("all that is wrong with a file is told on one line", () => {
     "users.acl:1: Unmatched parenthesis in selector definition.",
   );
   assert.equal(
-    errorsOf("# no comments\nUSER a"),
-    "users.acl:1 should start with user keyword followed by the username. " +
-      "users.acl:2 should start with user keyword followed by the username. ",
+    errorsOf("# a comment\n  # another\nUSER a"),
+    "users.acl:3 should start with user keyword followed by the username. ",
   );
   assert.match(errorsOf("user"), /^users\.acl:1 should start/);
 });

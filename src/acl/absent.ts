@@ -1,0 +1,31 @@
+/**
+ * Commands and categories of Redis 8, its bundled modules and Valkey 9 that AiKv may
+ * lack. A rule for one of them changes no permission, but it is accepted and kept: ACL
+ * files of those servers load, and still mean the same there after ACL SAVE. Any other
+ * unknown name is an error, since a misspelt `-flushall` must not go unnoticed.
+ */
+
+const CATEGORIES: ReadonlySet<string> = new Set([
+  "@search",
+  "@timeseries",
+  "@bloom",
+  "@cuckoo",
+  "@cms",
+  "@topk",
+  "@tdigest",
+]);
+
+const COMMANDS: ReadonlySet<string> = new Set([
+  "trimslots",
+  "cluster|syncslots",
+]);
+
+/** A command of a bundled module, internal ones included, with a subcommand or without. */
+const MODULE_COMMAND =
+  /^(_?ft|search|ts|timeseries|bf|cf|cms|topk|tdigest)\.[\w.-]+(\|[\w.-]+)?$/;
+
+/** Whether other servers have a command or `@category`, given in lower case. */
+export function isKnownElsewhere(name: string): boolean {
+  return CATEGORIES.has(name) || COMMANDS.has(name) ||
+    MODULE_COMMAND.test(name);
+}

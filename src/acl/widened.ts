@@ -1,0 +1,83 @@
+/**
+ * Finds permissions that saved rules have gained by an upgrade.
+ *
+ * The first release, like Redis 7.0, did not save rules as they were given. It saved the
+ * nearest categories and the exceptions to them: a user who may read hashes became
+ * `+@hash -hdel … -hset`. Such rules allow every command that is added to the category
+ * later, such as HSETEX. A file does not say who wrote it, so this is a heuristic: it
+ * reports new commands that are allowed although the rules deny comparable old ones.
+ */
+
+import type { AclCommand, Catalogue } from "./catalogue.ts";
+import { FIRST_COMMANDS } from "./first_commands.ts";
+import type { Selector } from "./selector.ts";
+
+/** Categories that the first release did not have. */
+const LATER_CATEGORIES = ["array", "json"];
+/** Categories that say how a command runs, not what it gives access to. */
+const TIMING_CATEGORIES = ["fast", "slow", "blocking"];
+
+/** The commands that a selector probably allows by accident. */
+export function widenedCommands(selector: Selector): AclCommand[] {
+  const { allowed, catalogue, commandRules, startsFromAll } = selector;
+  const hasExceptions = commandRules.some(({ name, isAllowed }) =>
+    !isAllowed && FIRST_COMMANDS.has(name)
+  );
+  if (!hasExceptions && (!startsFromAll || selector.isAllCommands)) return [];
+
+  const commands = catalogue.commands.filter(isSubstantial);
+  const old = commands.filter(({ fullName }) => FIRST_COMMANDS.has(fullName));
+  const ignoredBits = bitsOf(catalogue, LATER_CATEGORIES) |
+    bitsOf(catalogue, TIMING_CATEGORIES);
+  const kindOf = ({ aclBits }: AclCommand) => aclBits & ~ignoredBits;
+  const deniedKinds = new Set<number>();
+  let allowedBits = 0;
+  let deniedBits = 0;
+  for (const command of old) {
+    if (allowed[command.id] === 1) allowedBits |= command.aclBits;
+    else {
+      deniedBits |= command.aclBits;
+      if (hasExceptions) deniedKinds.add(kindOf(command));
+    }
+  }
+  // Categories of which no old command is allowed: the rules may have had `-@category`.
+  const closedBits = deniedBits & ~allowedBits;
+  const oldKinds = new Set(old.map(kindOf));
+  // Without an old command in the same categories, those in more or fewer are compared.
+  const isLikeDenied = (kind: number) =>
+    oldKinds.has(kind)
+      ? deniedKinds.has(kind)
+      : [...deniedKinds].some((other) =>
+        other !== 0 && [kind, other].includes(kind & other)
+      );
+
+  return commands.filter((command) =>
+    allowed[command.id] === 1 && !FIRST_COMMANDS.has(command.fullName) &&
+    (isLikeDenied(kindOf(command)) || (command.aclBits & closedBits) !== 0) &&
+    !isNamed(selector, command)
+  );
+}
+
+/** Containers and their help texts give access to nothing. */
+function isSubstantial({ fullName, subcommands }: AclCommand): boolean {
+  return subcommands.length === 0 && !fullName.endsWith("|help");
+}
+
+/** Whether a rule that the first release could not have saved grants a command. */
+function isNamed(selector: Selector, command: AclCommand): boolean {
+  const { catalogue, commandRules } = selector;
+  const names = [
+    command.fullName,
+    command.parent?.fullName,
+    ...LATER_CATEGORIES
+      .filter((name) => (command.aclBits & catalogue.categoryBit(name)) !== 0)
+      .map((name) => `@${name}`),
+  ];
+  return commandRules.some(({ name, isAllowed }) =>
+    isAllowed && names.includes(name) && !FIRST_COMMANDS.has(name)
+  );
+}
+
+function bitsOf(catalogue: Catalogue, categories: readonly string[]): number {
+  return categories.reduce((all, name) => all | catalogue.categoryBit(name), 0);
+}
