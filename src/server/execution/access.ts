@@ -13,6 +13,7 @@ import {
   channelsThatRemain,
   type Denial,
   findDenial,
+  loadWarnings,
   mayUseAllKeys,
   parseAclFile,
   type Pattern,
@@ -401,6 +402,7 @@ export class Access implements AccessControl {
     if (error !== undefined) {
       return [toText(error), "Critical error while loading ACLs. Exiting."];
     }
+    this.#logWarnings();
     const problem = aclfile === "" ? undefined : this.#load(aclfile);
     return problem === undefined
       ? undefined
@@ -426,7 +428,14 @@ export class Access implements AccessControl {
     const file = parseAclFile(text, fromText(path), this.users.context);
     if ("errors" in file) return file.errors;
     this.users.replace(file.users);
+    this.#logWarnings();
     return undefined;
+  }
+
+  #logWarnings(): void {
+    for (const warning of this.users.all().flatMap(loadWarnings)) {
+      this.#parts.log.commands.warning(toText(warning));
+    }
   }
 
   saveFile(): boolean {
