@@ -74,6 +74,10 @@ export class Config {
   userLines: (() => string[]) | null = null;
   /** Lines of modules that need not be loaded, for `CONFIG REWRITE`. */
   readonly moduleLines: string[] = [];
+  /** Options that the file or the command line names. */
+  readonly configured: Set<Option> = new Set();
+  /** Names there that are accepted although they are no options, and why. */
+  readonly ignoredOptions: Map<string, string> = new Map();
   /**
    * Resolves when what was changed last has taken effect; undefined if it has.
    * `CONFIG SET` answers no sooner.
@@ -171,7 +175,13 @@ export class Config {
       assignments.push({ entry, value });
     }
     const failure = this.#setAll(assignments);
-    return failure ? setError(failure.name, failure.reason) : null;
+    if (failure) return setError(failure.name, failure.reason);
+    for (const { entry: { option } } of assignments) {
+      if (!option.noop || this.#isDefault(option)) continue;
+      const { reason } = noEffect([option.name], option.noop);
+      this.environment.log("warning", reason);
+    }
+    return null;
   }
 
   /**
@@ -242,23 +252,30 @@ export class Config {
   }
 
   /**
-   * The options that were set to something else than their default although
-   * they have no effect, each with a sentence that says so. The
-   * start logs them: an operator must not believe in a setting that is ignored.
+   * The settings that have no effect, as sentences that say so. The start logs
+   * them: an operator must not believe in a setting that is ignored. Each option
+   * that differs from its default has a sentence; those that the configuration
+   * merely repeats share one, as do those that are ignored for the same reason.
    */
   ineffective(): { name: string; reason: string }[] {
-    const result: { name: string; reason: string }[] = [];
+    const changed: { name: string; reason: string }[] = [];
+    const others = new Map(this.ignoredOptions);
     for (const option of OPTIONS) {
       const { name, noop } = option;
       if (!noop) continue;
-      const isDefault = this.text(option) ===
-        formatRawValue(option, defaultRawValue(option));
-      // No save points is what AiKv has without snapshots.
-      const isMoot = name === "save" && this.text(option) === "";
-      if (isDefault || isMoot) continue;
-      result.push({ name, reason: `Option '${name}' has no effect: ${noop}` });
+      if (!this.#isDefault(option)) changed.push(noEffect([name], noop));
+      else if (this.configured.has(option)) others.set(name, AT_DEFAULT);
     }
-    return result;
+    const byReason = Map.groupBy(others.keys(), (name) => others.get(name)!);
+    return [
+      ...changed,
+      ...[...byReason].map(([reason, names]) => noEffect(names, reason)),
+    ];
+  }
+
+  #isDefault(option: Option): boolean {
+    return this.text(option) ===
+      formatRawValue(option, defaultRawValue(option));
   }
 
   /** Moves numbers that may be given out of range back into it. */
@@ -303,8 +320,9 @@ export class Config {
   ): string | null {
     if (option.isImmutable) {
       // Tools that set again all that is listed know which ones of Redis's to
-      // leave out, but not of ours.
-      return option.since === "aikv" && value === this.text(option)
+      // leave out, but not of ours or Valkey's.
+      const isUnknown = option.since === "aikv" || option.since === "valkey";
+      return isUnknown && value === this.text(option)
         ? null
         : "can't set immutable config";
     }
@@ -379,6 +397,20 @@ export class Config {
 }
 
 const LOADING = "LOADING Redis is loading the dataset in memory";
+
+const AT_DEFAULT = "See docs/configuration.md for the reasons.";
+
+/** The sentence for the log about options that are ignored. */
+function noEffect(
+  names: readonly string[],
+  why: string,
+): { name: string; reason: string } {
+  const list = names.map((name) => `'${name}'`).join(", ");
+  const subject = names.length === 1
+    ? `Option ${list} has`
+    : `Options ${list} have`;
+  return { name: names.join(" "), reason: `${subject} no effect: ${why}` };
+}
 
 function setError(name: string, reason: string): string {
   return oneLine(

@@ -1,9 +1,13 @@
 import { fileErrorText } from "../base/file_error.ts";
 import { REDIS_VERSION } from "../base/version.ts";
 import { fromBytes, fromText, lowerCase, toText } from "../base/byte_string.ts";
+import {
+  bundledModuleRemark,
+  isBundledModuleOption,
+} from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
-import { findOption } from "./options.ts";
+import { type ConfigValues, findOption } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
 
 /** The process must end: what to print on standard error, and its exit code. */
@@ -45,10 +49,8 @@ const IGNORED_DIRECTIVES: ReadonlyMap<string, number> = new Map([
   ["list-max-ziplist-entries", 2],
   ["list-max-ziplist-value", 2],
   ["lua-replicate-commands", 2],
+  ["events-per-io-thread", 2],
 ]);
-
-/** The file of RedisJSON, under its names: rejson.so, librejson.so, redisjson.so. */
-const BUILT_IN_MODULE = /(?:^|\/)(?:lib)?re(?:dis)?json[^/]*$/i;
 
 /** How deep files may include each other. */
 const INCLUDE_DEPTH_MAX = 64;
@@ -130,6 +132,7 @@ export class Loader {
     const [typedName, ...args] = words;
     const option = findOption(typedName)?.option;
     if (!option) return this.#loadDirective(lowerCase(typedName), args);
+    this.#config.configured.add(option);
     if (!option.isMultiArgument) {
       if (args.length !== 1) return "wrong number of arguments";
       return this.#config.assign(option, args);
@@ -150,7 +153,12 @@ export class Loader {
   }
 
   #loadDirective(name: string, args: readonly string[]): string | null {
-    if (IGNORED_DIRECTIVES.get(name) === args.length + 1) return null;
+    if (IGNORED_DIRECTIVES.get(name) === args.length + 1) {
+      return this.#ignore(name, "Obsolete in Redis or Valkey, too.");
+    }
+    if (isBundledModuleOption(name) && args.length >= 1) {
+      return this.#ignore(name, "AiKv does not load modules.");
+    }
     if (name === "include" && args.length === 1) return this.#include(args[0]);
     if (name === "rename-command" && args.length === 2) {
       return this.#rename(args[0], args[1]);
@@ -174,15 +182,20 @@ export class Loader {
     return "Bad directive or wrong number of arguments";
   }
 
-  /** RedisJSON need not be loaded; its line stays for a Redis that needs it. */
+  /** Accepts a line that is no option of AiKv; the start reports it. */
+  #ignore(name: string, reason: string): null {
+    this.#config.ignoredOptions.set(name, reason);
+    return null;
+  }
+
+  /** A bundled module is not loaded; its line stays for a Redis that needs it. */
   #loadModule(args: readonly string[]): string | null {
     const [path] = args;
-    if (!BUILT_IN_MODULE.test(path)) return "AiKv does not load modules";
+    const remark = bundledModuleRemark(path);
+    if (remark === undefined) return "AiKv does not load modules";
     this.#config.environment.log(
       "warning",
-      `Module ${
-        toText(path)
-      } is not loaded: AiKv has the commands of RedisJSON built in.`,
+      `Module ${toText(path)} is not loaded: ${remark}`,
     );
     this.#config.moduleLines.push(
       ["loadmodule", ...args.map(quoteArgument)].join(" "),
@@ -243,8 +256,23 @@ export class Loader {
     if (values.clusterEnabled && values.replicaof) {
       throw fatal("replicaof directive not allowed in cluster mode");
     }
+    if (isSocketGroupNeeded(values)) {
+      throw fatal(
+        "AiKv cannot change the group of its Unix socket, so another group than unixsocketgroup would get access. Remove unixsocketgroup, and run the server in that group or put the socket in a setgid directory of that group",
+      );
+    }
     this.#config.clamp();
   }
+}
+
+/** Whether it depends on `unixsocketgroup` who can connect to the Unix socket. */
+function isSocketGroupNeeded(values: ConfigValues): boolean {
+  const { unixsocket, unixsocketgroup, unixsocketperm } = values;
+  if (unixsocket === null || unixsocketgroup === null) return false;
+  // Connecting needs write permission; 0 leaves that to the umask.
+  const mayGroup = (unixsocketperm & 0o020) !== 0;
+  const mayOthers = (unixsocketperm & 0o002) !== 0;
+  return unixsocketperm === 0 || mayGroup !== mayOthers;
 }
 
 /** Redis's fatal text. Its line is missing when the whole is wrong. */

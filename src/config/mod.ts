@@ -34,6 +34,7 @@ export type {
   OutputBufferLimits,
   SavePoint,
 } from "./options_special.ts";
+export { SlotStatistic } from "./slot_statistics.ts";
 export { quoteArgument, splitArguments } from "./split_arguments.ts";
 export { startUp } from "./startup.ts";
 export type { Startup } from "./startup.ts";

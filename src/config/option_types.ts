@@ -22,6 +22,7 @@ export interface OptionTraits {
   readonly since?:
     | "7.2"
     | "7.4"
+    | "8"
     | "8.6"
     | "8.8"
     | "8.12"
@@ -52,6 +53,8 @@ export interface NumberOption<Name extends string = string>
   readonly kind: "number";
   readonly form: NumberForm;
   readonly isUnsigned: boolean;
+  /** A memory value may also be `-1`. */
+  readonly isMinusOneAllowed?: boolean;
   readonly min: bigint;
   readonly max: bigint;
   readonly default: bigint;
@@ -188,6 +191,7 @@ export function bool<const Name extends string>(
 export interface NumberTraits extends OptionTraits {
   readonly form?: NumberForm;
   readonly isUnsigned?: boolean;
+  readonly isMinusOneAllowed?: boolean;
   readonly clampTo?: readonly [bigint, bigint];
   readonly validate?: Validate<bigint>;
 }

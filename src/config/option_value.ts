@@ -124,8 +124,8 @@ function parseBool(arg: string): Parsed<boolean> {
 }
 
 function isMemory(option: NumberOption, value: bigint): boolean {
-  return option.form === "memory" ||
-    (option.form === "memory-or-percent" && value >= 0n);
+  return (option.form === "memory" || option.form === "memory-or-percent") &&
+    value >= 0n;
 }
 
 function formatNumber(option: NumberOption, value: bigint): string {
@@ -173,6 +173,7 @@ function readNumber(option: NumberOption, arg: string): bigint | null {
       return octal.isWhole && !octal.isOverflow ? octal.value : null;
     }
     default: {
+      if (option.isMinusOneAllowed && arg === "-1") return -1n;
       const bytes = parseMemory(untilNul(arg));
       if (bytes !== null) {
         return option.isUnsigned ? bytes : BigInt.asIntN(64, bytes);

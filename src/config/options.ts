@@ -5,6 +5,7 @@ import { ENCODING_OPTIONS, MEMORY_OPTIONS } from "./options_memory.ts";
 import { NETWORK_OPTIONS, TLS_OPTIONS } from "./options_network.ts";
 import { PERSISTENCE_OPTIONS } from "./options_persistence.ts";
 import { CLUSTER_OPTIONS } from "./options_cluster.ts";
+import { FOREIGN_OPTIONS } from "./options_foreign.ts";
 import { REPLICATION_OPTIONS } from "./options_replication.ts";
 import { SERVER_OPTIONS } from "./options_server.ts";
 import { SPECIAL_OPTIONS } from "./options_special.ts";
@@ -20,6 +21,7 @@ const TABLE = [
   ...PERSISTENCE_OPTIONS,
   ...REPLICATION_OPTIONS,
   ...CLUSTER_OPTIONS,
+  ...FOREIGN_OPTIONS,
 ] as const;
 
 type SpecialName = typeof SPECIAL_OPTIONS[number]["name"];
@@ -60,6 +62,7 @@ export const OPTION_GROUPS: readonly {
     options: [...special("replicaof"), ...REPLICATION_OPTIONS],
   },
   { title: "Cluster", options: CLUSTER_OPTIONS },
+  { title: "Other options of Redis 8 and Valkey 9", options: FOREIGN_OPTIONS },
 ] as readonly { title: string; options: readonly unknown[] }[] as readonly {
   title: string;
   options: readonly Option[];

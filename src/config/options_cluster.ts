@@ -1,5 +1,9 @@
 import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
-import { bool, number, oneOf, string } from "./option_types.ts";
+import { bool, number, oneOf, special, string } from "./option_types.ts";
+import {
+  formatSlotStatistics,
+  parseSlotStatistics,
+} from "./slot_statistics.ts";
 
 /** A shorter secret could be found by trying. */
 const SECRET_BYTES_MIN = 16;
@@ -197,11 +201,20 @@ export const CLUSTER_OPTIONS = [
     ["ip", "hostname", "unknown-endpoint"],
     "How this node names others to clients; `unknown-endpoint`: by a port at the address that they know.",
   ),
-  bool(
+  special(
     "cluster-slot-stats-enabled",
-    false,
-    "Count the work of each slot for `CLUSTER SLOT-STATS`, which costs speed: every command is looked at.",
-    { since: "aikv" },
+    "Metrics of each slot for `CLUSTER SLOT-STATS`: `no`, any of `cpu`, `net` and `mem`, or `yes` for all. `cpu` and `net` cost speed: every command is looked at.",
+    {
+      isMultiArgument: true,
+      default: (): number => 0,
+      parse: (args) => parseSlotStatistics(args),
+      format: formatSlotStatistics,
+      rewrite: (bits) => [{
+        line: `cluster-slot-stats-enabled ${formatSlotStatistics(bits)}`,
+        isForced: bits !== 0,
+      }],
+    },
+    { since: "8" },
   ),
   string(
     "availability-zone",

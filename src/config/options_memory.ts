@@ -68,6 +68,7 @@ export const MEMORY_OPTIONS = [
     1n,
     [1n, 10n],
     "How much work goes into expiring keys nobody asks for.",
+    { noop: "Expired keys are removed in order of time, without sampling." },
   ),
   bool("activerehashing", true, "Rehash tables while idle."),
   bool("lazyfree-lazy-eviction", false, "Free evicted values later.", {

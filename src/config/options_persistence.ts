@@ -70,9 +70,12 @@ export const PERSISTENCE_OPTIONS = [
   oneOf(
     "rdb-version-check",
     "strict",
-    ["strict"],
-    "RDB files of unknown versions are refused; Valkey's `relaxed`, which tries them, is not offered.",
-    { since: "valkey" },
+    ["strict", "relaxed"],
+    "Whether RDB files of unknown versions are tried.",
+    {
+      since: "valkey",
+      noop: "AiKv reads the same RDB versions with either value.",
+    },
   ),
   bool(
     "rdb-del-sync-files",

@@ -92,14 +92,21 @@ export const REPLICATION_OPTIONS = [
   oneOf(
     "repl-diskless-load",
     "disabled",
-    ["disabled", "on-empty-db", "swapdb"],
-    "How a replica takes the snapshot: `disabled` by way of a file, `on-empty-db` without one if it has no data, `swapdb` without one, beside the old data, which stay until the new ones are whole.",
+    ["disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load"],
+    "How a replica takes the snapshot: `disabled` by way of a file, `on-empty-db` without one if it has no data, `swapdb` without one, beside the old data, which stay until the new ones are whole; `flushdb` (Valkey: `flush-before-load`) without one, after deleting the old data.",
     { isDeniedLoading: true },
+  ),
+  number(
+    "replica-full-sync-buffer-limit",
+    0n,
+    [0n, LONG_MAX],
+    "Bytes of changes that a replica buffers during a full sync by two connections; 0 is the hard client-output-buffer-limit for replicas.",
+    { form: "memory", since: "8" },
   ),
   bool(
     "dual-channel-replication-enabled",
     true,
-    "Full syncs by two connections, if master and replica have it so and repl-diskless-sync is on: the changes behind a snapshot wait in the replica's memory, up to its client-output-buffer-limit for replicas.",
+    "Full syncs by two connections, if master and replica have it so and repl-diskless-sync is on: the changes behind a snapshot wait in the replica's memory, up to replica-full-sync-buffer-limit.",
     { since: "aikv", alias: "repl-rdb-channel" },
   ),
   bool("repl-disable-tcp-nodelay", false, "Send fewer, larger packets.", {

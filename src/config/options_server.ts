@@ -9,6 +9,8 @@ const SHUTDOWN_FLAGS = {
   nosave: 2,
   now: 4,
   force: 8,
+  safe: 16,
+  failover: 32,
 } as const;
 
 const SAVE_AND_NOSAVE = SHUTDOWN_FLAGS.save | SHUTDOWN_FLAGS.nosave;
@@ -232,7 +234,7 @@ export const SERVER_OPTIONS = [
   number(
     "io-threads",
     1n,
-    [1n, 128n],
+    [1n, 256n],
     "Threads that read and write clients' sockets; with 1, the one that executes does it.",
     { isImmutable: true },
   ),
@@ -405,7 +407,7 @@ export const SERVER_OPTIONS = [
     "lua-enable-deprecated-api",
     false,
     "Offer deprecated functions to scripts.",
-    { isImmutable: true, isHidden: true },
+    { alias: "lua-enable-insecure-api", isImmutable: true, isHidden: true },
   ),
   oneOf(
     "propagation-error-behavior",

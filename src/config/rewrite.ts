@@ -1,5 +1,6 @@
 import { directoryOf } from "../base/path.ts";
 import { fromBytes, lowerCase, toBytes } from "../base/byte_string.ts";
+import { isBundledModuleOption } from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { rewriteRawValue } from "./option_value.ts";
 import { findOption, OPTIONS } from "./options.ts";
@@ -48,7 +49,9 @@ class RewriteState {
     const entry = findOption(name);
     if (entry) return entry.option.name;
     const directive = lowerCase(name);
-    return OTHER_DIRECTIVES.has(directive) ? directive : null;
+    return OTHER_DIRECTIVES.has(directive) || isBundledModuleOption(directive)
+      ? directive
+      : null;
   }
 
   /** The option is dealt with: lines of it that remain are removed. */

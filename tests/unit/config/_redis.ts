@@ -136,7 +136,8 @@ async function connectWhenUp(port: number): Promise<RedisClient> {
 /** A text as Redis 7.0 has it, which knows fewer classes of keyspace events and policies. */
 export function textOf70(text: string): string {
   return text.replace(/KEtmdn\w+'/, "KEtmdn'")
-    .replaceAll(/(allkeys|volatile)-lrm, /g, "");
+    .replaceAll(/(allkeys|volatile)-lrm, /g, "")
+    .replace(/, (flushdb, flush-before-load|safe, failover)\b/, "");
 }
 
 /** Runs redis-server to its end. */

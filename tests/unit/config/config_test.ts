@@ -264,7 +264,7 @@ Deno.test("the module of JSON commands need not be loaded, but its line is kept"
   assert.match(text, /^loadmodule "\/usr\/lib\/librejson\.so"$/m);
   assert(text.includes(line));
   assert(!text.includes("old.so"));
-  for (const other of ["redisearch.so", "rejson/redisbloom.so"]) {
+  for (const other of ["redisgears.so", "rejson/other.so"]) {
     assert.throws(
       () => loadText(config, `loadmodule ${other}`),
       /does not load modules/,
@@ -299,13 +299,4 @@ Deno.test("full syncs by two connections are turned off by Redis's name, too", (
   const { config } = newConfig();
   loadText(config, "repl-rdb-channel no\n");
   assert.equal(config.values.dualChannelReplicationEnabled, false);
-});
-
-Deno.test("the check of RDB versions that Valkey's own file asks for is taken, and no other", () => {
-  const { config } = newConfig();
-  loadText(config, "rdb-version-check strict\n");
-  assert.throws(
-    () => loadText(config, "rdb-version-check relaxed\n"),
-    /must be one of the following: strict/,
-  );
 });

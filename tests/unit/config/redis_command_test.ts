@@ -28,7 +28,7 @@ const NEWER_NAMES = new Set([
     `commandlog-${one}`
   ),
   // Valkey's.
-  ...["primaryauth", "primaryuser"],
+  ...["primaryauth", "primaryuser", "lua-enable-insecure-api"],
 ]);
 
 function isNewer({ name, option }: OptionEntry): boolean {

@@ -1,0 +1,315 @@
+/**
+ * Options of Redis 8 and Valkey 9 for mechanisms that AiKv does not have. They are
+ * parsed as there, so that the configuration files of both servers load.
+ */
+
+import { untilNul } from "../base/byte_string.ts";
+import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
+import { bool, number, oneOf, special, string } from "./option_types.ts";
+import { quoteArgument } from "./split_arguments.ts";
+
+const redis = (noop: string) => ({ since: "8", noop }) as const;
+const valkey = (noop: string) => ({ since: "valkey", noop }) as const;
+
+const OWN_PREFETCH = "AiKv sizes its batches of key lookups itself.";
+const OWN_CUTOVER =
+  "Slot migrations follow AiKv's own protocol, with fixed limits.";
+const OWN_TASK_LOG = "AiKv keeps the last 100 slot migrations.";
+const NO_GOSSIP =
+  "Nodes do not gossip: they agree through the cluster's store.";
+const ONE_ADDRESS =
+  "Clients and nodes are given the same address and port. Use `cluster-announce-hostname` for a name that only clients use.";
+const NO_REPLY_REFERENCES = "AiKv always copies values into replies.";
+const NO_MPTCP = "Deno has no Multipath TCP sockets; plain TCP is used.";
+const NO_RDMA = "Deno has no RDMA; clients must use TCP or the Unix socket.";
+
+const PORTS = [0n, 65535n] as const;
+
+/** Options that only Redis 8 has, or that both have. */
+const REDIS_OPTIONS = [
+  number(
+    "lookahead",
+    16n,
+    [1n, INT_MAX],
+    "Pipelined commands that are parsed ahead.",
+    redis(OWN_PREFETCH),
+  ),
+  number(
+    "prefetch-batch-max-size",
+    16n,
+    [0n, 128n],
+    "Commands whose keys are prefetched together.",
+    redis(OWN_PREFETCH),
+  ),
+  number(
+    "aof-load-corrupt-tail-max-size",
+    0n,
+    [0n, LONG_MAX],
+    "Corrupt bytes at the end of the AOF that are cut off at start.",
+    redis("A corrupt AOF stops the start; repair it with `aikv-check`."),
+  ),
+  bool(
+    "key-memory-histograms",
+    false,
+    "Add histograms of memory usage to `INFO keysizes`.",
+    redis("`INFO keysizes` reports only lengths and element counts."),
+  ),
+  bool(
+    "lazyexpire-nested-arbitrary-keys",
+    true,
+    "Let SCAN and RANDOMKEY delete expired keys within transactions.",
+    {
+      ...redis("Expiry is the same inside and outside transactions."),
+      isHidden: true,
+    },
+  ),
+  bool(
+    "vset-force-single-threaded-execution",
+    false,
+    "Run vector set commands on the main thread.",
+    redis("One thread executes all commands."),
+  ),
+  number(
+    "cluster-compatibility-sample-ratio",
+    0n,
+    [0n, 100n],
+    "Percentage of commands that are checked for use in a cluster.",
+    redis("AiKv does not sample commands for cross-slot access."),
+  ),
+  number(
+    "cluster-slot-migration-handoff-max-lag-bytes",
+    1n << 20n,
+    [0n, LONG_MAX],
+    "Lag below which a slot migration pauses writes.",
+    { ...redis(OWN_CUTOVER), form: "memory" },
+  ),
+  number(
+    "cluster-slot-migration-write-pause-timeout",
+    10000n,
+    [0n, LONG_MAX],
+    "Milliseconds for which a slot migration may pause writes.",
+    redis(OWN_CUTOVER),
+  ),
+  number(
+    "cluster-slot-migration-sync-buffer-drain-timeout",
+    60000n,
+    [0n, LONG_MAX],
+    "Milliseconds in which the target of a slot migration must catch up.",
+    { ...redis(OWN_CUTOVER), isHidden: true },
+  ),
+  number(
+    "cluster-slot-migration-max-archived-tasks",
+    32n,
+    [1n, INT_MAX],
+    "Finished slot migrations that are kept.",
+    { ...redis(OWN_TASK_LOG), isHidden: true },
+  ),
+] as const;
+
+/** Valkey's options for clusters. */
+const VALKEY_CLUSTER_OPTIONS = [
+  number("cluster-databases", 1n, [1n, INT_MAX], "Databases in a cluster.", {
+    ...valkey("`databases` applies to a cluster, too."),
+    isImmutable: true,
+  }),
+  string(
+    "cluster-announce-client-ipv4",
+    null,
+    "IPv4 address shown to clients.",
+    valkey(ONE_ADDRESS),
+  ),
+  string(
+    "cluster-announce-client-ipv6",
+    null,
+    "IPv6 address shown to clients.",
+    valkey(ONE_ADDRESS),
+  ),
+  number(
+    "cluster-announce-client-port",
+    0n,
+    PORTS,
+    "Port shown to clients.",
+    valkey(ONE_ADDRESS),
+  ),
+  number(
+    "cluster-announce-client-tls-port",
+    0n,
+    PORTS,
+    "TLS port shown to clients.",
+    valkey(ONE_ADDRESS),
+  ),
+  number(
+    "cluster-blacklist-ttl",
+    60n,
+    [0n, ULONG_MAX],
+    "Seconds for which gossip about a forgotten node is ignored.",
+    { ...valkey(NO_GOSSIP), isUnsigned: true },
+  ),
+  number(
+    "cluster-message-gossip-perc",
+    10n,
+    [1n, 100n],
+    "Percentage of the nodes that one gossip message describes.",
+    { ...valkey(NO_GOSSIP), isHidden: true },
+  ),
+  oneOf(
+    "cluster-config-save-behavior",
+    "sync",
+    ["sync", "best-effort"],
+    "Whether a failure to write `cluster-config-file` is fatal.",
+    valkey("The cluster's state is in its store, not in that file."),
+  ),
+  number(
+    "cluster-manual-failover-timeout",
+    5000n,
+    [1n, INT_MAX],
+    "Milliseconds after which CLUSTER FAILOVER is abandoned.",
+    valkey("Failovers follow AiKv's own protocol."),
+  ),
+  number(
+    "cluster-slot-migration-log-max-len",
+    1000n,
+    [0n, LONG_MAX],
+    "Finished slot migrations that are kept.",
+    valkey(OWN_TASK_LOG),
+  ),
+  number(
+    "slot-migration-max-failover-repl-bytes",
+    0n,
+    [-1n, LONG_MAX],
+    "Lag below which a slot migration pauses writes.",
+    { ...valkey(OWN_CUTOVER), form: "memory", isMinusOneAllowed: true },
+  ),
+] as const;
+
+/** Valkey's options for sockets. */
+const VALKEY_NETWORK_OPTIONS = [
+  string("unixsocketgroup", null, "Group that owns the Unix socket.", {
+    ...valkey(
+      "The socket belongs to the server's group. The start is refused if that group could get access that is meant for this one.",
+    ),
+    isImmutable: true,
+  }),
+  number(
+    "tls-auto-reload-interval",
+    0n,
+    [0n, INT_MAX],
+    "Seconds between checks for renewed certificates.",
+    valkey("After renewing one, reload it with `CONFIG SET tls-cert-file`."),
+  ),
+  bool("mptcp", false, "Accept Multipath TCP connections.", {
+    ...valkey(NO_MPTCP),
+    isImmutable: true,
+  }),
+  bool("repl-mptcp", false, "Use Multipath TCP towards the master.", {
+    ...valkey(NO_MPTCP),
+    isImmutable: true,
+  }),
+  number("rdma-port", 0n, PORTS, "Port for RDMA.", valkey(NO_RDMA)),
+  special("rdma-bind", "Addresses for RDMA.", {
+    isMultiArgument: true,
+    default: (): string => "",
+    parse: (args) => ({ value: args.map(untilNul).join(" ") }),
+    format: (addresses) => addresses,
+    rewrite: (addresses) =>
+      addresses === ""
+        ? []
+        : [{ line: `rdma-bind ${quoteArgument(addresses)}`, isForced: true }],
+    isUnchanged: (before, after) => before === after,
+  }, valkey(NO_RDMA)),
+  number(
+    "rdma-rx-size",
+    1n << 20n,
+    [64n << 10n, 16n << 20n],
+    "Bytes of an RDMA receive buffer.",
+    { ...valkey(NO_RDMA), isImmutable: true },
+  ),
+  number(
+    "rdma-completion-vector",
+    -1n,
+    [-1n, 1024n],
+    "Completion vector of RDMA queues.",
+    { ...valkey(NO_RDMA), isImmutable: true },
+  ),
+  bool("io-threads-always-active", false, "Use I/O threads under any load.", {
+    ...valkey("I/O threads are always active."),
+    isHidden: true,
+  }),
+  number(
+    "min-io-threads-avoid-copy-reply",
+    7n,
+    [0n, INT_MAX],
+    "I/O threads from which replies refer to values.",
+    { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
+  ),
+  number(
+    "min-string-size-avoid-copy-reply",
+    16384n,
+    [0n, INT_MAX],
+    "Size from which replies refer to a value.",
+    { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
+  ),
+  number(
+    "min-string-size-avoid-copy-reply-threaded",
+    65536n,
+    [0n, INT_MAX],
+    "Size from which replies refer to a value, with I/O threads.",
+    { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
+  ),
+] as const;
+
+/** Valkey's other options. */
+const VALKEY_OPTIONS = [
+  bool(
+    "extended-redis-compatibility",
+    false,
+    "Identify as Redis in replies.",
+    valkey("AiKv always identifies as Redis."),
+  ),
+  oneOf(
+    "import-mode",
+    "no",
+    ["yes", "no"],
+    "Suspend expiry and eviction while a tool imports data.",
+    {
+      ...valkey("Only `no` is accepted; import by replication."),
+      refused: {
+        yes:
+          "AiKv has no import mode: keys would expire and be evicted during the import. Import by replication (replicaof or aikv-follow) instead",
+      },
+    },
+  ),
+  string(
+    "hash-seed",
+    null,
+    "Seed that makes SCAN cursors valid across nodes.",
+    {
+      ...valkey("A SCAN cursor is valid only in the process that returned it."),
+      isImmutable: true,
+    },
+  ),
+  number(
+    "active-defrag-cycle-us",
+    500n,
+    [0n, 100000n],
+    "Microseconds of one defragmentation cycle.",
+    valkey("AiKv does not defragment memory."),
+  ),
+  string("debug-context", "", "Test aid: text for crash reports.", {
+    ...valkey("Crash reports do not include it."),
+    isHidden: true,
+  }),
+  bool("enable-debug-assert", false, "Test aid: run expensive assertions.", {
+    ...valkey("AiKv has no assertions that an option turns on."),
+    isHidden: true,
+    isImmutable: true,
+  }),
+] as const;
+
+/** Options of Redis 8 and Valkey 9 that have no effect in AiKv. */
+export const FOREIGN_OPTIONS = [
+  ...REDIS_OPTIONS,
+  ...VALKEY_CLUSTER_OPTIONS,
+  ...VALKEY_NETWORK_OPTIONS,
+  ...VALKEY_OPTIONS,
+] as const;

@@ -1,0 +1,117 @@
+/** Lines of Redis 8 and Valkey 9: each has its effect, is reported, or is refused. */
+
+import assert from "node:assert/strict";
+import { OPTIONS } from "../../../src/config/mod.ts";
+import { camelCase } from "../../../src/config/option_types.ts";
+import { rewriteContent } from "../../../src/config/rewrite.ts";
+import { get, loadText, newConfig, set } from "./_support.ts";
+
+function reasonsFor(text: string): string[] {
+  const { config } = newConfig();
+  loadText(config, text);
+  return config.ineffective().map(({ reason }) => reason);
+}
+
+Deno.test("every option without effect that a file names is reported", () => {
+  assert.deepEqual(
+    reasonsFor(
+      "lookahead 16\nextended-redis-compatibility yes\nmptcp no\nevents-per-io-thread 2\nhz 20\nrdb-version-check relaxed\n",
+    ),
+    [
+      "Option 'rdb-version-check' has no effect: AiKv reads the same RDB versions with either value.",
+      "Option 'extended-redis-compatibility' has no effect: AiKv always identifies as Redis.",
+      "Option 'events-per-io-thread' has no effect: Obsolete in Redis or Valkey, too.",
+      "Options 'lookahead', 'mptcp' have no effect: See docs/configuration.md for the reasons.",
+    ],
+  );
+});
+
+Deno.test("CONFIG SET of an option without effect is logged", () => {
+  const { config, logged } = newConfig();
+  assert.equal(set(config, "hz", "20"), null);
+  assert.match(String(set(config, "lookahead", "0")), /between 1 and/);
+  assert.deepEqual(logged, []);
+  assert.equal(set(config, "lookahead", "4"), null);
+  assert.match(logged.join("\n"), /^Option 'lookahead' has no effect: .*\.$/);
+});
+
+Deno.test("the modules of Redis 8 and their options are reported, and survive a rewrite", () => {
+  const { config, logged } = newConfig();
+  const lines = [
+    ...["redisbloom", "redisearch", "rejson", "redistimeseries"].map((name) =>
+      `loadmodule "/usr/local/lib/redis/modules//${name}.so"`
+    ),
+    ...["search-_numeric-compress no", 'ts-compaction-policy ""'],
+    ...["bf-error-rate 0.01", "cf-bucket-size 2"],
+  ];
+  const text = `${lines.join("\n")}\n`;
+  loadText(config, text);
+  assert.equal(logged.filter((one) => / is not loaded: /.test(one)).length, 4);
+  assert.deepEqual(config.ineffective().map(({ name }) => name), [
+    "search-_numeric-compress ts-compaction-policy bf-error-rate cf-bucket-size",
+  ]);
+  assert(rewriteContent(text, config).startsWith(text));
+});
+
+Deno.test("settings whose absence would be unsafe are refused", () => {
+  assert.throws(() => reasonsFor("import-mode yes"), /keys would expire/);
+  assert.match(
+    String(set(newConfig().config, "import-mode", "yes")),
+    /no import mode/,
+  );
+  const socket = "unixsocket a.sock\nunixsocketgroup web\nunixsocketperm";
+  for (const permissions of ["0", "770", "707"]) {
+    assert.throws(
+      () => reasonsFor(`${socket} ${permissions}`),
+      /another group than unixsocketgroup would get access/,
+    );
+  }
+  for (const text of [`${socket} 700`, `${socket} 777`, "unixsocketgroup a"]) {
+    assert.match(reasonsFor(text).join(), /'unixsocketgroup' has no effect/);
+  }
+});
+
+Deno.test("unusual values are read and written back", () => {
+  for (
+    const [name, given, shown] of [
+      ["cluster-slot-stats-enabled", '"net CPU"', "cpu net"],
+      ["cluster-slot-stats-enabled", "mem net cpu", "yes"],
+      ["slot-migration-max-failover-repl-bytes", "-1", "-1"],
+      ["slot-migration-max-failover-repl-bytes", "1kb", "1024"],
+      ["shutdown-on-sigterm", "failover safe now", "now safe failover"],
+      ["rdma-bind", "10.0.0.1 10.0.0.2", "10.0.0.1 10.0.0.2"],
+      ["lua-enable-insecure-api", "yes", "yes"],
+    ]
+  ) {
+    const [first, second] = [newConfig().config, newConfig().config];
+    loadText(first, `${name} ${given}`);
+    loadText(second, rewriteContent("", first));
+    assert.deepEqual([get(first, name), get(second, name)], [shown, shown]);
+  }
+});
+
+Deno.test("a tool that sets every option again is not stopped by Valkey's immutable ones", () => {
+  const { config } = newConfig();
+  assert.equal(set(config, "cluster-databases", "1"), null);
+  assert.match(String(set(config, "cluster-databases", "2")), /immutable/);
+});
+
+function* sources(directory: URL): Iterable<string> {
+  for (const { name, isDirectory } of Deno.readDirSync(directory)) {
+    if (isDirectory) yield* sources(new URL(`${name}/`, directory));
+    else if (!/^options_\w+\.ts$/.test(name)) {
+      yield Deno.readTextFileSync(new URL(name, directory));
+    }
+  }
+}
+
+Deno.test("an option that no code reads says that it has no effect", () => {
+  const words = new Set(
+    [...sources(new URL("../../../src/", import.meta.url))]
+      .flatMap((text) => text.match(/"[a-z-]+"|\w+/g) ?? []),
+  );
+  const unread = OPTIONS.filter(({ name, noop }) =>
+    noop === undefined && !words.has(camelCase(name)) && !words.has(`"${name}"`)
+  );
+  assert.deepEqual(unread.map(({ name }) => name), []);
+});
