@@ -12,17 +12,15 @@ import {
   slotsReply,
 } from "./replies.ts";
 import { encodeReply, type ReplyValue } from "./resp.ts";
-import { infoText, nodesText } from "./texts.ts";
+import { type InfoFigures, infoLines, nodesText } from "./texts.ts";
 import type { ClusterView } from "./view.ts";
 
 /** Names of the replies, as those of CLUSTER's subcommands. */
 export type ReadyReply = "slots" | "shards" | "nodes" | "info" | "links";
 
 /** Facts besides the view, which replies may tell a little late. */
-export interface PassingFigures extends CopyFigures {
+export interface PassingFigures extends CopyFigures, InfoFigures {
   links(): readonly LinkFacts[];
-  /** How often a link was closed, because too much waited for the node. */
-  linkOverflows(): number;
   /** Whether there is a link to a node; when that changes, so do these replies. */
   isLinked(node: string): boolean;
   /** Whether another node was met at its address. */
@@ -62,8 +60,8 @@ export class ReadyReplies {
     protocol: number,
     nowMs: number,
   ): Uint8Array {
-    // Hardly anybody asks for them, and they come and go.
-    if (name === "links") {
+    // Links come and go, and tools poll INFO for the end of a slot migration.
+    if (name === "links" || name === "info") {
       return encodeReply(this.#make(name, approach), protocol);
     }
     const { endpointType, isTls } = approach;
@@ -77,6 +75,11 @@ export class ReadyReplies {
     return bytes;
   }
 
+  /** The lines of CLUSTER INFO. */
+  infoLines(): string[] {
+    return infoLines(this.#view, this.#figures);
+  }
+
   #make(name: ReadyReply, approach: Approach): ReplyValue {
     const view = this.#view;
     const figures = this.#figures;
@@ -88,7 +91,7 @@ export class ReadyReplies {
       case "nodes":
         return { text: nodesText(view, approach, figures) };
       case "info":
-        return { text: infoText(view, figures.linkOverflows()) };
+        return { text: `${this.infoLines().join("\r\n")}\r\n` };
       case "links":
         return linksReply(figures.links());
     }

@@ -78,8 +78,25 @@ function openSlots({ migrating, importing }: ShardView): string[] {
     .map(({ slot, text }) => `[${slot}${text}]`);
 }
 
-/** CLUSTER INFO. There is no gossip, so its messages are not counted. */
-export function infoText(view: ClusterView, linkOverflows: number): string {
+/** The deletion of keys whose slots have gone to other shards; one job runs at a time. */
+export interface TrimFigures {
+  /** Keys of the running job, and those of them that are deleted; 0 without a job. */
+  readonly keys: number;
+  readonly trimmed: number;
+  readonly completedJobs: number;
+}
+
+/** Figures that CLUSTER INFO reports besides the view. */
+export interface InfoFigures {
+  /** How often a link was closed, because too much waited for the node. */
+  linkOverflows(): number;
+  /** Slot migrations from or to this node that have not ended. */
+  activeMigrations(): number;
+  trim(): TrimFigures;
+}
+
+/** The lines of CLUSTER INFO. There is no gossip, so its messages are not counted. */
+export function infoLines(view: ClusterView, figures: InfoFigures): string[] {
   const slots = { online: 0, suspected: 0, failed: 0 };
   for (const { master, slotCount } of view.shards) {
     slots[master.health] += slotCount;
@@ -99,6 +116,34 @@ export function infoText(view: ClusterView, linkOverflows: number): string {
     `cluster_my_epoch:${view.myShard.epoch}`,
     "cluster_stats_messages_sent:0",
     "cluster_stats_messages_received:0",
-    `total_cluster_links_buffer_limit_exceeded:${linkOverflows}`,
-  ].map((line) => `${line}\r\n`).join("");
+    `total_cluster_links_buffer_limit_exceeded:${figures.linkOverflows()}`,
+    ...migrationLines(figures),
+    // Valkey's fields. It calls the masters of slots voting nodes.
+    ...healthLines("nodes", [...view.nodes.values()]),
+    ...healthLines("voting_nodes", masters.map(({ master }) => master)),
+  ];
+}
+
+function migrationLines(figures: InfoFigures): string[] {
+  const { keys, trimmed, completedJobs } = figures.trim();
+  const running = keys > 0 ? 1 : 0;
+  return [
+    `active_tasks:${figures.activeMigrations()}`,
+    `active_trim_running:${running}`,
+    `active_trim_current_job_keys:${keys}`,
+    `active_trim_current_job_trimmed:${trimmed}`,
+    `stats_active_trim_started:${completedJobs + running}`,
+    `stats_active_trim_completed:${completedJobs}`,
+    // A job is never cancelled: it skips the slots that have come back.
+    "stats_active_trim_cancelled:0",
+  ].map((line) => `cluster_slot_migration_${line}`);
+}
+
+function healthLines(name: string, nodes: readonly NodeView[]): string[] {
+  const count = (health: Health) =>
+    nodes.filter((node) => node.health === health).length;
+  return [
+    `cluster_${name}_pfail:${count("suspected")}`,
+    `cluster_${name}_fail:${count("failed")}`,
+  ];
 }

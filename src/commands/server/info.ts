@@ -13,6 +13,7 @@ import { persistenceLines } from "./info_durability.ts";
 import { replicationLines } from "./info_replication.ts";
 import {
   clientLines,
+  clusterInfoLines,
   clusterLines,
   cpuLines,
   moduleLines,
@@ -78,6 +79,7 @@ const SECTIONS: readonly Section[] = [
   section("Errorstats", true, errorStatsLines),
   section("Latencystats", false, latencyStatsLines),
   section("Cluster", true, clusterLines),
+  section("Cluster Info", false, clusterInfoLines, "cluster_info"),
   section("LSM", true, lsmLines),
   section("JSON", true, jsonLines),
   section("Keyspace", true, keyspaceLines),
@@ -127,6 +129,7 @@ function infoText(services: Services, wanted: readonly string[]): string {
   services.figures.settle();
   return SECTIONS.filter((one) =>
     (one.title !== "LSM" || services.lsm !== undefined) &&
+    (one.title !== "Cluster Info" || services.cluster !== undefined) &&
     (one.title !== "JSON" || services.json.count > 0) &&
     (isAll || (isDefault && one.isDefault) ||
       one.names.some((name) => wanted.includes(name)))

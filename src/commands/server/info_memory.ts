@@ -25,6 +25,7 @@ export function memoryLines(services: Services): string[] {
     `mem_not_counted_for_evict:${memory.uncounted}`,
     `mem_replication_backlog:${memory.backlog}`,
     `mem_total_replication_buffers:${memory.stream}`,
+    ...fullSyncLines(services),
     `mem_clients_slaves:${memory.replicas}`,
     `mem_clients_normal:${memory.clients}`,
     "mem_clients_normal_shared:0",
@@ -36,6 +37,15 @@ export function memoryLines(services: Services): string[] {
     "active_defrag_running:0",
     `lazyfree_pending_objects:${services.core.x.retiredCount()}`,
     `lazyfreed_objects:${services.keyspace.stats.lazyFreedKeys}`,
+  ];
+}
+
+/** Bytes that a replica buffers during a full sync, under Redis's name and Valkey's. */
+function fullSyncLines({ replication }: Services): string[] {
+  const bytes = replication.master?.held.bytes ?? 0;
+  return [
+    `mem_replica_full_sync_buffer:${bytes}`,
+    `mem_replicas_repl_buffer:${bytes}`,
   ];
 }
 

@@ -48,7 +48,7 @@ export function replicationLines(services: Services): string[] {
 }
 
 function masterLines(master: MasterFigures): string[] {
-  const { sync } = master;
+  const { history, sync } = master;
   const lines = [
     `master_host:${master.host}`,
     `master_port:${master.port}`,
@@ -59,6 +59,11 @@ function masterLines(master: MasterFigures): string[] {
     `slave_repl_offset:${master.offset}`,
     `replicas_repl_buffer_size:${master.held.bytes}`,
     `replicas_repl_buffer_peak:${master.held.peakBytes}`,
+    // The same under Redis's names.
+    `replica_full_sync_buffer_size:${master.held.bytes}`,
+    `replica_full_sync_buffer_peak:${master.held.peakBytes}`,
+    `master_current_sync_attempts:${history.currentAttempts}`,
+    `master_total_sync_attempts:${history.attempts}`,
   ];
   if (sync !== undefined) {
     const { totalBytes, readBytes } = sync;
@@ -73,7 +78,8 @@ function masterLines(master: MasterFigures): string[] {
   }
   if (master.state !== "connected") {
     lines.push(`master_link_down_since_seconds:${seconds(master.downMs)}`);
-  }
+  } else lines.push(`master_link_up_since_seconds:${seconds(history.upMs)}`);
+  lines.push(`total_disconnect_time_sec:${seconds(history.totalDownMs)}`);
   return lines;
 }
 

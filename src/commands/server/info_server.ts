@@ -8,6 +8,8 @@ import { BUILT_IN_MODULES } from "./_modules.ts";
 
 const SECONDS_PER_DAY = 24 * 3600;
 const LRU_CLOCK_MASK = 0xffffff;
+/** A client counts as active for so long after it has sent something, as in Redis. */
+const ACTIVE_MS = 512;
 
 /**
  * `# Server`. What says how Redis itself was built has the value Redis gives
@@ -41,6 +43,8 @@ export function serverLines(services: Services): string[] {
     `uptime_in_days:${Math.floor(uptime / SECONDS_PER_DAY)}`,
     `hz:${figures.hz}`,
     `configured_hz:${config.values.hz}`,
+    // Clients are looked after by the same background work.
+    `clients_hz:${figures.hz}`,
     `lru_clock:${Math.floor(nowMs / 1000) & LRU_CLOCK_MASK}`,
     `executable:${fromText(lifecycle.executable)}`,
     `config_file:${fromText(lifecycle.configFile)}`,
@@ -75,10 +79,12 @@ export function clientLines(services: Services): string[] {
   const nowMs = clock.nowMs();
   let blocked = 0;
   let watching = 0;
+  let active = 0;
   for (const client of clients.all()) {
     // A client held up by CLIENT PAUSE counts as well, as in Redis.
     if (client.isBlocked || client.isPaused) blocked++;
     if (client.watched.length > 0) watching++;
+    if (nowMs - client.lastInteractionMs < ACTIVE_MS) active++;
     figures.bufferPeaks.note(
       nowMs,
       client.port.inputBytes(),
@@ -88,7 +94,7 @@ export function clientLines(services: Services): string[] {
   const peaks = figures.bufferPeaks.recent(nowMs);
   return [
     `connected_clients:${clients.count - replicas}`,
-    "cluster_connections:0",
+    `cluster_connections:${services.cluster?.linkCount ?? 0}`,
     `maxclients:${clients.maxClients}`,
     `client_recent_max_input_buffer:${peaks.inputBytes}`,
     `client_recent_max_output_buffer:${peaks.outputBytes}`,
@@ -97,6 +103,7 @@ export function clientLines(services: Services): string[] {
     `pubsub_clients:${pubsub.clientCount}`,
     `watching_clients:${watching}`,
     `clients_in_timeout_table:${blocking.timedCount}`,
+    `active_clients:${active}`,
     `total_watched_keys:${figures.watchedKeys}`,
     `total_blocking_keys:${blocking.keyCount}`,
     `total_blocking_keys_on_nokey:${blocking.keyCountOnDelete}`,
@@ -151,6 +158,11 @@ export function moduleLines(): string[] {
   return BUILT_IN_MODULES.map(({ name, version }) =>
     `module:name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`
   );
+}
+
+/** `# Cluster Info`: Valkey's section with the fields of CLUSTER INFO. */
+export function clusterInfoLines({ cluster }: Services): string[] {
+  return cluster?.infoLines() ?? [];
 }
 
 /** `# Cluster` */
