@@ -1,6 +1,5 @@
 /** The metrics of redis_exporter: names, labels, types and meaning are its. */
 
-import { infoText as clusterInfoText } from "../cluster/topology/texts.ts";
 import { infoFields } from "../commands/server/info.ts";
 import type { Services } from "../commands/services.ts";
 import { addCommandMetrics } from "./command_metrics.ts";
@@ -88,7 +87,7 @@ function addInstance(
 /** CLUSTER INFO. */
 function clusterFields({ cluster }: Services): Fields {
   if (cluster === undefined) return new Map();
-  const lines = clusterInfoText(cluster.view, 0).trim().split("\r\n");
+  const lines = cluster.infoLines();
   return new Map(lines.map((line) => line.split(":") as [string, string]));
 }
 

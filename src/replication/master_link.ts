@@ -38,6 +38,17 @@ export type MasterLinkState =
   | "sync"
   | "connected";
 
+/** How a link has fared since the replica was given this master. */
+export interface LinkHistory {
+  /** Attempts to connect: all of them, and those since the link last broke. */
+  readonly attempts: number;
+  readonly currentAttempts: number;
+  /** Since it was connected; undefined while it is not. */
+  readonly upMs: number | undefined;
+  /** All outages after the first connection, the present one included. */
+  readonly totalDownMs: number;
+}
+
 export interface MasterAddress {
   readonly host: string;
   readonly port: number;
@@ -146,6 +157,10 @@ export class MasterLink {
   #heardMs = 0;
   /** Since when it has been down, on the monotonic clock. */
   #downMs: number | undefined;
+  /** When it was last connected, on the monotonic clock; undefined before the first time. */
+  #upMs: number | undefined = undefined;
+  /** Outages that have ended, and the attempts to connect. */
+  readonly #totals = { downMs: 0, attempts: 0, currentAttempts: 0 };
   #isClosed = false;
   #isHalted = false;
 
@@ -188,6 +203,18 @@ export class MasterLink {
     return this.#downMs === undefined ? undefined : this.#sinceMs(this.#downMs);
   }
 
+  /** Attempts to connect, and the time spent with and without a connection. */
+  get history(): LinkHistory {
+    const { downMs, attempts, currentAttempts } = this.#totals;
+    const upMs = this.#upMs;
+    return {
+      attempts,
+      currentAttempts,
+      upMs: this.#state === "connected" ? this.#sinceMs(upMs!) : undefined,
+      totalDownMs: upMs === undefined ? 0 : downMs + (this.downMs ?? 0),
+    };
+  }
+
   #sinceMs(ms: number): number {
     return this.#parts.clock.monotonicMs() - ms;
   }
@@ -195,7 +222,14 @@ export class MasterLink {
   #enter(state: MasterLinkState): void {
     this.#state = state;
     this.#heardMs = this.#parts.clock.monotonicMs();
-    if (state === "connected") this.#downMs = undefined;
+    if (state === "connecting") {
+      this.#totals.attempts++;
+      this.#totals.currentAttempts++;
+    } else if (state === "connected") {
+      if (this.#upMs !== undefined) this.#totals.downMs += this.downMs ?? 0;
+      this.#upMs = this.#heardMs;
+      this.#downMs = undefined;
+    }
     this.#parts.onChange();
   }
 
@@ -402,7 +436,10 @@ export class MasterLink {
     this.#closeChannel();
     this.#transfer = undefined;
     this.#held?.clear();
-    if (state === "connected") this.#downMs = this.#parts.clock.monotonicMs();
+    if (state === "connected") {
+      this.#downMs = this.#parts.clock.monotonicMs();
+      this.#totals.currentAttempts = 0;
+    }
     if (state === "connected" || state === "sync") this.#parts.copy.end();
     this.#enter("connect");
   }

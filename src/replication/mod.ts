@@ -10,6 +10,7 @@ export { LinkLost } from "./link_lost.ts";
 export { MasterLink } from "./master_link.ts";
 export type {
   Copy,
+  LinkHistory,
   MasterAddress,
   MasterLinkOptions,
   MasterLinkState,

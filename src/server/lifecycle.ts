@@ -65,7 +65,7 @@ export class ServerLifecycle implements Lifecycle {
   halt: (isHalted: boolean) => void = () => {};
   readonly #parts: LifecycleParts;
   readonly #closables: Closable[] = [];
-  readonly #checks: ((isForced: boolean) => boolean)[] = [];
+  readonly #checks: ((isForced: boolean, isSafe: boolean) => boolean)[] = [];
   #isEnding = false;
   /** The signal that asked for the end, which the cron is to begin. */
   #signal: EndSignal | undefined = undefined;
@@ -100,7 +100,7 @@ export class ServerLifecycle implements Lifecycle {
    * Asks before an orderly end whether the server may end; if not, the log says
    * why. Forced, it ends all the same.
    */
-  beforeExit(check: (isForced: boolean) => boolean): void {
+  beforeExit(check: (isForced: boolean, isSafe: boolean) => boolean): void {
     this.#checks.push(check);
   }
 
@@ -171,7 +171,9 @@ export class ServerLifecycle implements Lifecycle {
     }
     if (
       (!isSaved && !options.force) ||
-      !this.#checks.every((check) => check(options.force))
+      !this.#checks.every((check) =>
+        check(options.force, options.safe === true)
+      )
     ) {
       log.warning(
         "Errors trying to shut down the server. Check the logs for more information.",
@@ -243,6 +245,7 @@ export class ServerLifecycle implements Lifecycle {
       save: words.includes("save") ? true : nosave ? false : undefined,
       now: words.includes("now"),
       force: words.includes("force"),
+      safe: words.includes("safe"),
     };
     // Another end may be under way, which waits for replicas.
     if (this.#awaited !== undefined || this.#begin(options)) return;

@@ -12,6 +12,7 @@ export interface ServiceParts extends CronParts {
   readonly cluster: {
     adoptKeys(): Promise<void>;
     departure(catchUp: LateReplicas): LateReplicas;
+    allowsSafeShutdown(isForced: boolean): boolean;
   } | undefined;
   /** Stops running commands, or goes on with them. */
   halt(isHalted: boolean): void;
@@ -30,6 +31,9 @@ export function startService(
   const cron = new Cron(server, lifecycle);
   lifecycle.onExit(cron);
   lifecycle.onExit(listeners);
+  lifecycle.beforeExit((force, safe) =>
+    !safe || (server.cluster?.allowsSafeShutdown(force) ?? true)
+  );
   lifecycle.beforeExit((force) => server.appendOnly.prepareExit(force));
   cron.start();
   server.cluster?.adoptKeys();

@@ -123,7 +123,9 @@ function inOrder([name, what]: readonly string[], text: string): string {
       ).sort().join("\n");
     case "INFO":
       return text.replace(/^[$=]\d+\r\n(?:txt:)?/, "")
-        .replace(/cluster_stats_messages_\w+:\d+\r\n/g, "");
+        .replace(/cluster_stats_messages_\w+:\d+\r\n/g, "")
+        // Fields of Redis 8.4 and of Valkey, which latest_info_test.ts compares.
+        .replace(/cluster_(slot_migration|(voting_)?nodes)_\w+:\d+\r\n/g, "");
     case "SHARDS":
       return text.replace(/replication-offset\r\n:\d+/g, "replication-offset")
         .split(/(?=\$5\r\nslots)/).map((part) =>

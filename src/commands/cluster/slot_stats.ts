@@ -1,6 +1,7 @@
 /** `CLUSTER SLOT-STATS`, as Redis 8.2 and Valkey 8 have it. */
 
 import { SLOT_COUNT } from "../../core/mod.ts";
+import { SlotStatistic } from "../../config/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { replyUnknownSubcommand } from "../help.ts";
@@ -50,20 +51,51 @@ interface Row {
   readonly metrics: Metrics;
 }
 
+/** A metric that `cluster-slot-stats-enabled` turns on by a bit. */
+interface OptionalMetric {
+  readonly name: string;
+  readonly bit: number;
+  of(cluster: ClusterControl, slot: number): number;
+}
+
+const OPTIONAL_METRICS: readonly OptionalMetric[] = [
+  {
+    name: "cpu-usec",
+    bit: SlotStatistic.cpu,
+    of: ({ usage }, slot) => usage.of(slot).microseconds,
+  },
+  {
+    name: "memory-bytes",
+    bit: SlotStatistic.mem,
+    of: ({ keys }, slot) => keys.bytes(slot),
+  },
+  {
+    name: "network-bytes-in",
+    bit: SlotStatistic.net,
+    of: ({ usage }, slot) => usage.of(slot).bytesIn,
+  },
+  {
+    name: "network-bytes-out",
+    bit: SlotStatistic.net,
+    of: ({ usage }, slot) => usage.of(slot).bytesOut,
+  },
+];
+
+function enabledMetrics(call: Call): OptionalMetric[] {
+  const bits = call.services.config.values.clusterSlotStatsEnabled;
+  return OPTIONAL_METRICS.filter(({ bit }) => (bits & bit) !== 0);
+}
+
 /** Slots of this node's shard, with their figures. */
-function rowsOf({ keys, usage, view }: ClusterControl): Row[] {
-  const counts = keys.countAll();
+function rowsOf(call: Call, cluster: ClusterControl): Row[] {
+  const counts = cluster.keys.countAll();
+  const enabled = enabledMetrics(call);
+  const { view } = cluster;
   return view.myShard.slots.flatMap(({ first, last }) =>
     Array.from({ length: last - first + 1 }, (_, index) => {
       const slot = first + index;
       const metrics = new Map([["key-count", counts[slot]]]);
-      if (usage.isOn) {
-        const { microseconds, bytesIn, bytesOut } = usage.of(slot);
-        metrics.set("cpu-usec", microseconds);
-        metrics.set("memory-bytes", keys.bytes(slot));
-        metrics.set("network-bytes-in", bytesIn);
-        metrics.set("network-bytes-out", bytesOut);
-      }
+      for (const { name, of } of enabled) metrics.set(name, of(cluster, slot));
       return { slot, metrics };
     })
   );
@@ -100,7 +132,7 @@ function replyRange(call: Call, cluster: ClusterControl): void {
   } else {
     replyRows(
       call,
-      rowsOf(cluster).filter(({ slot }) => first <= slot && slot <= last),
+      rowsOf(call, cluster).filter(({ slot }) => first <= slot && slot <= last),
     );
   }
 }
@@ -113,9 +145,7 @@ interface Order {
 
 function replyOrdered(call: Call, cluster: ClusterControl): void {
   const metric = call.argWord(3);
-  const isCounted = cluster.usage.isOn &&
-    /^(cpu-usec|memory-bytes|network-bytes-(in|out))$/
-      .test(metric);
+  const isCounted = enabledMetrics(call).some(({ name }) => name === metric);
   if (metric !== "key-count" && !isCounted) {
     call.reply.error("ERR Unrecognized sort metric for ORDERBY.");
     return;
@@ -124,7 +154,7 @@ function replyOrdered(call: Call, cluster: ClusterControl): void {
   if (order === undefined) return;
   const sign = order.isAscending ? 1 : -1;
   const valueOf = ({ metrics }: Row) => sign * metrics.get(metric)!;
-  const rows = rowsOf(cluster).sort((one, other) =>
+  const rows = rowsOf(call, cluster).sort((one, other) =>
     valueOf(one) - valueOf(other) || one.slot - other.slot
   );
   replyRows(call, rows.slice(0, order.limit));

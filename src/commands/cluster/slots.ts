@@ -107,6 +107,7 @@ export const clusterSetslot: CommandSpec = {
       string("node", { displayText: "node-id", token: "NODE" }),
       token("stable", "STABLE"),
     ]),
+    integer("timeout", { token: "TIMEOUT", since: "8.0.0", optional: true }),
   ],
   clusterRequest: readSetslot,
   handler: changeHandler,
@@ -152,8 +153,18 @@ function readSetslot(call: Call): ClusterRequest | string {
   const slot = slotAt(call, 2);
   if (slot === undefined) return INVALID_SLOT;
   const word = call.argWord(3);
-  if (word === "stable" && call.argc === 4) return { kind: "close slot", slot };
-  if (call.argc === 5) {
+  let { argc } = call;
+  // Valkey waits so long for its replicas; here they read the change from the store.
+  if (argc >= 6 && call.argIs(argc - 2, "timeout")) {
+    const timeoutMs = call.argInteger(argc - 1);
+    if (timeoutMs === undefined) {
+      return "ERR timeout is not an integer or out of range";
+    }
+    if (timeoutMs < 0n) return "ERR timeout is negative";
+    argc -= 2;
+  }
+  if (word === "stable" && argc === 4) return { kind: "close slot", slot };
+  if (argc === 5) {
     const node = call.argPrinted(4);
     if (word === "migrating" || word === "importing") {
       return { kind: "open slot", side: word, slot, node };

@@ -23,7 +23,10 @@ export const shutdown: CommandSpec = {
     "no_multi",
     "allow_busy",
   ],
-  history: [["7.0.0", "Added the `NOW`, `FORCE` and `ABORT` modifiers."]],
+  history: [["7.0.0", "Added the `NOW`, `FORCE` and `ABORT` modifiers."], [
+    "9.0.0",
+    "Added the `SAFE` and `FAILOVER` modifiers.",
+  ]],
   arguments: [
     oneOf(
       "save-selector",
@@ -32,13 +35,22 @@ export const shutdown: CommandSpec = {
     ),
     token("now", "NOW", { since: "7.0.0", optional: true }),
     token("force", "FORCE", { since: "7.0.0", optional: true }),
+    token("safe", "SAFE", { since: "9.0.0", optional: true }),
+    token("failover", "FAILOVER", { since: "9.0.0", optional: true }),
     token("abort", "ABORT", { since: "7.0.0", optional: true }),
   ],
   handler: shutdownHandler,
 };
 
 function shutdownHandler(call: Call): void {
-  const given = { nosave: false, save: false, now: false, force: false };
+  const given = {
+    nosave: false,
+    save: false,
+    now: false,
+    force: false,
+    safe: false,
+    failover: false,
+  };
   let abort = false;
   for (let i = 1; i < call.argc; i++) {
     const word = call.argWord(i);
@@ -47,11 +59,17 @@ function shutdownHandler(call: Call): void {
       given[word as keyof typeof given] = true;
     } else return call.reply.error(errors.SYNTAX);
   }
-  const { nosave, save, now, force } = given;
-  if ((abort && (nosave || save || now || force)) || (nosave && save)) {
+  const { nosave, save, now, force, safe, failover } = given;
+  if ((abort && Object.values(given).includes(true)) || (nosave && save)) {
     return call.reply.error(errors.SYNTAX);
   }
-  const { lifecycle, scripting } = call.services;
+  const { cluster, lifecycle, scripting } = call.services;
+  // In a cluster a master hands over to a replica without being asked to.
+  if (failover && cluster === undefined) {
+    return call.reply.error(
+      "ERR SHUTDOWN FAILOVER is only supported in cluster mode.",
+    );
+  }
   if (abort) {
     if (lifecycle.abortShutdown()) call.reply.ok();
     else call.reply.error("ERR No shutdown in progress.");
@@ -64,6 +82,7 @@ function shutdownHandler(call: Call): void {
     save: save ? true : nosave ? false : undefined,
     now,
     force,
+    safe,
   });
   if (outcome === "failed") call.reply.error(FAILED);
   else if (outcome === "waiting") awaitEnd(call);

@@ -107,6 +107,10 @@ export interface ClusterControl {
     /** Begins anew with slots that are not served, or with all. */
     forget(isServed: (slot: number) => boolean): void;
   };
+  /** The lines of CLUSTER INFO. */
+  infoLines(): string[];
+  /** Links to and from other nodes, as CLUSTER LINKS lists them. */
+  readonly linkCount: number;
   /** Bytes that wait to be sent to other nodes. */
   readonly linkBytes: number;
   /** Breaks the links to another node, or those from it, for a moment. */

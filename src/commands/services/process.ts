@@ -9,6 +9,8 @@ export interface ShutdownOptions {
   readonly save: boolean | undefined;
   readonly now: boolean;
   readonly force: boolean;
+  /** Refuse while this node serves slots of a cluster, unless forced. */
+  readonly safe?: boolean;
 }
 
 /** Ending the server. */

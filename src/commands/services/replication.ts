@@ -3,6 +3,7 @@
 import type {
   FailoverRequest,
   FailoverState,
+  LinkHistory,
   MasterLinkState,
   PastHistory,
   ReplicaFigures,
@@ -44,6 +45,7 @@ export interface MasterFigures {
   readonly downMs: number | undefined;
   /** Memory of the stream that waits for a snapshot to be taken. */
   readonly held: { readonly bytes: number; readonly peakBytes: number };
+  readonly history: LinkHistory;
   /** A full sync under way; bytes are 0 where they are not known. */
   readonly sync: {
     readonly totalBytes: number;

@@ -70,6 +70,7 @@ export const zscan: CommandSpec = {
     integer("cursor"),
     pattern("pattern", { token: "MATCH", optional: true }),
     integer("count", { token: "COUNT", optional: true }),
+    token("noscores", "NOSCORES", { since: "8.0.0", optional: true }),
   ],
   handler: zscanHandler,
 };

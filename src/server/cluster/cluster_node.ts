@@ -46,6 +46,7 @@ import { Departure, type LateReplicas } from "./departure.ts";
 import type { Identity } from "./identity.ts";
 import { Routing, type RoutingParts } from "./routing.ts";
 import { Neighbours, type NeighboursParts } from "./neighbours.ts";
+import { hasEnded } from "./moves/move_tasks.ts";
 import { NodeMoves } from "./moves/node_moves.ts";
 import type { MovingParts } from "./moves/slot_mover.ts";
 import { logChanges } from "./view_log.ts";
@@ -310,6 +311,18 @@ export class ClusterNode implements ClusterControl {
     return new Departure({ shard: this.#shard, heirs, catchUp });
   }
 
+  /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */
+  allowsSafeShutdown(isForced: boolean): boolean {
+    const isLeading = this.#shard.leadingEpoch !== undefined;
+    if (!isLeading || this.view.myShard.slotCount === 0) return true;
+    this.#parts.log.cluster.warning(
+      `This master serves slots, and no replica has taken over. ${
+        isForced ? "Exit anyway." : "Can't exit."
+      }`,
+    );
+    return isForced;
+  }
+
   /** To be called when the server listens on other ports. */
   notePorts(): void {
     this.#keeper.update();
@@ -386,10 +399,21 @@ export class ClusterNode implements ClusterControl {
         node === view.me ? replication.stream.offset : this.#offsets.of(node),
       links: () => this.neighbours.facts(),
       linkOverflows: () => this.neighbours.overflowCount,
+      activeMigrations: () =>
+        this.moves.tasks.filter((task) => !hasEnded(task)).length,
+      trim: () => this.#strayKeys.figures,
       isLinked: (node) => this.links.isLinked(node),
       isReplaced: (node) => this.links.isReplaced(node),
       heardMs: (node) => this.links.heardMs(node),
     });
+  }
+
+  infoLines(): string[] {
+    return this.#replies.infoLines();
+  }
+
+  get linkCount(): number {
+    return this.neighbours.facts().length;
   }
 
   get linkBytes(): number {

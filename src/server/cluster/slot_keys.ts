@@ -36,6 +36,11 @@ export class NodeSlotKeys implements SlotKeys {
       : this.#slots.names(db, slot, limit).map(fromBytes);
   }
 
+  /** Keys of a slot in all databases, hidden ones included. */
+  countStored(slot: number): number {
+    return this.#slots.count(slot);
+  }
+
   countAll(): Uint32Array {
     return this.#slots.countAll();
   }

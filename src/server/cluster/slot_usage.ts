@@ -7,12 +7,15 @@ import { SLOT_COUNT } from "../../cluster/topology/slots.ts";
 import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import type { SlotFigures } from "../../commands/services.ts";
-import type { Config } from "../../config/mod.ts";
+import { type Config, SlotStatistic } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { requestBytes } from "../execution/request_bytes.ts";
 
 /** Bytes of `*1 $5 multi`, which nobody counted when it came. */
 const MULTI_BYTES = 15;
+
+/** Metrics that are counted for each command; memory is measured on request. */
+const COUNTED = SlotStatistic.cpu | SlotStatistic.net;
 
 /** Parts of the server that figures come from. */
 export interface SlotUsageParts {
@@ -36,7 +39,7 @@ export class SlotUsage {
   }
 
   get isOn(): boolean {
-    return this.#parts.config.values.clusterSlotStatsEnabled;
+    return (this.#parts.config.values.clusterSlotStatsEnabled & COUNTED) !== 0;
   }
 
   of(slot: number): SlotFigures {

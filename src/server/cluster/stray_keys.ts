@@ -5,6 +5,7 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import type { ClusterRequest } from "../../cluster/topology/changes.ts";
+import type { TrimFigures } from "../../cluster/topology/texts.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Config } from "../../config/mod.ts";
 import type { SlotRemoval } from "../../keyspace/mod.ts";
@@ -63,6 +64,8 @@ export class StrayKeys {
   #due: Due[] = [];
   #removal: SlotRemoval | undefined = undefined;
   #removed = 0;
+  /** Times that the queue was emptied and keys were removed. */
+  #completedJobs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #graceTimer: ReturnType<typeof setTimeout> | undefined = undefined;
 
@@ -146,6 +149,17 @@ export class StrayKeys {
     onRemoved(slots);
   }
 
+  /** Progress of the removals, for CLUSTER INFO. */
+  get figures(): TrimFigures {
+    const view = this.#parts.view();
+    const trimmed = this.#removed + (this.#removal?.removed ?? 0);
+    let keys = trimmed;
+    for (const slot of new Set(this.#due.map(({ slot }) => slot))) {
+      if (isElsewhere(view, slot)) keys += this.#parts.keys.countStored(slot);
+    }
+    return { keys, trimmed, completedJobs: this.#completedJobs };
+  }
+
   /** Notes slots that were the node's until now. */
   follow(view: ClusterView, before: ClusterView): void {
     // Keys that are loaded later are looked at then.
@@ -204,6 +218,7 @@ export class StrayKeys {
     }
     this.#timer = undefined;
     if (this.#removed > 0) {
+      this.#completedJobs++;
       log.cluster.notice(
         `Deleted ${this.#removed} keys of slots that are another node's now`,
       );

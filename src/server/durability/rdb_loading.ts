@@ -198,7 +198,7 @@ export class RdbLoading {
     );
     log.storage.warning("--- RDB ERROR DETECTED ---");
     log.storage.warning(`[offset ${offset}] ${message}`);
-    if (key !== undefined) {
+    if (key !== undefined && !this.#parts.config.values.hideUserDataFromLog) {
       log.storage.warning(`[additional info] Reading key '${toText(key)}'`);
     }
   }

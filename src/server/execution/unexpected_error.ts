@@ -3,19 +3,28 @@
  * so that an error means that two copies of the data may differ.
  */
 
+import type { Config } from "../../config/mod.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { ServerStats } from "../../observability/stats.ts";
 
 /** Tells the log that `self` has an error for `peer`. */
 export function noteUnexpectedError(
-  { log, stats }: { readonly log: Logs; readonly stats: ServerStats },
+  { config, log, stats }: {
+    readonly config: Config;
+    readonly log: Logs;
+    readonly stats: ServerStats;
+  },
   self: "master" | "replica" | "server",
   peer: "master" | "replica" | "AOF-loading-client",
   problem: string,
   command: string,
 ): void {
   stats.unexpectedErrors++;
+  // All but the code of an error may quote arguments.
+  const shown = config.values.hideUserDataFromLog
+    ? `${problem.split(" ", 1)[0]} *redacted*`
+    : problem;
   log.commands.warning(
-    `== CRITICAL == This ${self} is sending an error to its ${peer}: '${problem}' after processing the command '${command}'`,
+    `== CRITICAL == This ${self} is sending an error to its ${peer}: '${shown}' after processing the command '${command}'`,
   );
 }

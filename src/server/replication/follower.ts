@@ -139,6 +139,7 @@ export class Follower implements Copy {
       silentMs: link.state === "connected" ? silentMs : undefined,
       downMs: link.downMs,
       held: link.held,
+      history: link.history,
       sync: link.state !== "sync" ? undefined : {
         totalBytes: transfer?.totalBytes ?? 0,
         readBytes: transfer?.readBytes ?? 0,
@@ -184,6 +185,7 @@ export class Follower implements Copy {
         introduction: () => this.#introduction(),
         timeoutMs: () => parts.config.values.replTimeout * 1000,
         heldBytesMax: () =>
+          parts.config.values.replicaFullSyncBufferLimit ||
           parts.config.values.clientOutputBufferLimit.replica.hardBytes,
         onChange: () => parts.updateLane(),
       },
@@ -404,7 +406,9 @@ export class Follower implements Copy {
     const options = { isSameHistory, isInPlace, onReplace };
     const taking = this.#intake.take(transfer, options);
     this.#parts.trace.follow("full sync", taking);
-    this.#db = await taking;
+    this.#db = await taking.finally(() =>
+      this.#parts.stats.replicationInputBytes += transfer.readBytes
+    );
     // Somebody may have chosen another master, or none, at the very end.
     if (this.#intake.isGivenUp) throw new LinkLost("given up");
     stream.history.replace(position.id);

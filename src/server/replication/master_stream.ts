@@ -265,6 +265,7 @@ export class MasterStream {
   #logLatest(): void {
     const { backlog } = this.#stream;
     if (backlog === undefined || backlog.length === 0) return;
+    if (this.#parts.config.values.hideUserDataFromLog) return;
     const bytes = backlog.latest(LATEST_BYTES);
     this.#parts.log.replication.notice(
       `Latest backlog is: '${quoteArgument(fromBytes(bytes))}'`,

@@ -131,7 +131,7 @@ export class SnapshotIntake {
   get #isDirect(): boolean {
     const { keyspace, config: { values } } = this.#parts;
     if (values.replDisklessLoad !== "on-empty-db") {
-      return values.replDisklessLoad === "swapdb";
+      return values.replDisklessLoad !== "disabled";
     }
     for (let db = 0; db < keyspace.databases; db++) {
       if (keyspace.size(db) > 0) return false;

@@ -191,6 +191,25 @@ Deno.test("a replica that has no room for changes leaves them to the master", as
   });
 });
 
+Deno.test("replica-full-sync-buffer-limit bounds the changes that a replica holds", async () => {
+  await simulate(async (world) => {
+    const master = await world.start("master", MASTER);
+    const replica = await world.start(
+      "replica",
+      "replica-full-sync-buffer-limit 1",
+    );
+    await fill(world, master, 1000);
+    await follow(world, replica, master);
+    world.after(1000, async () => {
+      (await master.connect()).post("SET", "much", "x".repeat(1_000_000));
+    });
+    await writeUntilUp(world, master, replica);
+    await converge(world, master, replica);
+    const peak = await replica.info("replica_full_sync_buffer_peak");
+    assert.equal(peak, String(256 * 1024), "one block");
+  });
+});
+
 Deno.test("a master that has no room for a second connection sends all by the first", async () => {
   await simulate(async (world) => {
     const master = await world.start("master", `${MASTER}maxclients 2`);
