@@ -202,7 +202,8 @@ export class RdbLoading {
   }
 
   #logKey({ key }: RdbError): void {
-    if (key === undefined) return;
+    const { hideUserDataFromLog } = this.#parts.config.values;
+    if (key === undefined || hideUserDataFromLog) return;
     this.#parts.log.storage.warning(
       `[additional info] Reading key '${toText(key)}'`,
     );
