@@ -228,7 +228,9 @@ function decodeOrReply(call: Call): Decoded | undefined {
   const problem = services.persistence.problemOfCore();
   if (problem === undefined) throw new OutOfMemory();
   const keyLength = Math.min(call.argLength(1), LOGGED_KEY_BYTES_MAX);
-  const name = toText(call.core.text(call.argPtr(1), keyLength));
+  const name = services.config.values.hideUserDataFromLog
+    ? "*redacted*"
+    : toText(call.core.text(call.argPtr(1), keyLength));
   services.log.commands.warning(
     `Internal error in RDB reading of RESTORE: ${problem} (key '${name}')`,
   );

@@ -336,18 +336,23 @@ export class Apply implements LogRunner {
    */
   #report(problem: string, command: string, isResource: boolean): void {
     const { config: { values }, lifecycle, log } = this.#parts;
-    const failure = { command, problem, isResource };
     if (this.#isLive && !this.#isMasters) {
       log.commands.warning(
         `A command for keys on their way here failed: ${problem}`,
       );
-      this.failure = failure;
+      this.failure = { command, problem, isResource };
       return;
     }
     const [self, sender] = this.#isLive
       ? ["replica", "master"] as const
       : ["server", "AOF-loading-client"] as const;
-    noteUnexpectedError(this.#parts, self, sender, problem, command);
+    const shown = noteUnexpectedError(
+      this.#parts,
+      self,
+      sender,
+      problem,
+      command,
+    );
     this.onProblem();
     const behavior = values.propagationErrorBehavior;
     // A writable replica may differ from its master by its own clients' writes.
@@ -361,7 +366,8 @@ export class Apply implements LogRunner {
     }
     const isSkipped = mayDiffer || behavior === "ignore" ||
       HARMLESS.has(command);
-    if (isResource || !isSkipped) this.failure = failure;
+    if (isSkipped && !isResource) return;
+    this.failure = { command, problem: shown, isResource };
   }
 
   /** The sender knows a command that this server does not. */

@@ -7,7 +7,7 @@ import type { Config } from "../../config/mod.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { ServerStats } from "../../observability/stats.ts";
 
-/** Tells the log that `self` has an error for `peer`. */
+/** Tells the log that `self` has an error for `peer`; returns the error as it was logged. */
 export function noteUnexpectedError(
   { config, log, stats }: {
     readonly config: Config;
@@ -18,7 +18,7 @@ export function noteUnexpectedError(
   peer: "master" | "replica" | "AOF-loading-client",
   problem: string,
   command: string,
-): void {
+): string {
   stats.unexpectedErrors++;
   // All but the code of an error may quote arguments.
   const shown = config.values.hideUserDataFromLog
@@ -27,4 +27,5 @@ export function noteUnexpectedError(
   log.commands.warning(
     `== CRITICAL == This ${self} is sending an error to its ${peer}: '${shown}' after processing the command '${command}'`,
   );
+  return shown;
 }
