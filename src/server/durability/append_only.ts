@@ -150,6 +150,7 @@ export class AppendOnly implements AofControl {
       position: () => this.position(),
       onProblem: () => parts.updateLane(),
       onSynced: () => this.onSynced(),
+      onRewriteEnd: () => parts.engine?.resumeStalled(),
       noteLatency: (event, ms) =>
         parts.latency.note(event, ms, parts.clock.nowMs()),
       fatal: (reason) => parts.lifecycle.fatal(reason),
@@ -312,10 +313,7 @@ export class AppendOnly implements AofControl {
       const { directory } = this.#aof;
       directory.load();
       directory.removeHistory();
-      if (this.#hasStore) {
-        this.#parts.engine!.keys.reset();
-        this.#beginBehindStore();
-      }
+      if (this.#hasStore) this.#returnToStore();
       await this.#loadInSlices(directory);
     } catch (error) {
       if (!(error instanceof AofError)) throw error;
@@ -347,6 +345,12 @@ export class AppendOnly implements AofControl {
       if (!(error instanceof AofError)) throw error;
       return false;
     }
+  }
+
+  /** Makes the empty databases what the last checkpoint has. */
+  #returnToStore(): void {
+    this.#parts.engine!.keys.reset();
+    this.#beginBehindStore();
   }
 
   /** Begins with the libraries and blessed keys of the last checkpoint, and the log that follows it. */
@@ -469,7 +473,11 @@ export class AppendOnly implements AofControl {
       runner: logRunner,
       mayTruncate: config.values.aofLoadTruncated,
       loadRdb: (path) => persistence.loadBase(path),
-      flushAll: () => this.#flushAll(),
+      flushAll: () => {
+        this.#flushAll();
+        // The log is replayed again, over what the store has from before it.
+        if (this.#hasStore && directory !== this.#other) this.#returnToStore();
+      },
     });
   }
 

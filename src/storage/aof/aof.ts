@@ -73,6 +73,8 @@ export interface AofParts {
   onProblem(): void;
   /** The disk has got further. */
   onSynced(): void;
+  /** A rewrite has ended, well or not: another one can begin. */
+  onRewriteEnd(): void;
   noteLatency(event: string, ms: number): void;
   /** Ends the process. */
   fatal(message: string): never;
@@ -423,7 +425,7 @@ export class Aof {
       if (this.#preparation !== preparation) return;
       this.#preparation = undefined;
       if (this.#parts.isSnapshotBusy()) this.#isScheduled = true;
-      else this.#beginRewrite();
+      else if (!this.#beginRewrite()) this.#parts.onRewriteEnd();
     });
     return true;
   }
@@ -586,6 +588,7 @@ export class Aof {
     this.#lastRewriteSeconds = Math.floor(
       (this.#parts.clock.nowMs() - startedMs) / 1000,
     );
+    this.#parts.onRewriteEnd();
   }
 
   /** Another snapshot is wanted at once: the rewrite is begun again later. */
