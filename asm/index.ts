@@ -292,6 +292,7 @@ export {
 export { stringAppend, stringSetPadded, stringSetRange } from "./types/string_edit";
 export { nameAdd, nameContainer, nameFind } from "./commands/names";
 export {
+  laneAbort,
   laneCallsOf,
   laneInput,
   laneLimits,
@@ -307,10 +308,11 @@ export {
 export {
   coldArrived, coldBegin, coldGravesBytes, coldHolds, coldIsLost,
   coldIsStored, coldKeys, coldNextSpace, coldReset, coldSlots, coldSpace,
-  coldVolatileKeys,
+  coldIsEstimated, coldSetEstimated, coldVolatileKeys,
 } from "./keyspace/cold";
 export {
   coldDelete,
+  coldDiscard,
   coldDrop,
   coldEvict,
   coldEvictAll,

@@ -89,6 +89,7 @@ import {
   laneGet,
   laneIncrby,
   laneMget,
+  laneMgetAbort,
   laneMset,
   laneSet,
   laneStrlen,
@@ -419,6 +420,18 @@ export function laneNext(): i32 {
   const result = advance();
   writeReport();
   return result;
+}
+
+/**
+ * A look-up in the LSM store has thrown through a kernel, of `laneNext` or of a
+ * script. The kernel has changed nothing, so it bails after all: returns the id of
+ * its command, whose handler is to run.
+ */
+export function laneAbort(): i32 {
+  laneMgetAbort();
+  laneHashForget();
+  writeReport();
+  return nameFind();
 }
 
 function advance(): i32 {

@@ -8,6 +8,7 @@ import { keyHash } from "../keyspace/key_hash";
 import { countLookup, findHashed } from "../keyspace/keyspace";
 import { isExpired } from "../keyspace/expiry";
 import { touch } from "../keyspace/clock";
+import { coldOn, coldVolatileKeys } from "../keyspace/cold";
 import { databaseVolatileKeys } from "../keyspace/database";
 import { entryType } from "../keyspace/entry";
 import { fieldIsDue } from "../keyspace/field_expires";
@@ -152,7 +153,10 @@ export function findToRead(type: u32): u32 {
 
 /** Whether any of the keys at arguments `first`, `first + step`… has expired. */
 export function anyExpired(first: u32, step: u32): bool {
-  if (databaseVolatileKeys(laneDb) == 0) return false;
+  if (
+    databaseVolatileKeys(laneDb) == 0 &&
+    (!coldOn || coldVolatileKeys(laneDb) == 0)
+  ) return false;
   for (let i = first; i < frameArgc; i += step) {
     const entry = find(i);
     if (entry != 0 && isExpired(entry)) return true;

@@ -2,6 +2,7 @@
 import { memoryNearLimit } from "../base/memory";
 import { parsedI64, parseI64 } from "../base/number";
 import { nowMs, touch } from "../keyspace/clock";
+import { coldOn } from "../keyspace/cold";
 import {
   effectArgument,
   effectBegin,
@@ -29,6 +30,19 @@ export function areLive(first: u32, step: u32): bool {
   return !anyExpired(first, step);
 }
 
+/**
+ * `areLive` from argument 1 on, for a kernel that changes keys. With the LSM engine
+ * several are all fetched before the first is changed, since a fetch may throw.
+ */
+export function areLiveToWrite(step: u32): bool {
+  if (!coldOn || frameArgc <= 1 + step) return areLive(1, step);
+  for (let i: u32 = 1; i < frameArgc; i += step) {
+    const entry = find(i);
+    if (entry != 0 && isExpired(entry)) return false;
+  }
+  return true;
+}
+
 export function laneExists(): bool {
   if (frameArgc < 2 || !areLive(1, 1)) return false;
   let found: i64 = 0;
@@ -43,7 +57,7 @@ export function laneExists(): bool {
 
 export function laneDel(): bool {
   if (frameArgc < 2 || memoryNearLimit()) return false;
-  if (!areLive(1, 1)) return false;
+  if (!areLiveToWrite(1)) return false;
   let deleted: i64 = 0;
   for (let i: u32 = 1; i < frameArgc; i++) {
     const key = argPtr(i);

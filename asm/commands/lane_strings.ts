@@ -16,6 +16,7 @@ import {
 } from "../keyspace/effects_log";
 import { isExpired } from "../keyspace/expiry";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
+import { outputSelected, outputTruncate, outputWritten } from "../resp/output";
 import {
   replyArray,
   replyBulk,
@@ -47,7 +48,7 @@ import {
   touchFound,
   VALUE_BYTES_MAX,
 } from "./lane_common";
-import { areLive, timeAhead } from "./lane_keys";
+import { areLive, areLiveToWrite, timeAhead } from "./lane_keys";
 import { argWord, WORD_EX, WORD_NX, WORD_PX } from "./lane_words";
 
 export function laneGet(): bool {
@@ -70,8 +71,19 @@ export function laneStrlen(): bool {
   return true;
 }
 
+const NO_REPLY: u32 = u32.MAX_VALUE;
+/** Length of the output before the reply that MGET is writing. */
+let mgetReplyStart: u32 = NO_REPLY;
+
+/** Drops half a reply: only MGET looks keys up after it has begun one. */
+export function laneMgetAbort(): void {
+  outputTruncate(outputSelected(), mgetReplyStart);
+  mgetReplyStart = NO_REPLY;
+}
+
 export function laneMget(): bool {
   if (frameArgc < 2 || !areLive(1, 1)) return false;
+  mgetReplyStart = outputWritten();
   replyArray(frameArgc - 1);
   for (let i: u32 = 1; i < frameArgc; i++) {
     const entry = find(i);
@@ -82,6 +94,7 @@ export function laneMget(): bool {
       replyBulk(viewPtr, viewLength);
     } else replyNull();
   }
+  mgetReplyStart = NO_REPLY;
   return true;
 }
 
@@ -152,7 +165,7 @@ function recordExpiringSet(): void {
 
 export function laneMset(): bool {
   if (frameArgc < 3 || (frameArgc & 1) == 0 || !hasMemory()) return false;
-  if (!areShort() || !areLive(1, 2)) return false;
+  if (!areShort() || !areLiveToWrite(2)) return false;
   for (let i: u32 = 1; i < frameArgc; i += 2) {
     const key = argPtr(i);
     const length = argLength(i);

@@ -53,6 +53,8 @@ export const UNDO_VALUE_DEFERRED: u8 = 22;
 export const UNDO_FIELD_EXPIRY: u8 = 23;
 /** The host edited the JSON document `a`, which took `c` bytes more. */
 export const UNDO_JSON: u8 = 24;
+/** The key of the empty entry `a` was in the LSM store only, and unreadable. */
+export const UNDO_DISCARDED: u8 = 25;
 
 export const UNDO_RECORD_BYTES: u32 = 24;
 

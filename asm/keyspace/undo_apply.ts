@@ -18,7 +18,7 @@ import { free, memoryUseReserve, resize } from "../base/memory";
 import { jsonCommit, jsonUndo } from "../types/json";
 import { valueDrop, valueFree } from "../types/value";
 import { attach, detach } from "./attach";
-import { coldFree } from "./cold";
+import { coldCount, coldFree, unbury } from "./cold";
 import {
   databaseBlessed,
   databaseCold,
@@ -43,6 +43,8 @@ import {
   entryEncoding,
   entryExpires,
   entryFlags,
+  entryKey,
+  entryKeyLength,
   entrySetWhen,
 } from "./entry";
 import { entryFree } from "./entry_value";
@@ -54,6 +56,7 @@ import {
   UNDO_BYTES,
   UNDO_COPIED,
   UNDO_DEFERRED,
+  UNDO_DISCARDED,
   UNDO_ELEMENT_ADDED,
   UNDO_ELEMENT_REMOVED,
   UNDO_ELEMENT_REPLACED,
@@ -105,6 +108,7 @@ export function undoCommit(): void {
         free(load<u32>(at, 12));
         break;
       case UNDO_DEFERRED:
+      case UNDO_DISCARDED:
         free(a);
         break;
       case UNDO_VALUE_DEFERRED: {
@@ -191,6 +195,11 @@ function undoOne(at: u32): bool {
       return true;
     case UNDO_SWAPPED:
       databaseSwapRaw(a, b);
+      return true;
+    case UNDO_DISCARDED:
+      unbury(db, a);
+      coldCount(databaseCold(db), entryKey(a), entryKeyLength(a), 1, false);
+      free(a);
       return true;
   }
   if (load<u8>(at) == UNDO_FIELD_EXPIRY) {

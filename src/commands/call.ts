@@ -261,6 +261,22 @@ export class Call {
     return this.isReplay ? this.#asMasterHas(index, entry) : this.#noted(entry);
   }
 
+  /** `lookupWrite` of a key that is replaced whatever it holds, even if that cannot be read. */
+  lookupOverwrite(index: number): number {
+    try {
+      return this.lookupWrite(index);
+    } catch (error) {
+      const { db, keyspace, x } = this;
+      keyspace.discardUnreadable(
+        error,
+        db,
+        x.argPtr(index),
+        x.argLength(index),
+      );
+      return 0;
+    }
+  }
+
   /** A Redis that has become the master holds the text of a document. */
   #asMasterHas(index: number, entry: number): number {
     const isText = entry !== 0 && this.entry.isForStrings &&

@@ -42,6 +42,8 @@ export interface ColdStore {
   ): number;
   /** A value cannot be had; 0 or the number of a problem of RDB. */
   fetchFailed(problem: number): never;
+  /** Whether an error is one that these throw, after which the server continues. */
+  isFetchFailure(error: unknown): boolean;
 }
 
 /** A running WASM core. */
@@ -141,6 +143,44 @@ export class Core {
     this.u32 = new Uint32Array(buffer);
     this.f64 = new Float64Array(buffer);
     this.dataView = new DataView(buffer);
+  }
+
+  /**
+   * For whoever runs kernels and catches an error. If a fetch from the store has
+   * thrown it, returns the id of the command, whose handler is to run instead, and
+   * replies; any other error is thrown again.
+   */
+  abortKernel(error: unknown): number {
+    if (!this.cold?.isFetchFailure(error)) throw error;
+    return this.x.laneAbort();
+  }
+
+  /** `laneNext`, through which no failed fetch escapes. */
+  laneNext(): number {
+    try {
+      return this.x.laneNext();
+    } catch (error) {
+      return this.abortKernel(error);
+    }
+  }
+
+  /** `scriptCall`, through which no failed fetch escapes. */
+  scriptCall(count: number): number {
+    try {
+      return this.x.scriptCall(count);
+    } catch (error) {
+      return this.abortKernel(error);
+    }
+  }
+
+  /** `find` for callers that have no client to report to; undefined if the fetch fails. */
+  tryFind(db: number, key: string): number | undefined {
+    try {
+      return this.x.find(db, this.putText(key), key.length);
+    } catch (error) {
+      if (!this.cold?.isFetchFailure(error)) throw error;
+      return undefined;
+    }
   }
 
   /** Bytes of linear memory, used or not. */

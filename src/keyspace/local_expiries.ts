@@ -98,7 +98,7 @@ export class LocalExpiries {
   /** A key that has been given another expiry since is the master's, or noted anew. */
   #expire({ db, key, whenMs }: LocalExpiry): void {
     const { x } = this.#core;
-    const entry = x.find(db, this.#core.putText(key), key.length);
+    const entry = this.#core.tryFind(db, key) ?? 0;
     if (entry === 0 || Number(x.expiryOf(entry)) !== whenMs) return;
     if (x.isExpired(entry) !== 0) this.#keyspace.expireEntry(db, entry);
   }

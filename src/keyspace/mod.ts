@@ -15,8 +15,10 @@ import {
 import type { Effects } from "../effects/mod.ts";
 import type { StorageEngine } from "./eviction.ts";
 import { SlotKeys } from "./slots.ts";
+import { StoreUnreadable } from "./unreadable.ts";
 
 export { accessKind, bytesOver, evict } from "./eviction.ts";
+export { StoreUnreadable };
 export { LocalExpiries } from "./local_expiries.ts";
 export type { ColdKey, ColdKeys, SlotKeys, SlotRemoval } from "./slots.ts";
 export type {
@@ -270,9 +272,31 @@ export class Keyspace {
     return this.#lookup(db, keyPtr, keyLength, 0, false);
   }
 
-  /** Removes a key that a command will write, if it is past its time. */
+  /** Removes a key that a command will overwrite, if it is past its time or unreadable. */
   expireToWrite(db: number, keyPtr: number, keyLength: number): void {
-    this.#lookup(db, keyPtr, keyLength, 0, true);
+    try {
+      this.#lookup(db, keyPtr, keyLength, 0, true);
+    } catch (error) {
+      this.discardUnreadable(error, db, keyPtr, keyLength);
+    }
+  }
+
+  /**
+   * For a command that replaces a key whatever it holds, and whose look-up has thrown.
+   * If the disk cannot give the key, it is deleted as an expired one is: a `DEL` is
+   * propagated, whether the command succeeds or not. Any other error is thrown again.
+   */
+  discardUnreadable(
+    error: unknown,
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+  ): void {
+    if (!(error instanceof StoreUnreadable)) throw error;
+    const { x } = this.core;
+    this.need(x.coldDiscard(db, keyPtr, keyLength));
+    x.dirtyAdd(-1);
+    this.effects.emitForAll(db, ["DEL", { ptr: keyPtr, length: keyLength }]);
   }
 
   /** `lookupRead` that does not mark the access (EXISTS, TTL, TYPE). */
@@ -499,7 +523,13 @@ export class Keyspace {
   /** Deletes a key; false if it was not there. Notifies `del`. */
   delete(db: number, keyPtr: number, keyLength: number): boolean {
     const x = this.core.x;
-    let result = x.deleteKey(db, keyPtr, keyLength);
+    let result: number;
+    try {
+      result = x.deleteKey(db, keyPtr, keyLength);
+    } catch (error) {
+      if (!(error instanceof StoreUnreadable)) throw error;
+      result = x.coldDiscard(db, keyPtr, keyLength) ? 1 : -2;
+    }
     if (result === -1 && this.isExpiryPaused && this.isExpiredByWrites) {
       // As in Redis, whoever deletes such a key on a replica has found it.
       const entry = x.find(db, keyPtr, keyLength);

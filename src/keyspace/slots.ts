@@ -22,12 +22,23 @@ export interface ColdKeys {
   readonly keys: readonly ColdKey[];
   /** Where to go on; undefined at the end. */
   readonly next: number | undefined;
+  /** At the end: keys that cannot be read were skipped. */
+  readonly isPartial?: boolean;
 }
 
 /** The storage engine's part: keys that are on disk only. */
 export interface ColdSlots {
-  /** About `count` of a slot, from the beginning or from `next` of the last call on. */
-  coldKeysOf(db: number, slot: number, count: number, next?: number): ColdKeys;
+  /**
+   * About `count` of a slot, from the beginning or from `next` of the last call on.
+   * Throws `StoreUnreadable`, unless `isForRemoval`.
+   */
+  coldKeysOf(
+    db: number,
+    slot: number,
+    count: number,
+    next?: number,
+    isForRemoval?: boolean,
+  ): ColdKeys;
 }
 
 /** See the top of the file. Slots are numbers below {@linkcode SLOT_COUNT}. */
@@ -152,7 +163,7 @@ export class SlotRemoval {
       const slot = this.#slots[this.#index];
       for (; this.#db < databases; this.#db++) {
         while (x.slotKeys(this.#db, slot) > 0) {
-          this.#removeSome(this.#db, slot, isLazy);
+          if (!this.#removeSome(this.#db, slot, isLazy)) break;
           if (isTimeUp()) return true;
         }
         this.#cursor = undefined;
@@ -163,7 +174,8 @@ export class SlotRemoval {
     return false;
   }
 
-  #removeSome(db: number, slot: number, isLazy: boolean): void {
+  /** False if only keys are left that cannot be read from the disk. */
+  #removeSome(db: number, slot: number, isLazy: boolean): boolean {
     const { core: { x }, engine } = this.#keyspace;
     this.#cursor ??= slot;
     const next = x.scanRun(db, this.#cursor, REMOVE_BATCH, SCAN_SLOT);
@@ -172,10 +184,12 @@ export class SlotRemoval {
     this.#cursor = next === 0 ? undefined : next;
     if (found > 0) this.#removeWarm(db, found, isLazy);
     else if (next === 0 && engine !== undefined) {
-      const cold = engine.coldKeysOf(db, slot, REMOVE_BATCH, this.#place);
+      const cold = engine.coldKeysOf(db, slot, REMOVE_BATCH, this.#place, true);
       this.#place = cold.next;
       this.#removeCold(db, cold.keys, isLazy);
+      if (cold.isPartial && cold.keys.length === 0) return false;
     }
+    return true;
   }
 
   /** Removes the entries that were emitted. */

@@ -30,10 +30,11 @@ export class CommandCalls {
   /** Runs a command of so many arguments; returns its reply as a value of Lua. */
   run(host: ScriptHost, count: number): unknown {
     if (this.#isInCall) throw new Error("redis.call within redis.call");
-    const { x } = this.#environment.core;
+    const { core } = this.#environment;
+    const { x } = core;
     const id = (++this.#calls & TIMED_ONE_IN - 1) === 0
       ? this.#timed(host, count)
-      : x.scriptCall(count);
+      : core.scriptCall(count);
     let problem: string | undefined = undefined;
     if (id < SCRIPT_UNKNOWN) host.ran(SCRIPT_DONE - id);
     else {
@@ -67,7 +68,7 @@ export class CommandCalls {
   #timed(host: ScriptHost, count: number): number {
     const { core, monotonicMs } = this.#environment;
     const startMs = monotonicMs();
-    const id = core.x.scriptCall(count);
+    const id = core.scriptCall(count);
     if (id < SCRIPT_UNKNOWN) host.took((monotonicMs() - startMs) * 1000);
     return id;
   }

@@ -10,13 +10,15 @@ export {
   LsmStore,
   LsmUnusable,
   RemoteTables,
+  repairReport,
+  repairStore,
   restore,
   serveTables,
   StoredKeys,
-  StoreUnreadable,
   WholeFile,
 } from "./lsm/mod.ts";
 export type { CommandOutput, KeyFilter, LsmStatistics } from "./lsm/mod.ts";
+export { StoreUnreadable } from "../keyspace/mod.ts";
 
 export { blessedKeys } from "./blessed.ts";
 export {

@@ -103,8 +103,8 @@ export interface LsmControl {
   checkpoint(): RewriteStart;
   /** Takes all keys out of memory that the store has; how many. */
   evictAll(): number;
-  /** Begins to merge all tables; false if that is under way. */
-  compact(): boolean;
+  /** Begins to merge all tables, or says why it cannot. */
+  compact(): string | undefined;
   /** Begins to verify all tables; false if that is under way. */
   scrub(): boolean;
   /** Begins a checkpoint that is copied to a new directory, or says why it cannot. */

@@ -1,6 +1,5 @@
 /** XINFO GROUPS for those who are no clients. */
 
-import { EXPIRED } from "../../core/mod.ts";
 import { TYPE_STREAM } from "../../keyspace/mod.ts";
 import type { Services } from "../services.ts";
 
@@ -11,8 +10,8 @@ export function groupsReply(
   key: string,
 ): Uint8Array | undefined {
   const { x } = core;
-  const entry = x.lookup(db, core.putText(key), key.length, 0);
-  if (entry === 0 || entry === EXPIRED) return undefined;
+  const entry = core.tryFind(db, key) ?? 0;
+  if (entry === 0 || x.isExpired(entry) !== 0) return undefined;
   if (x.entryType(entry) !== TYPE_STREAM) return undefined;
   const output = x.outputNew();
   if (output === 0) return undefined;

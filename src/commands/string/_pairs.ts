@@ -24,14 +24,17 @@ export function storePairs(
   const isNested = x.undoIsOpen() !== 0;
   const mark = isNested ? x.undoMark() : 0;
   if (!isNested) x.undoBegin();
-  for (let index = start; index < end; index += 2) {
-    const entry = call.lookupWrite(index);
-    oldTypes?.push(keyspace.typeOf(entry));
-    if (storePair(call, index, bits, whenMs) !== 0) continue;
+  try {
+    for (let index = start; index < end; index += 2) {
+      const entry = call.lookupWrite(index);
+      oldTypes?.push(keyspace.typeOf(entry));
+      keyspace.need(storePair(call, index, bits, whenMs));
+    }
+  } catch (error) {
     const isUndone = x.undoRollback(mark) !== 0;
     x.dirtyAdd(dirty - x.dirtyCount());
     if (!isUndone) throw new Error("no memory to undo MSET");
-    keyspace.need(0);
+    throw error;
   }
   if (!isNested) x.undoCommit();
   if (oldTypes === undefined) return;

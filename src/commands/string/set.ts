@@ -190,7 +190,7 @@ function optionsOf(bits: number, timeIndex = 0): StringOptions {
 
 /** `SET key value` allocates nothing. */
 function setPlainly(call: Call): void {
-  const old = call.keyspace.typeOf(call.lookupWrite(1));
+  const old = call.keyspace.typeOf(call.lookupOverwrite(1));
   call.keyspace.need(store(call, 2, false));
   notifySet(call, 1, old);
   call.reply.ok();
@@ -241,7 +241,11 @@ function setWith(
   }
   const mark = replyMark(call);
   const isRead = (bits & GET) !== 0;
-  const entry = isRead ? call.lookupRead(1) : call.lookupWrite(1);
+  const entry = isRead
+    ? call.lookupRead(1)
+    : (bits & (NX | XX | KEEPTTL | COMPARISONS)) !== 0
+    ? call.lookupWrite(1)
+    : call.lookupOverwrite(1);
   const isMet = meetsCondition(call, entry, options);
   if (isMet === undefined) return "failed";
   if (isRead && !replyString(call, entry)) return "failed";

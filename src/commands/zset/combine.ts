@@ -367,9 +367,14 @@ function store(call: Call, result: number): void {
     return;
   }
   const { keyspace } = call;
-  const old = keyspace.typeOf(
-    keyspace.peek(call.db, x.argPtr(1), x.argLength(1)),
-  );
+  let old: number;
+  try {
+    old = keyspace.typeOf(keyspace.peek(call.db, x.argPtr(1), x.argLength(1)));
+  } catch (error) {
+    // The destination cannot be fetched from the disk.
+    x.combineFree(result);
+    throw error;
+  }
   if (!x.combineStore(call.db, x.argPtr(1), x.argLength(1), result)) {
     throw new OutOfMemory();
   }

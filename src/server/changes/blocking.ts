@@ -281,20 +281,24 @@ export class BlockedKeys implements Blocking, TouchedListener {
       const { client, options } = one;
       if (client.blocked !== one) continue;
       const isReady = one.isDue || options.wakeOnDelete ||
-        this.#typeOf(name) === options.type;
+        (this.#typeOf(name) ?? options.type) === options.type;
       if (!isReady) continue;
       this.#wake(one, name);
       touched.drain();
     }
   }
 
-  /** The type of the value at `db:key`, -1 if there is none, or its time is over. */
-  #typeOf(name: string): number {
+  /**
+   * The type of the value at `db:key`, -1 if there is none, or its time is over.
+   * Undefined if it cannot be read: the command is run, and replies with the error.
+   */
+  #typeOf(name: string): number | undefined {
     const { core } = this.#parts;
     const colon = name.indexOf(":");
     const key = name.slice(colon + 1);
     const db = Number(name.slice(0, colon));
-    const entry = core.x.find(db, core.putText(key), key.length);
+    const entry = core.tryFind(db, key);
+    if (entry === undefined) return undefined;
     if (entry === 0 || core.x.isExpired(entry) !== 0) return -1;
     return core.x.entryType(entry);
   }

@@ -99,18 +99,13 @@ export class Watches implements WatchControl, TouchedListener {
     }
   }
 
-  /** The entry of a key, expired or not; 0 if there is none. */
-  #find(db: number, key: string): number {
-    return this.#core.x.find(db, this.#core.putText(key), key.length);
-  }
-
   #isExpired(entry: number): boolean {
     return entry !== 0 && this.#core.x.isExpired(entry) !== 0;
   }
 
   #isAlive(db: number, key: string): boolean {
-    const entry = this.#find(db, key);
-    return entry !== 0 && !this.#isExpired(entry);
+    const entry = this.#core.tryFind(db, key);
+    return entry === undefined || entry !== 0 && !this.#isExpired(entry);
   }
 
   touchDatabase(db: number, replacedBy?: number): void {
@@ -135,10 +130,15 @@ export class Watches implements WatchControl, TouchedListener {
     replacedBy: number | undefined,
   ): { wasExpired: boolean; isDirty: boolean } | undefined {
     const { wasExpired } = watched;
-    const exists = this.#find(watched.db, watched.key) !== 0;
+    const entry = this.#core.tryFind(watched.db, watched.key);
     const other = replacedBy === undefined
       ? 0
-      : this.#find(replacedBy, watched.key);
+      : this.#core.tryFind(replacedBy, watched.key);
+    // A key that cannot be read counts as changed.
+    if (entry === undefined || other === undefined) {
+      return { wasExpired, isDirty: true };
+    }
+    const exists = entry !== 0;
     if (!exists && other === 0) return undefined;
     if (wasExpired) {
       // Expired and now deleted: no change that a client could see.
@@ -151,8 +151,10 @@ export class Watches implements WatchControl, TouchedListener {
   }
 
   anyExpired(client: Client): boolean {
-    return client.watched.some(({ db, key, wasExpired }) =>
-      !wasExpired && this.#isExpired(this.#find(db, key))
-    );
+    return client.watched.some(({ db, key, wasExpired }) => {
+      if (wasExpired) return false;
+      const entry = this.#core.tryFind(db, key);
+      return entry === undefined || this.#isExpired(entry);
+    });
   }
 }

@@ -255,15 +255,20 @@ export class Connection implements ClientPort, InputTaker, PushTarget {
     this.#turnBytes = length;
     parts.turns.begin(client, length + client.argumentBytes);
     const x = this.#core.x;
-    let next = x.laneTurn(
-      client.replyMode === "on" ? this.output : 0,
-      client.protocol,
-      this.parser,
-      query.ptr,
-      this.#postponed === undefined ? length : 0,
-      client.db,
-      parts.lane.modeFor(client, length),
-    );
+    let next: number;
+    try {
+      next = x.laneTurn(
+        client.replyMode === "on" ? this.output : 0,
+        client.protocol,
+        this.parser,
+        query.ptr,
+        this.#postponed === undefined ? length : 0,
+        client.db,
+        parts.lane.modeFor(client, length),
+      );
+    } catch (error) {
+      next = this.#core.abortKernel(error);
+    }
     const isShort = next === NEED_MORE && this.#postponed === undefined &&
       length <= SHORT_TURN_BYTES_MAX;
     if (!isShort) {
@@ -311,7 +316,7 @@ export class Connection implements ClientPort, InputTaker, PushTarget {
     const { client } = this;
     const x = this.#core.x;
     x.laneMode(client.db, this.#parts.lane.modeFor(client, this.#turnBytes));
-    return x.laneNext();
+    return this.#core.laneNext();
   }
 
   /** Runs commands until the input is used up or something holds up. */

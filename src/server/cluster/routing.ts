@@ -13,7 +13,7 @@ import {
 import { FrameArguments } from "../../commands/frame_arguments.ts";
 import { getKeys } from "../../commands/key_positions.ts";
 import type { Config } from "../../config/mod.ts";
-import { type Core, EXPIRED } from "../../core/mod.ts";
+import type { Core } from "../../core/mod.ts";
 import type { Approach } from "../../cluster/topology/endpoints.ts";
 import {
   redirection,
@@ -338,8 +338,9 @@ export class Routing {
 
   #has(db: number, name: string): boolean {
     const { core } = this.#parts;
-    const entry = core.x.lookup(db, core.putText(name), name.length, 0);
-    return entry !== 0 && entry !== EXPIRED;
+    const entry = core.tryFind(db, name);
+    // A key that cannot be read is this node's to report.
+    return entry === undefined || entry !== 0 && core.x.isExpired(entry) === 0;
   }
 
   // ---------------------------------------------------------------- scripts

@@ -232,7 +232,7 @@ export class Apply implements LogRunner {
       const mode = this.#isLive ? lane.modeForMaster : READS | WRITES;
       const isHeld = client.inMulti || this.#isForRedis;
       x.laneMode(client.db, isHeld ? LOG : LOG | mode);
-      const next = x.laneNext();
+      const next = this.#parts.core.laneNext();
       const taken = length - lane.left;
       if (next >= 0) this.#take(next, taken);
       this.#count(taken);

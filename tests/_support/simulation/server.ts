@@ -190,7 +190,12 @@ export class SimulatedServer implements Clock {
       exit: (code) => this.#exit(actor, code),
     });
     const server = new Server(this.#parts(config, core, actor, lifecycle));
-    if (config.values.storageEngine === "lsm") await this.#openStore(server);
+    if (config.values.storageEngine === "lsm") {
+      await this.#openStore(server).catch((error) => {
+        this.#note(`The LSM store cannot be opened: ${error.message}`);
+        this.#exit(actor, EXIT_ENVIRONMENT);
+      });
+    }
     if (config.values.clusterEnabled) {
       const cluster = await openCluster(
         server,
