@@ -18,6 +18,8 @@ import {
   checkStore,
   type Documents,
   type Repair,
+  repairReport,
+  repairStore,
 } from "./storage/mod.ts";
 
 const DATABASES = 16384;
@@ -55,19 +57,41 @@ function isInUse(directory: string): boolean {
   }
 }
 
-/** Verifies all tables of a store; false if any is damaged. */
-async function checkTables(directory: string): Promise<boolean> {
+/** Drops what is corrupt of these tables, and says what is lost; false if that fails. */
+async function repairTables(
+  directory: string,
+  core: LsmCore,
+  corrupt: readonly string[],
+): Promise<boolean> {
+  try {
+    const result = await repairStore(files, directory, core, corrupt);
+    if (result === null) return true;
+    for (const line of repairReport(result)) print(line);
+    print(`${directory} is repaired`);
+    return true;
+  } catch (error) {
+    print(`${directory} cannot be repaired: ${fileErrorText(error)}`);
+    return false;
+  }
+}
+
+/** Verifies all tables of a store; false if any is damaged, and stays so. */
+async function checkTables(
+  directory: string,
+  repair: Repair,
+): Promise<boolean> {
   if (isInUse(directory)) {
     print(`${directory} is in use by a server: LSM SCRUB verifies it there`);
     return false;
   }
   const url = new URL("../wasm/aikv_lsm.wasm", import.meta.url);
   const module = await WebAssembly.compile(readProgramFile(url));
+  const core = await LsmCore.start(module, CACHE_BYTES);
   let told = 0;
   const result = await checkStore(
     files,
     directory,
-    await LsmCore.start(module, CACHE_BYTES),
+    core,
     () => Promise.resolve(),
     (doneBytes, allBytes) => {
       const step = Math.floor(doneBytes / allBytes * PROGRESS_STEPS);
@@ -95,16 +119,27 @@ async function checkTables(directory: string): Promise<boolean> {
       problems.length === 0 ? "all sound" : `${problems.length} damaged`
     }`,
   );
+  if (repair === "skip") {
+    return await repairTables(
+      directory,
+      core,
+      problems.map(({ file }) => file),
+    );
+  }
+  if (problems.length > 0 && tables > 0) {
+    print("--skip-damage drops the corrupt blocks, and lists what is lost");
+  }
   return problems.length === 0;
 }
 
 async function checkStoreAt(
   directory: string,
+  repair: Repair,
   checkFile: (path: string) => Promise<boolean>,
 ): Promise<boolean> {
   let isSound: boolean;
   try {
-    isSound = await checkTables(directory);
+    isSound = await checkTables(directory, repair);
   } catch (error) {
     print(`${directory} cannot be read: ${fileErrorText(error)}`);
     return false;
@@ -118,7 +153,8 @@ const USAGE =
   `Usage: aikv-check [OPTION] <file.manifest|file.aof|file.rdb|lsm-dir> …
 
   --fix          repairs append-only files as far as no whole command is lost
-  --skip-damage  also leaves out what is damaged, and keeps what is behind it
+  --skip-damage  also leaves out what is damaged, and keeps what is behind it;
+                 of an LSM store, drops corrupt blocks and lists what is lost
   --cut-off      also cuts off what is damaged and all behind it: it is lost`;
 
 const REPAIRS: ReadonlyMap<string, Repair> = new Map([
@@ -153,7 +189,7 @@ async function main(): Promise<void> {
   };
   for (const path of paths) {
     if (files.stat(path)?.isDirectory) {
-      isSound = await checkStoreAt(path, checkFile) && isSound;
+      isSound = await checkStoreAt(path, repair, checkFile) && isSound;
     } else isSound = await checkFile(path) && isSound;
   }
   exitProcess(isSound ? EXIT_OK : EXIT_ENVIRONMENT);

@@ -14,6 +14,7 @@
  *   +16 f64 keys that are in the store only   +24 f64 of these, those that expire
  *   +32 u32 in a cluster, the address of how many of them each slot has, u32 each;
  *       0 until the store may hold some
+ *   +36 u32 1 if these counts are estimates: see `coldDiscard`
  *
  * An entry has marks for it (MARKS of entry.ts):
  *
@@ -199,6 +200,15 @@ export function coldVolatileKeys(db: u32): f64 {
   return cold == 0 ? 0 : load<f64>(cold, 24);
 }
 
+/** Whether the counts of a database's keys are estimates, which may be too low. */
+export function coldIsEstimated(db: u32): bool {
+  return load<u32>(databaseCold(db), 36) != 0;
+}
+
+export function coldSetEstimated(db: u32): void {
+  store<u32>(databaseCold(db), 1, 36);
+}
+
 /** Tells, when the store is opened, how many keys of a database it has. */
 export function coldHolds(
   db: u32,
@@ -221,12 +231,15 @@ export function coldCount(
   change: i32,
   expires: bool,
 ): void {
-  store<f64>(cold, load<f64>(cold, 16) + <f64>change, 16);
-  if (expires) store<f64>(cold, load<f64>(cold, 24) + <f64>change, 24);
+  // Only estimates can reach the bounds.
+  const keys = max<f64>(load<f64>(cold, 16) + <f64>change, 0);
+  const volatileKeys = load<f64>(cold, 24) + (expires ? <f64>change : 0);
+  store<f64>(cold, keys, 16);
+  store<f64>(cold, min<f64>(max<f64>(volatileKeys, 0), keys), 24);
   const slots = load<u32>(cold, 32);
   if (slots == 0) return;
   const at = slots + (keySlot(key, length) << 2);
-  store<u32>(at, load<u32>(at) + change);
+  store<i32>(at, max<i32>(load<i32>(at) + change, 0));
 }
 
 /**

@@ -6,7 +6,15 @@ import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
 import { RDB_JSON, RDB_STRING } from "../rdb/layout";
 import { problem, problemReset } from "../rdb/problem";
 import { unbless } from "./blessed";
-import { buryKey, coldCount, isBuried, isDirty, isStored, spaceOf } from "./cold";
+import {
+  buryKey,
+  coldCount,
+  coldSetEstimated,
+  isBuried,
+  isDirty,
+  isStored,
+  spaceOf,
+} from "./cold";
 import {
   KEY_HEAD_BYTES,
   keyHead,
@@ -46,7 +54,14 @@ import {
   touchedLength,
   touchedTakeBack,
 } from "./touched";
-import { undoOpen, undoResume, undoSuspend } from "./undo";
+import {
+  UNDO_DISCARDED,
+  undoOpen,
+  undoRecord,
+  undoReserve,
+  undoResume,
+  undoSuspend,
+} from "./undo";
 
 /**
  * Looks a key of the store up, holding everything up; the length of its value,
@@ -279,7 +294,7 @@ function document(db: u32, key: u32, length: u32, bytes: u32): u32 {
 
 /**
  * Deletes a key that is in the store only, without reading its value; `expires` says
- * whether it does. Not while an undo log is open.
+ * whether it does. It adds no record of its own to the undo log.
  */
 export function coldDelete(
   db: u32,
@@ -288,7 +303,7 @@ export function coldDelete(
   expires: bool,
 ): void {
   if (INVARIANTS) {
-    if (undoOpen || keysFind(databaseDict(db), key, length, keyHash(key, length)) != 0) {
+    if (keysFind(databaseDict(db), key, length, keyHash(key, length)) != 0) {
       unreachable();
     }
   }
@@ -297,6 +312,22 @@ export function coldDelete(
   coldCount(cold, key, length, -1, expires);
   unbless(db, key, length);
   touchedKey(db, key, length);
+}
+
+/**
+ * Deletes a key that the store cannot read; false when out of memory. It is counted
+ * as one that existed, which a table's filter makes likely, but not certain.
+ */
+export function coldDiscard(db: u32, key: u32, length: u32): bool {
+  if (undoOpen) {
+    if (!undoReserve(1)) return false;
+    const name = entryNew(key, length, TYPE_STRING, ENTRY_INLINE, 0);
+    if (name == 0) return false;
+    undoRecord(UNDO_DISCARDED, db, name, 0, 0);
+  }
+  coldSetEstimated(db);
+  coldDelete(db, key, length, false);
+  return true;
 }
 
 // -------------------------------------------------------------------- eviction

@@ -77,6 +77,7 @@ export {
   lookupFree,
   lookupNew,
   lookupRun,
+  lookupSkipFilter,
   lookupValue,
   lookupValueLength,
 } from "./lookup";
@@ -90,6 +91,7 @@ export {
   mergeKeyLength,
   mergeNew,
   mergeSeek,
+  mergeSkipBlock,
   mergeValue,
   mergeValueLength,
 } from "./merge";

@@ -142,6 +142,15 @@ export function lookupRun(ptr: u32): i32 {
   }
 }
 
+/** After NEED of a block that cannot be read: true if that is a filter, which the look-up then does without. */
+export function lookupSkipFilter(ptr: u32): bool {
+  const op = changetype<Lookup>(ptr);
+  if (op.stage != STAGE_FILTER) return false;
+  changetype<Table>(op.table).filterStored = 0;
+  op.stage = STAGE_INDEX;
+  return true;
+}
+
 /** Goes to the next table that may hold the key; false when there is none. */
 function nextTable(op: Lookup, key: u32): bool {
   while (true) {

@@ -28,6 +28,7 @@ import {
   runNew,
   runNext,
   runSeek,
+  runSkipBlock,
 } from "./run";
 import {
   LSM_END,
@@ -181,6 +182,16 @@ export function mergeNext(ptr: u32): i32 {
   if (!copyTo(m.current, key, length)) return LSM_OUT_OF_MEMORY;
   m.hasCurrent = true;
   return runEntry(top).deleted ? LSM_TOMBSTONE : LSM_FOUND;
+}
+
+/**
+ * After CORRUPT, or NEED of a block that cannot be read: continues without that
+ * block. Older entries that it has replaced become visible.
+ */
+export function mergeSkipBlock(ptr: u32): void {
+  const m = changetype<Merge>(ptr);
+  const isSeeking = m.sought < bufferLength(m.runs) >> 2;
+  runSkipBlock(runAt(m, isSeeking ? m.sought : heapAt(m, 0)));
 }
 
 let filled: u32 = 0;

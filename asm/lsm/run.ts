@@ -139,6 +139,18 @@ export function runNext(ptr: u32): i32 {
   }
 }
 
+/** Skips the block that `runNext` could not read; the rest of the table if that is its index. */
+export function runSkipBlock(ptr: u32): void {
+  const r = changetype<Run>(ptr);
+  r.target = 0;
+  if (r.stage == STAGE_DATA || r.stage == STAGE_ENTRY) {
+    r.stage = STAGE_INDEX;
+  } else {
+    r.at++;
+    r.stage = STAGE_TABLE;
+  }
+}
+
 /** FOUND at an entry; END when the block has no more, or the entry is hidden. */
 function nextEntry(r: Run): i32 {
   const tablePtr = load<u32>(r.tables + (r.at << 2));

@@ -274,15 +274,17 @@ Deno.test("a takeover that is cut short begins anew", async () => {
 });
 
 /** Runs `aikv-check` on a file or directory. */
-async function check(path: string): Promise<{ code: number; text: string }> {
+async function check(
+  ...args: string[]
+): Promise<{ code: number; text: string }> {
   const { code, stdout } = await new Deno.Command(
     `${repositoryRoot}bin/aikv-check`,
-    { args: [path] },
+    { args },
   ).output();
   return { code, text: new TextDecoder().decode(stdout) };
 }
 
-Deno.test("a damaged table is found by aikv-check, by a scrub and by who reads it", async () => {
+Deno.test("a damaged table is found by aikv-check, by a scrub and by who reads it, and repaired", async () => {
   await using server = await start(LSM);
   const store = `${server.directory}/lsm`;
   {
@@ -318,4 +320,27 @@ Deno.test("a damaged table is found by aikv-check, by a scrub and by who reads i
   );
   assert.equal(await client.call("DBSIZE"), 5000);
   assert.equal(await client.call("SET", "new", "v"), "OK");
+  const all = Array.from({ length: 5000 }, (_, i) => `k${i}`);
+  const replies = await client.pipeline(all.map((name) => ["GET", name]));
+  const before = all.filter((_, i) => replies[i].value.kind !== "error");
+  assert.ok(before.length < 5000 && before.length > 4000, `${before.length}`);
+  await client.send("SHUTDOWN").catch(() => {});
+  await again.waitForExit();
+  assert.equal((await check("--fix", store)).code, 1);
+  const repaired = await check("--skip-damage", store);
+  assert.equal(repaired.code, 0, repaired.text);
+  assert.match(
+    repaired.text,
+    new RegExp(`has ${before.length} keys .* of 5000`),
+  );
+  const named = [...repaired.text.matchAll(/^Lost: database 0, key "(.*)"/gm)];
+  assert.ok(named.length > 0, repaired.text);
+  assert.deepEqual(named.filter(([, name]) => before.includes(name)), []);
+  assert.equal((await check(store)).code, 0);
+  await using healed = await start([...LSM, "--dir", server.directory]);
+  using reader = await healed.connect({ timeoutMs: 60_000 });
+  await until(async () => await infoField(reader, "loading") === "0");
+  const names = await reader.call("KEYS", "k*") as string[];
+  assert.deepEqual(names.sort(), before.sort());
+  assert.equal(await reader.call("DBSIZE"), before.length + 1);
 });

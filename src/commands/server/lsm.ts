@@ -67,8 +67,9 @@ function lsmBackup(call: Call, lsm: LsmControl): void {
 }
 
 function lsmCompact(call: Call, lsm: LsmControl): void {
-  if (lsm.compact()) call.reply.simple("Background compaction started");
-  else call.reply.error("ERR All tables are being compacted already");
+  const problem = lsm.compact();
+  if (problem === undefined) call.reply.simple("Background compaction started");
+  else call.reply.error(`ERR ${problem}`);
 }
 
 function lsmScrub(call: Call, lsm: LsmControl): void {

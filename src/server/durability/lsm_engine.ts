@@ -37,13 +37,15 @@ import {
 import { HeldClients } from "../clients/held_clients.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
-import { LsmMaintenance } from "./lsm_maintenance.ts";
+import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Prefetch } from "./prefetch.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
 /** Keys in a row that must stay before a checkpoint is due. */
 const DIRTY_PICKS_MAX = 64;
+/** Pause after a checkpoint that failed, before the engine starts another. */
+const CHECKPOINT_RETRY_MS = 1000;
 /** Shares of `maxmemory` that the log, or deleted keys, may take up before a checkpoint. */
 const LOG_SHARE = 1 / 4;
 const GRAVES_SHARE = 1 / 16;
@@ -120,6 +122,8 @@ export class LsmEngine implements StorageEngine {
   memoryMax = 0;
   #evicted = 0;
   #stalls = 0;
+  /** Earliest start of a checkpoint after one that failed, on the monotonic clock. */
+  #retryMs = 0;
 
   private constructor(parts: LsmEngineParts, keys: KeyStore) {
     this.#parts = parts;
@@ -158,6 +162,7 @@ export class LsmEngine implements StorageEngine {
     });
     store.followMerges((done) => parts.trace.follow("compaction", done));
     const { core, keyspace, json, scripting, appendOnly, log } = parts;
+    logProblems(store, log);
     const keys = new KeyStore({
       core,
       store,
@@ -202,22 +207,26 @@ export class LsmEngine implements StorageEngine {
 
   /** Begins a checkpoint: the base of the log, as it were. Throws `OutOfMemory`. */
   startCheckpoint(): BaseFile {
-    const save = new BackgroundSave(
+    return new BackgroundSave(
       this.#parts.persistence.saveParts(),
       this.keys.checkpoint(),
       "none",
     );
-    save.done.then(
-      () => this.#stalled.resumeAll(),
-      () => this.#stalled.resumeAll(),
-    );
-    return save;
   }
 
-  /** Makes room by writing what has changed, unless that is under way. */
-  #needCheckpoint(): void {
-    const { appendOnly, persistence } = this.#parts;
-    if (!appendOnly.isRewriting && !persistence.isLoading) appendOnly.rewrite();
+  /**
+   * Makes room by writing what has changed, unless that is under way. False if
+   * checkpoints fail: then there is none to wait for.
+   */
+  #needCheckpoint(): boolean {
+    const { appendOnly, clock, persistence } = this.#parts;
+    if (appendOnly.isRewriting || persistence.isLoading) return true;
+    const nowMs = clock.monotonicMs();
+    if (!appendOnly.figures.isLastRewriteOk && nowMs < this.#retryMs) {
+      return false;
+    }
+    this.#retryMs = nowMs + CHECKPOINT_RETRY_MS;
+    return appendOnly.rewrite() !== "failed";
   }
 
   /** To be called by the cron. */
@@ -233,6 +242,8 @@ export class LsmEngine implements StorageEngine {
     this.prefetch.cron(parts.turns.nowMs);
     this.#shareMemory();
     this.maintenance.cron();
+    // A checkpoint that was only scheduled, or was aborted, reports no end.
+    if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
     const { maxmemory, lsmChurn } = parts.config.values;
     if (
       lsmChurn ||
@@ -269,8 +280,9 @@ export class LsmEngine implements StorageEngine {
         this.#evicted++;
         if (x.memoryUsed() <= memoryMax - SLACK_BYTES) return "ok";
       } else if (++dirtyPicks === DIRTY_PICKS_MAX) {
-        this.#needCheckpoint();
-        return x.memoryUsed() <= memoryMax ? "ok" : "stalled";
+        const isRoomComing = this.#needCheckpoint();
+        if (x.memoryUsed() <= memoryMax) return "ok";
+        return isRoomComing ? "stalled" : "fail";
       }
       if ((picks & 15) === 0 && isTimeUp()) {
         return x.memoryUsed() <= memoryMax ? "ok" : "running";
@@ -278,8 +290,14 @@ export class LsmEngine implements StorageEngine {
     }
   }
 
-  coldKeysOf(db: number, slot: number, count: number, next?: number): ColdKeys {
-    return this.keys.stored.coldKeysOf(db, slot, count, next);
+  coldKeysOf(
+    db: number,
+    slot: number,
+    count: number,
+    next?: number,
+    isForRemoval?: boolean,
+  ): ColdKeys {
+    return this.keys.stored.coldKeysOf(db, slot, count, next, isForRemoval);
   }
 
   /** Takes all keys out of memory that the store has; how many. */
@@ -298,6 +316,16 @@ export class LsmEngine implements StorageEngine {
   add(client: Client): void {
     this.#stalls++;
     this.#stalled.add(client);
+  }
+
+  /**
+   * To be called when a checkpoint has ended and the next one can begin: a client
+   * that still finds no room starts it.
+   */
+  resumeStalled(): void {
+    // From its end, so that a checkpoint that fails slowly is followed by errors, too.
+    this.#retryMs = this.#parts.clock.monotonicMs() + CHECKPOINT_RETRY_MS;
+    this.#stalled.resumeAll();
   }
 
   /** The client is gone. */

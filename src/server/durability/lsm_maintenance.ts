@@ -14,6 +14,7 @@ import type { Logs } from "../../observability/log.ts";
 import type {
   BaseFile,
   KeyStore,
+  LsmStore,
   RewriteStart,
   StoredKeys,
 } from "../../storage/mod.ts";
@@ -51,6 +52,24 @@ interface Backup {
   readonly status: "running" | "ok" | "err";
   readonly startedMs: number;
   readonly seconds: number;
+}
+
+/** Logs what opening a store has cut off, and has it log the problems that it meets. */
+export function logProblems(store: LsmStore, { storage: log }: Logs): void {
+  const { torn } = store.report;
+  if (torn !== null) {
+    log.warning(
+      `The last ${torn.bytes} bytes of ${torn.file} of the LSM store are incomplete or corrupt, and were cut off`,
+    );
+  }
+  store.onCorruption = ({ message }) =>
+    log.warning(
+      `The LSM store is damaged: ${message}. To repair it, stop the server and run aikv-check --skip-damage on its directory.`,
+    );
+  store.onCompactionFailure = (error) =>
+    log.warning(
+      `A compaction of the LSM store failed: ${fileErrorText(error)}`,
+    );
 }
 
 /** See the top of the file. */
@@ -183,15 +202,22 @@ export class LsmMaintenance implements LsmControl {
 
   // ----------------------------------------------------- compacting, scrubbing
 
-  compact(): boolean {
-    if (this.#isCompacting) return false;
-    this.#isCompacting = true;
+  compact(): string | undefined {
+    if (this.#isCompacting) return "All tables are being compacted already";
     const { store } = this.#parts.keys;
+    const obstacle = store.compactionObstacle;
+    if (obstacle !== undefined) {
+      return `The tables cannot be compacted: ${obstacle.message}`;
+    }
+    this.#isCompacting = true;
+    const errors = store.statistics.backgroundErrors;
     store.compactAll().finally(() => {
       this.#isCompacting = false;
-      this.#log.notice("The LSM store is compacted");
+      if (store.statistics.backgroundErrors === errors) {
+        this.#log.notice("The LSM store is compacted");
+      } else this.#log.warning("The LSM store is not fully compacted");
     });
-    return true;
+    return undefined;
   }
 
   scrub(): boolean {
@@ -204,7 +230,6 @@ export class LsmMaintenance implements LsmControl {
   async #verifyNext(): Promise<void> {
     const { server: { clock }, keys: { store } } = this.#parts;
     this.#isVerifying = true;
-    const known = store.corruptions.length;
     try {
       await store.scrubNext();
     } catch (error) {
@@ -212,9 +237,6 @@ export class LsmMaintenance implements LsmControl {
       this.#toScrub = 0;
     } finally {
       this.#isVerifying = false;
-    }
-    for (const { message } of store.corruptions.slice(known)) {
-      this.#log.warning(`The LSM store is damaged: ${message}`);
     }
     const { levels, fileBytes } = store.statistics;
     const tables = levels.reduce((sum, level) => sum + level.tables, 0);

@@ -122,6 +122,17 @@ export class BlockFiles {
     return this.#admitted(number, offset, scratch, stored, heat);
   }
 
+  /** {@linkcode loadNow} of the block that the module has asked for with NEED. */
+  loadNeededNow(): number {
+    const { x } = this.#core;
+    return this.loadNow(
+      x.neededTable() >>> 0,
+      x.neededOffset() >>> 0,
+      x.neededLength() >>> 0,
+      x.neededHeat(),
+    );
+  }
+
   /** {@linkcode loadNow} without holding the loop up. */
   async load(
     number: number,

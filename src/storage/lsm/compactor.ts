@@ -20,8 +20,10 @@ import type { TableWorker } from "./table_worker.ts";
 const SPARE_NUMBERS = 4;
 
 export class Compactor {
-  /** Tables that could not be read; they are left where they are. */
-  readonly corrupt = new Map<number, LsmCorruption>();
+  /** Tables that a merge could not read; they are left where they are. */
+  readonly excluded = new Set<number>();
+  /** Called when a compaction has failed. */
+  onFailure: (error: Error) => void = () => {};
   /** Called when tables begin to be merged. */
   onMerge: (done: Promise<unknown>) => void = () => {};
   readonly #log: StateLog;
@@ -98,7 +100,7 @@ export class Compactor {
 
   async #run(): Promise<void> {
     while (!this.#isClosed) {
-      const excluded = new Set(this.corrupt.keys());
+      const { excluded } = this;
       const { state } = this.#log;
       const task = pickTask(state, this.#options, this.#pointers, excluded) ??
         (this.#isSinking ? pickSinking(state, this.#pointers, excluded) : null);
@@ -112,11 +114,12 @@ export class Compactor {
         if (this.#isClosed) return;
         this.#counters.backgroundErrors++;
         this.#counters.lastBackgroundError = (error as Error).message;
+        this.onFailure(error as Error);
         if (!(error instanceof LsmCorruption)) return;
         // Without the table, whatever else is to be done can be.
         const name = parseName(error.file);
         if (name === null) return;
-        this.corrupt.set(name.number, error);
+        this.excluded.add(name.number);
       }
       this.#notify();
     }

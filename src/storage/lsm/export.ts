@@ -303,7 +303,7 @@ export class WholeFile implements SnapshotFile {
       bytes = 0;
     };
     keys.forEachDatabase((db) => {
-      if (core.x.coldKeys(db) === 0) return;
+      if (core.x.coldKeys(db) === 0 && !core.x.coldIsEstimated(db)) return;
       file.write(selectBytes(db));
       keys.stored.eachCold(db, undefined, (_, entry) => {
         entries.push(entry);

@@ -7,22 +7,16 @@
 import { FileError } from "../../base/file_error.ts";
 import type { ColdStore, Core } from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../blessed.ts";
 import type { Documents } from "../snapshot.ts";
 import { Checkpoint } from "./checkpoint.ts";
+import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption } from "./errors.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { problemText } from "../rdb/problems.ts";
 import { SlotCounts } from "./slot_counts.ts";
-import {
-  allTimesRange,
-  serverKey,
-  spaceRange,
-  TIME_NAME_AT,
-  timeOf,
-  timesRange,
-} from "./spaces.ts";
+import { allTimesRange, serverKey, spaceRange } from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
 import { StoredKeys } from "./stored_keys.ts";
 
@@ -31,9 +25,6 @@ const BLESSED = serverKey("blessed");
 
 /** Reading from the page cache takes a tenth of this. */
 const SLOW_FETCH_MS = 0.5;
-
-/** A key cannot be had: a damaged table, or a disk that fails. The text is for the client. */
-export class StoreUnreadable extends Error {}
 
 /** Dependencies of a key store. */
 export interface KeyStoreParts {
@@ -80,10 +71,9 @@ export class KeyStore implements ColdStore {
    * the store has none, and the log goes on from there.
    */
   isReplacing = false;
-  /** Up to when times have been looked through, by space. */
-  readonly #timesDone = new Map<number, number>();
-  /** Nothing expires before this: milliseconds of Unix time. */
-  #nextTimeMs = 0;
+  readonly #due: DueKeys;
+  /** The last error of the disk that was logged: reads repeat it. */
+  #lastProblem = "";
   #waiters: CheckpointWaiter[] = [];
   /** Look-ups that asked the store. */
   fetches = 0;
@@ -106,6 +96,7 @@ export class KeyStore implements ColdStore {
       store,
       (error) => this.#unreadable(error),
     );
+    this.#due = new DueKeys(core, store, (error) => this.#unreadable(error));
     this.#slotCounts = core.hasSlots ? new SlotCounts(core, store) : undefined;
     const mark = decodeMark(store.mark);
     this.#seed = mark?.seed ?? seed;
@@ -125,16 +116,16 @@ export class KeyStore implements ColdStore {
     if (this.#core.x.coldReset() === 0) throw new OutOfMemory();
     const mark = decodeMark(this.store.mark);
     if (mark?.isImporting === false) this.#place(mark.databases);
-    this.#timesDone.clear();
-    this.#nextTimeMs = 0;
+    this.#due.reset();
   }
 
   #place(databases: readonly StoredDatabase[]): void {
     const held = databases.filter(({ database }) =>
       database < this.#parts.keyspace.databases
     );
-    for (const { database, space, keys, volatileKeys } of held) {
+    for (const { database, space, keys, volatileKeys, isEstimated } of held) {
       this.#core.x.coldHolds(database, space, keys, volatileKeys);
+      if (isEstimated) this.#core.x.coldSetEstimated(database);
     }
     this.#slotCounts?.place(held);
   }
@@ -207,10 +198,12 @@ export class KeyStore implements ColdStore {
   }
 
   #unreadable(error: unknown): unknown {
-    if (!(error instanceof LsmCorruption) && !(error instanceof FileError)) {
-      return error;
+    if (error instanceof LsmCorruption) this.store.noteCorruption(error);
+    else if (!(error instanceof FileError)) return error;
+    else if (error.message !== this.#lastProblem) {
+      this.#lastProblem = error.message;
+      this.#parts.warn(`The LSM store cannot be read: ${error.message}`);
     }
-    this.#parts.warn(`The LSM store cannot be read: ${error.message}`);
     return new StoreUnreadable(
       `ERR the key cannot be read from the disk: ${error.message}`,
     );
@@ -240,6 +233,10 @@ export class KeyStore implements ColdStore {
     throw new StoreUnreadable(
       `ERR the key cannot be read from the disk: ${problemText(problem)}`,
     );
+  }
+
+  isFetchFailure(error: unknown): boolean {
+    return error instanceof StoreUnreadable || error instanceof OutOfMemory;
   }
 
   // -------------------------------------------------------------- checkpoints
@@ -290,13 +287,13 @@ export class KeyStore implements ColdStore {
     return this.#waiters.length > 0;
   }
 
-  /** Databases that the next checkpoint has. */
+  /** Databases that the next checkpoint has. An estimate of 0 keys may be wrong. */
   #databasesWithKeys(): number[] {
     const { keyspace } = this.#parts;
     return this.isReplacing ? [] : Array.from(
       { length: keyspace.databases },
       (_, db) => db,
-    ).filter((db) => keyspace.size(db) > 0);
+    ).filter((db) => keyspace.size(db) > 0 || this.#core.x.coldIsEstimated(db));
   }
 
   #mark(): Mark {
@@ -315,6 +312,7 @@ export class KeyStore implements ColdStore {
         space: spaces[database],
         keys: keyspace.size(database),
         volatileKeys: keyspace.volatileSize(database),
+        ...x.coldIsEstimated(database) ? { isEstimated: true } : {},
       })),
       nextSpace: x.coldNextSpace() >>> 0,
       abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
@@ -357,7 +355,6 @@ export class KeyStore implements ColdStore {
 
   /** Drops what nobody can see any more, and times that are over. */
   async #onStored({ abandoned }: Mark): Promise<void> {
-    this.#nextTimeMs = 0;
     for (const space of abandoned) {
       // Unless that is so only if the server ends now.
       if (!this.#abandoned.has(space)) continue;
@@ -366,13 +363,8 @@ export class KeyStore implements ColdStore {
       const times = allTimesRange(space);
       await this.store.dropRange(times.from, times.to);
       this.#abandoned.delete(space);
-      this.#timesDone.delete(space);
     }
-    for (const [space, doneMs] of this.#timesDone) {
-      const { from, to } = timesRange(space, 0, doneMs);
-      await this.store.dropRange(from, to);
-    }
-    this.#timesDone.clear();
+    await this.#due.dropHandled();
   }
 
   // ------------------------------------------------------------------- expiry
@@ -382,41 +374,7 @@ export class KeyStore implements ColdStore {
    * all others do; true while there are more.
    */
   fetchDue(nowMs: number, isTimeUp: () => boolean): boolean {
-    if (nowMs < this.#nextTimeMs) return false;
-    const scan = this.store.scan();
-    let nextMs = Infinity;
-    try {
-      for (let db = 0; db < this.#parts.keyspace.databases; db++) {
-        const space = this.spaceOf(db);
-        const { from, to } = timesRange(
-          space,
-          this.#timesDone.get(space) ?? 0,
-          Number.MAX_SAFE_INTEGER,
-        );
-        scan.seek(from, to);
-        for (;;) {
-          const entry = scan.nextNow();
-          if (entry === null) break;
-          const whenMs = timeOf(entry.key);
-          if (whenMs > nowMs) {
-            nextMs = Math.min(nextMs, whenMs);
-            break;
-          }
-          this.#touch(db, entry.key.subarray(TIME_NAME_AT));
-          this.#timesDone.set(space, whenMs);
-          if (isTimeUp()) return true;
-        }
-      }
-    } finally {
-      scan.close();
-    }
-    this.#nextTimeMs = nextMs;
-    return false;
-  }
-
-  #touch(db: number, name: Uint8Array): void {
-    const { x } = this.#core;
-    x.find(db, this.#core.putBytes(name), name.length);
+    return this.#due.fetch(this.#parts.keyspace.databases, nowMs, isTimeUp);
   }
 }
 

@@ -80,6 +80,10 @@ export function readManifest(
           `a record is not sound, but another is at byte ${sound}`,
         );
       }
+      if (offset === HEADER_BYTES) {
+        // It was on the disk before CURRENT named the file, so no crash has torn it.
+        throw new LsmCorruption(name, offset, "the first record is not sound");
+      }
       return { state, torn: { offset, bytes: bytes.length - offset } };
     }
     try {

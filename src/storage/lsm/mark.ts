@@ -13,6 +13,8 @@ export interface StoredDatabase {
   readonly keys: number;
   /** Of these, those that expire. */
   readonly volatileKeys: number;
+  /** Keys were deleted that could not be read, so the counts may be too low. */
+  readonly isEstimated?: boolean;
 }
 
 export interface Mark {

@@ -9,11 +9,13 @@ export {
   type ExportParts,
   WholeFile,
 } from "./export.ts";
-export { KeyStore, StoreUnreadable } from "./key_store.ts";
+export { KeyStore } from "./key_store.ts";
 export { LocalTables, type Pause } from "./local_tables.ts";
 export { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
 export type { RecoveryReport } from "./recovery.ts";
 export { type Line, RemoteTables, serveTables } from "./remote_tables.ts";
+export { type RepairResult, repairStore } from "./repair.ts";
+export { repairReport } from "./repair_report.ts";
 export type { Entry, Scan } from "./scan.ts";
 export type { LsmStatistics } from "./statistics.ts";
 export {
@@ -33,7 +35,6 @@ export {
   spaceRange,
   TIME_NAME_AT,
   timeOf,
-  timesRange,
 } from "./spaces.ts";
 export { type FoundKeys, type KeyFilter, StoredKeys } from "./stored_keys.ts";
 export type { TableWorker } from "./table_worker.ts";

@@ -11,7 +11,7 @@ import {
   OUTPUT,
   SPLIT,
 } from "./codes.ts";
-import { LsmCorruption } from "./errors.ts";
+import { isReadFailure, LsmCorruption } from "./errors.ts";
 import { tableName } from "./names.ts";
 import type { Version, Versions } from "./versions.ts";
 
@@ -120,6 +120,22 @@ export class Scan {
         x.neededLength() >>> 0,
         x.neededHeat(),
       );
+    }
+  }
+
+  /**
+   * {@linkcode nextNow} that reports blocks which cannot be read, and skips them.
+   * It may then return entries that such a block has replaced or deleted.
+   */
+  nextReadable(onDamage: (error: Error) => void): Entry | null {
+    for (;;) {
+      try {
+        return this.nextNow();
+      } catch (error) {
+        if (!isReadFailure(error)) throw error;
+        onDamage(error);
+        this.#core.x.mergeSkipBlock(this.#merge);
+      }
     }
   }
 

@@ -10,6 +10,7 @@
 
 import { type Core, SLOT_COUNT } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import { LsmCorruption } from "./errors.ts";
 import type { StoredDatabase } from "./mark.ts";
 import { serverKey, slotOf, spaceRange } from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
@@ -78,8 +79,20 @@ export class SlotCounts {
   }
 
   #read(): Counts | undefined {
-    const bytes = this.#store.getNow(KEY);
-    return bytes === null ? undefined : decode(bytes, this.#store.epoch);
+    try {
+      const bytes = this.#store.getNow(KEY);
+      return bytes === null ? undefined : decode(bytes, this.#store.epoch);
+    } catch (error) {
+      // They can be counted again.
+      this.#skip(error);
+      return undefined;
+    }
+  }
+
+  /** A corrupt block must not keep a node from serving all other keys. */
+  #skip(error: unknown): void {
+    if (!(error instanceof LsmCorruption)) throw error;
+    this.#store.noteCorruption(error);
   }
 
   /** Whether {@linkcode count} has to come first. */
@@ -111,7 +124,7 @@ export class SlotCounts {
         const { from, to } = spaceRange(space);
         scan.seek(from, to);
         for (;;) {
-          const entry = await scan.next();
+          const entry = scan.nextReadable((error) => this.#skip(error));
           if (entry === null) break;
           keys[slotOf(entry.key)]++;
         }

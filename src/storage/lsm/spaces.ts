@@ -66,29 +66,12 @@ function placeKey(space: number, place: number): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** Where keys expire from one time up to another, milliseconds of Unix time. */
-export function timesRange(
-  space: number,
-  fromMs: number,
-  toMs: number,
-): KeyRange {
-  return { from: timeKey(space, fromMs), to: timeKey(space, toMs) };
-}
-
 /** All times of a database. */
 export function allTimesRange(space: number): KeyRange {
   return spaceRange(space + TIMES);
 }
 
-function timeKey(space: number, ms: number): Uint8Array<ArrayBuffer> {
-  const bytes = new Uint8Array(TIME_NAME_AT);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, space + TIMES);
-  view.setBigUint64(4, BigInt(Math.max(0, Math.floor(ms))));
-  return bytes;
-}
-
-/** The time in a key of `timesRange`, milliseconds. */
+/** The time in a key of `allTimesRange`, milliseconds. */
 export function timeOf(key: Uint8Array): number {
   return Number(
     new DataView(key.buffer, key.byteOffset).getBigUint64(4),

@@ -72,6 +72,10 @@ const JOBS_WAITING_MAX = 1;
 
 export class LsmStore {
   readonly report: RecoveryReport;
+  /** Called once for each table that is found to be corrupt. */
+  onCorruption: (error: LsmCorruption) => void = () => {};
+  /** Called when a compaction has failed, for whatever reason. */
+  onCompactionFailure: (error: Error) => void = () => {};
   readonly #environment: LsmEnvironment;
   readonly #directory: string;
   readonly #options: LsmOptions;
@@ -82,6 +86,8 @@ export class LsmStore {
   readonly #log: StateLog;
   readonly #compactor: Compactor;
   readonly #counters = new Counters();
+  /** The first corruption found in each table, by its number. */
+  readonly #corrupt = new Map<number, LsmCorruption>();
   #isBatchOpen = false;
   #isClosed = false;
   #scrubbed = -1;
@@ -123,6 +129,10 @@ export class LsmStore {
       this.#options,
       this.#counters,
     );
+    this.#compactor.onFailure = (error) => {
+      if (error instanceof LsmCorruption) this.noteCorruption(error);
+      this.onCompactionFailure(error);
+    };
   }
 
   /**
@@ -262,15 +272,24 @@ export class LsmStore {
         x.cacheUnpin(pinned);
         pinned = 0;
         if (code !== NEED) return this.#found(op, code, visit);
-        pinned = this.#blocks.loadNow(
-          x.neededTable() >>> 0,
-          x.neededOffset() >>> 0,
-          x.neededLength() >>> 0,
-          x.neededHeat(),
-        );
+        pinned = this.#loadNeeded(op);
       }
     } finally {
       x.lookupFree(op);
+    }
+  }
+
+  /** The block that a look-up needs, pinned; 0 for a corrupt filter, which costs no key. */
+  #loadNeeded(op: number): number {
+    const { x } = this.#core;
+    try {
+      return this.#blocks.loadNeededNow();
+    } catch (error) {
+      if (!(error instanceof LsmCorruption && x.lookupSkipFilter(op))) {
+        throw error;
+      }
+      this.noteCorruption(error);
+      return 0;
     }
   }
 
@@ -555,10 +574,11 @@ export class LsmStore {
       this.#scrubbed = table.number;
       try {
         await this.#tables.verify({ table });
-        this.#compactor.corrupt.delete(table.number);
+        this.#corrupt.delete(table.number);
+        this.#compactor.excluded.delete(table.number);
       } catch (error) {
         if (!(error instanceof LsmCorruption)) throw error;
-        this.#compactor.corrupt.set(table.number, error);
+        this.noteCorruption(error);
       }
       this.#counters.scrubbedTables++;
       return tableName(table.number);
@@ -567,13 +587,27 @@ export class LsmStore {
     }
   }
 
-  /** Tables found to be corrupt, by a scrub or a compaction, that are still in the store. */
+  /** Adds the table in which a read has met corruption to {@linkcode corruptions}. */
+  noteCorruption(error: LsmCorruption): void {
+    const number = parseName(error.file)?.number;
+    if (number === undefined || this.#corrupt.has(number)) return;
+    this.#corrupt.set(number, error);
+    this.onCorruption(error);
+  }
+
+  /** Tables found to be corrupt that are still in the store. */
   get corruptions(): readonly LsmCorruption[] {
-    return [...this.#compactor.corrupt.values()].filter(({ file }) => {
-      const name = parseName(file);
-      return name !== null &&
-        this.#log.versions.table(name.number) !== undefined;
-    });
+    return [...this.#corrupt]
+      .filter(([number]) => this.#log.versions.table(number) !== undefined)
+      .map(([, error]) => error);
+  }
+
+  /** Why a compaction has left a table where it is; undefined if none has. */
+  get compactionObstacle(): LsmCorruption | undefined {
+    const { excluded } = this.#compactor;
+    return this.corruptions.find(({ file }) =>
+      excluded.has(parseName(file)!.number)
+    );
   }
 
   /** Makes the directory for `backUp`. Throws `FileError`, `LsmUnusable`. */

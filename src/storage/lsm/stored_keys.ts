@@ -4,10 +4,8 @@
  * so that a walk can go on from a number.
  */
 
-import { FileError } from "../../base/file_error.ts";
 import { type Core, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../../core/mod.ts";
 import type { ColdKey, ColdKeys } from "../../keyspace/mod.ts";
-import { LsmCorruption } from "./errors.ts";
 import type { Entry, Scan } from "./scan.ts";
 import {
   type KeyRange,
@@ -125,18 +123,32 @@ export class StoredKeys {
 
   /**
    * About `count` keys of a slot that are in the store only, past their time or not,
-   * from a place on.
+   * from a place on. `isForRemoval` skips what cannot be read, instead of throwing.
    */
-  coldKeysOf(db: number, slot: number, count: number, place = 0): ColdKeys {
+  coldKeysOf(
+    db: number,
+    slot: number,
+    count: number,
+    place = 0,
+    isForRemoval = false,
+  ): ColdKeys {
     const keys: ColdKey[] = [];
+    let isPartial = false;
+    const onDamage = (error: Error) => {
+      const unreadable = this.#unreadable(error);
+      if (!isForRemoval) throw unreadable;
+      // Keys that the skipped block has deleted are counted as deleted again.
+      this.#core.x.coldSetEstimated(db);
+      isPartial = true;
+    };
     if (!this.has(db)) return { keys, next: undefined };
     using scan = this.#store.scan(VALUE_BYTES);
     const { from, to } = this.#range(db, place, slot);
     scan.seek(from, to);
     let last = -1;
     for (;;) {
-      const entry = this.#next(scan);
-      if (entry === null) return { keys, next: undefined };
+      const entry = scan.nextReadable(onDamage);
+      if (entry === null) return { keys, next: undefined, isPartial };
       const place = placeOf(entry.key);
       if (keys.length >= count && place !== last) return { keys, next: place };
       last = place;
@@ -261,7 +273,7 @@ export class StoredKeys {
       const { from, to } = placeRange(space, Math.floor(fraction() * PLACES));
       scan.seek(from, to);
       for (let looks = 0; looks < TTL_LOOKS; looks++) {
-        const entry = nextOrNull(scan);
+        const entry = scan.nextReadable(this.#unreadable);
         if (entry === null) break;
         const leftMs = expiryOf(entry.value) - nowMs;
         if (leftMs <= 0 || !this.#isCold(db, entry)) continue;
@@ -276,18 +288,6 @@ export class StoredKeys {
     scan.seek(from, to);
     const entry = this.#next(scan);
     return entry === null ? undefined : placeOf(entry.key);
-  }
-}
-
-/** The next entry, null also where there is none that can be read. */
-function nextOrNull(scan: Scan): Entry | null {
-  try {
-    return scan.nextNow();
-  } catch (error) {
-    if (error instanceof LsmCorruption || error instanceof FileError) {
-      return null;
-    }
-    throw error;
   }
 }
 

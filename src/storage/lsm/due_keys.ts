@@ -1,0 +1,105 @@
+/**
+ * Active expiry of keys that are on disk only. The store's index of times is walked
+ * in order, and each key that is due is fetched: in memory it expires like any other.
+ */
+
+import type { Core } from "../../core/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import type { Scan } from "./scan.ts";
+import { allTimesRange, TIME_NAME_AT, timeOf } from "./spaces.ts";
+import type { LsmStore } from "./store.ts";
+
+/** Pause after there was no memory for a key. */
+const RETRY_MS = 1000;
+
+/** Walks the index of times, a slice at a time. */
+export class DueKeys {
+  readonly #core: Core;
+  readonly #store: LsmStore;
+  readonly #onDamage: (error: Error) => void;
+  /**
+   * By space, the index key at which the walk continues. A time would not do: any
+   * number of keys may share one.
+   */
+  readonly #cursors = new Map<number, Uint8Array>();
+  /** Nothing is due before this: milliseconds of Unix time. */
+  #nextMs = 0;
+
+  /** `onDamage` is called for each block of the index that is skipped. */
+  constructor(core: Core, store: LsmStore, onDamage: (error: Error) => void) {
+    this.#core = core;
+    this.#store = store;
+    this.#onDamage = onDamage;
+  }
+
+  /** Starts again from the beginning of each index. */
+  reset(): void {
+    this.#cursors.clear();
+    this.#nextMs = 0;
+  }
+
+  /** To be called after a checkpoint: drops the entries that have been handled. */
+  async dropHandled(): Promise<void> {
+    this.#nextMs = 0;
+    for (const [space, cursor] of [...this.#cursors]) {
+      await this.#store.dropRange(allTimesRange(space).from, cursor);
+      if (this.#cursors.get(space) === cursor) this.#cursors.delete(space);
+    }
+  }
+
+  /** Fetches keys of which something is due; true while there are more. */
+  fetch(databases: number, nowMs: number, isTimeUp: () => boolean): boolean {
+    if (nowMs < this.#nextMs) return false;
+    using scan = this.#store.scan();
+    let nextMs = Infinity;
+    try {
+      for (let db = 0; db < databases && nextMs > nowMs; db++) {
+        nextMs = Math.min(nextMs, this.#fetchOf(scan, db, nowMs, isTimeUp));
+      }
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+      nextMs = nowMs + RETRY_MS;
+    }
+    this.#nextMs = nextMs;
+    return nextMs <= nowMs;
+  }
+
+  /** Returns when the next key of the database is due; `nowMs` if the time is up. */
+  #fetchOf(
+    scan: Scan,
+    db: number,
+    nowMs: number,
+    isTimeUp: () => boolean,
+  ): number {
+    const space = this.#core.x.coldSpace(db) >>> 0;
+    const { from, to } = allTimesRange(space);
+    scan.seek(this.#cursors.get(space) ?? from, to);
+    for (;;) {
+      const entry = scan.nextReadable(this.#onDamage);
+      if (entry === null) return Infinity;
+      const whenMs = timeOf(entry.key);
+      if (whenMs > nowMs) return whenMs;
+      this.#fetchKey(db, entry.key.subarray(TIME_NAME_AT));
+      this.#cursors.set(space, successor(entry.key));
+      if (isTimeUp()) return nowMs;
+    }
+  }
+
+  #fetchKey(db: number, name: Uint8Array): void {
+    const ptr = this.#core.putBytes(name);
+    if (ptr === 0) throw new OutOfMemory();
+    try {
+      this.#core.x.find(db, ptr, name.length);
+    } catch (error) {
+      // It has been logged, and must not block the keys behind it.
+      if (!(error instanceof StoreUnreadable)) throw error;
+    }
+  }
+}
+
+/** The least key that is above this one. */
+function successor(key: Uint8Array): Uint8Array {
+  const next = new Uint8Array(key.length + 1);
+  next.set(key);
+  return next;
+}

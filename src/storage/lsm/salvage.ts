@@ -1,0 +1,206 @@
+/**
+ * Reads what is left of a corrupt table (docs/formats/lsm.md): the entries of its
+ * valid blocks, and the key ranges of the others.
+ */
+
+import type { LsmCore } from "../../core/mod.ts";
+import { compareBytes } from "./byte_codec.ts";
+import { HEAT_SCAN, OUT_OF_MEMORY } from "./codes.ts";
+import type { TableInfo } from "./table_info.ts";
+
+/** Compression (u8), bytes of the block (u32) and checksum (u32). */
+const TRAILER_BYTES = 9;
+const CHECKSUM_BYTES = 4;
+const COMPRESSED_BYTES_MAX = 16 * 1024 * 1024;
+
+/** An entry of a block; the value of a tombstone is `null`. */
+export type BlockEntry = readonly [key: Uint8Array, value: Uint8Array | null];
+
+/** A part of a table that cannot be read. */
+export interface LostRange {
+  readonly offset: number;
+  readonly bytes: number;
+  /** Its keys are above this one; `null` from the start of the table. */
+  readonly after: Uint8Array | null;
+  /** None of its keys is above this one. */
+  readonly last: Uint8Array;
+  /** Keys of values as the corrupt bytes have them: any of them may be garbage. */
+  readonly unverifiedKeys: readonly Uint8Array[];
+}
+
+/** The bytes of a table's file, however damaged or short. */
+export class Salvage {
+  readonly #core: LsmCore;
+  readonly #table: TableInfo;
+  readonly #file: Uint8Array;
+
+  constructor(core: LsmCore, table: TableInfo, file: Uint8Array) {
+    this.#core = core;
+    this.#table = table;
+    this.#file = file;
+  }
+
+  /** The table's Bloom filter; `null` if it has none that can be read. */
+  get filter(): Uint8Array | null {
+    return this.#block(this.#table.filterOffset, this.#table.filterStored);
+  }
+
+  /** Hands over the entries that can be read, in order; returns what cannot. */
+  run(take: (entry: BlockEntry) => void): LostRange[] {
+    const { indexOffset, indexStored } = this.#table;
+    const index = this.#block(indexOffset, indexStored);
+    if (index === null) return this.#runWithoutIndex(take);
+    const lost: LostRange[] = [];
+    let after: Uint8Array | null = null;
+    for (const [last, handle] of validEntries(index)) {
+      const reader = new VarintReader(handle!);
+      const [offset, bytes] = [reader.next(), reader.next()];
+      const block = this.#block(offset, bytes);
+      if (block !== null) validEntries(block).forEach(take);
+      else {
+        const unverifiedKeys = this.#guessKeys(offset, bytes);
+        lost.push({ offset, bytes, after, last, unverifiedKeys });
+      }
+      after = last;
+    }
+    return lost;
+  }
+
+  /** Finds the end of each block by its checksum, up to the first corrupt one. */
+  #runWithoutIndex(take: (entry: BlockEntry) => void): LostRange[] {
+    const { filterOffset, filterStored, indexOffset, last } = this.#table;
+    const end = filterStored === 0 ? indexOffset : filterOffset;
+    let after: Uint8Array | null = null;
+    for (let offset = 0; offset < end;) {
+      const bytes = this.#storedBytesAt(offset, end);
+      const block = this.#block(offset, bytes);
+      if (block === null) {
+        return [{
+          offset,
+          bytes: end - offset,
+          after,
+          last,
+          unverifiedKeys: [],
+        }];
+      }
+      const entries = validEntries(block);
+      entries.forEach(take);
+      after = entries.at(-1)?.[0] ?? after;
+      offset += bytes;
+    }
+    return [];
+  }
+
+  /** Length of the block that begins here, with its trailer; 0 if no checksum matches. */
+  #storedBytesAt(offset: number, end: number): number {
+    const core = this.#core;
+    const file = this.#file;
+    const view = new DataView(file.buffer, file.byteOffset, file.length);
+    const place = Uint32Array.of(this.#table.number, offset);
+    let crc = core.crc32c(new Uint8Array(place.buffer));
+    let summed = offset;
+    const limit = Math.min(end, file.length) - TRAILER_BYTES;
+    for (let at = offset + 1; at <= limit; at++) {
+      const blockBytes = view.getUint32(at + 1, true);
+      const isPlausible = file[at] === 0
+        ? blockBytes === at - offset
+        : file[at] === 1 && blockBytes <= COMPRESSED_BYTES_MAX;
+      if (!isPlausible) continue;
+      const checksumAt = at + TRAILER_BYTES - CHECKSUM_BYTES;
+      const part = file.subarray(summed, checksumAt);
+      crc = core.x.crc32c(crc, core.put(part), part.length) >>> 0;
+      summed = checksumAt;
+      if (crc === view.getUint32(checksumAt, true)) {
+        return at + TRAILER_BYTES - offset;
+      }
+    }
+    return 0;
+  }
+
+  /** A block, verified and decompressed; `null` if it is corrupt. */
+  #block(offset: number, bytes: number): Uint8Array | null {
+    if (bytes === 0 || offset + bytes > this.#file.length) return null;
+    const core = this.#core;
+    const { x } = core;
+    const ptr = core.put(this.#file.subarray(offset, offset + bytes));
+    const block = x.cacheAdmit(
+      this.#table.number,
+      offset,
+      ptr,
+      bytes,
+      HEAT_SCAN,
+    );
+    if (block === 0) {
+      if (x.cacheFailure() !== OUT_OF_MEMORY) return null;
+      throw new RangeError("no memory for a block of the LSM store");
+    }
+    const contents = core.bytes(x.blockData(block), x.blockBytesOf(block));
+    x.cacheUnpin(block);
+    return contents;
+  }
+
+  /** Decodes a corrupt block as far as that goes: as it is, and as LZ4. */
+  #guessKeys(offset: number, bytes: number): Uint8Array[] {
+    const core = this.#core;
+    const payload = this.#file.subarray(offset, offset + bytes - TRAILER_BYTES);
+    // The length in the trailer may be what is corrupt.
+    const room = Math.min(COMPRESSED_BYTES_MAX, 256 * payload.length);
+    const ptr = core.put(payload, new Uint8Array(room));
+    const target = ptr + payload.length;
+    core.x.lz4Decompress(ptr, payload.length, target, room);
+    return [payload, core.bytes(target, room)].flatMap(leadingEntries)
+      .flatMap(([key, value]) => value === null ? [] : [key]);
+  }
+}
+
+/** The entries of a block whose checksum is right. */
+function validEntries(block: Uint8Array): BlockEntry[] {
+  const view = new DataView(block.buffer, block.byteOffset, block.length);
+  const restarts = view.getUint32(block.length - 4, true);
+  return leadingEntries(block.subarray(0, block.length - 4 - 4 * restarts));
+}
+
+/** Entries from the start of some bytes, up to the first that is malformed. */
+function leadingEntries(bytes: Uint8Array): BlockEntry[] {
+  const entries: BlockEntry[] = [];
+  const reader = new VarintReader(bytes);
+  let previous = new Uint8Array();
+  while (reader.at < bytes.length) {
+    const [shared, rest, tag] = [reader.next(), reader.next(), reader.next()];
+    const valueAt = reader.at + rest;
+    const end = valueAt + Math.floor(tag / 2);
+    if (shared > previous.length || end > bytes.length) break;
+    const key = new Uint8Array(shared + rest);
+    key.set(previous.subarray(0, shared));
+    key.set(bytes.subarray(reader.at, valueAt), shared);
+    if (entries.length > 0 && compareBytes(key, previous) === 0) break;
+    entries.push([key, tag % 2 === 1 ? null : bytes.subarray(valueAt, end)]);
+    previous = key;
+    reader.at = end;
+  }
+  return entries;
+}
+
+class VarintReader {
+  at = 0;
+  readonly #bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+  }
+
+  /** Infinity if there is no whole varint. */
+  next(): number {
+    let value = 0;
+    for (
+      let shift = 0;
+      shift < 35 && this.at < this.#bytes.length;
+      shift += 7
+    ) {
+      const byte = this.#bytes[this.at++];
+      value += (byte & 0x7f) * 2 ** shift;
+      if (byte < 0x80) return value;
+    }
+    return Infinity;
+  }
+}

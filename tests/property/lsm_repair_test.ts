@@ -1,0 +1,125 @@
+/** What `aikv-check --skip-damage` makes of a corrupt LSM store, and what it reports. */
+
+import { strict as assert } from "node:assert";
+import { LsmCore } from "../../src/core/mod.ts";
+import {
+  checkStore,
+  repairReport,
+  repairStore,
+} from "../../src/storage/lsm/mod.ts";
+import { ReplyError } from "../_support/mod.ts";
+import {
+  simulate,
+  type SimulatedServer,
+  type World,
+} from "../_support/simulation/mod.ts";
+import { lsmModule } from "../unit/storage/lsm/_store.ts";
+import {
+  checkpoint,
+  damageValue,
+  filler,
+  flipBit,
+  LSM,
+  pipeline,
+  tablePaths,
+} from "./_damaged_store.ts";
+
+/** Checks and repairs the store of a server that is down; returns the report. */
+function repair(world: World, { files }: SimulatedServer): Promise<string> {
+  return world.time.outside(async () => {
+    const core = await LsmCore.start(lsmModule(), 0);
+    const check = async () =>
+      (await checkStore(files, "lsm", core, () => Promise.resolve()))!;
+    const corrupt = (await check()).problems.map(({ file }) => file);
+    const result = await repairStore(files, "lsm", core, corrupt);
+    const { problems, strays } = await check();
+    assert.deepEqual({ problems, strays }, { problems: [], strays: [] });
+    return result === null ? "" : [...repairReport(result)].join("\n");
+  });
+}
+
+Deno.test("a repair names a key that is lost, one that is outdated, and none that was replaced since", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    const values = [filler(world), filler(world), filler(world)];
+    await server.call("MSET", "old", "older", "sound", "v");
+    await checkpoint(world, server);
+    await server.call("MSET", "lost", values[0], "old", values[1]);
+    await server.call("SET", "deleted", values[2]);
+    await checkpoint(world, server);
+    await server.call("DEL", "deleted");
+    await checkpoint(world, server);
+    await server.call("SET", "logged", "v");
+    server.kill();
+    for (const value of values) damageValue(server, value);
+    const report = await repair(world, server);
+    assert.deepEqual(report.match(/^(Lost|Outdated).*"/gm)?.sort(), [
+      'Lost: database 0, key "lost"',
+      'Outdated: database 0, key "old"',
+    ]);
+    assert.match(report, /Database 0 has 2 keys in its tables instead of 3/);
+    assert.equal(await repair(world, server), "");
+    await server.start();
+    assert.deepEqual(
+      await server.call("MGET", "lost", "old", "deleted", "sound", "logged"),
+      [null, "older", null, "v", "v"],
+    );
+    assert.equal(await server.call("DBSIZE"), 3);
+    assert.equal(await server.call("SAVE"), "OK");
+  }));
+
+Deno.test("a repair loses only keys that could not be read, and reports each that is outdated", () =>
+  simulate(async (world) => {
+    const { random } = world;
+    const server = await world.start("a", LSM);
+    const names = Array.from({ length: 300 }, (_, i) => `key:${i}`);
+    const model = new Map<string, string>();
+    for (let round = 0; round < 3; round++) {
+      const commands = names.filter(() => random.chance(0.6)).map((name) => {
+        if (random.chance(0.2)) return model.delete(name), ["DEL", name];
+        model.set(name, `${round}${filler(world).slice(0, 40)}`.repeat(4));
+        return ["SET", name, model.get(name)!];
+      });
+      await pipeline(server, commands);
+      await checkpoint(world, server);
+    }
+    server.kill();
+    const sound = server.files;
+    const gets = names.map((name) => ["GET", name]);
+    for (let round = 0; round < 16; round++) {
+      server.files = sound.afterCrash((limit) => limit - 1);
+      const path = random.pick(tablePaths(server));
+      const footer = new DataView(
+        server.files.readFile(path).slice(-48).buffer,
+      );
+      const [filterAt, indexAt] = [0, 8].map((at) =>
+        footer.getUint32(at, true)
+      );
+      const kind = ["filter", "index", "footer", "missing", "short"][round];
+      const at = { filter: filterAt, index: indexAt, footer: -20 }[kind];
+      let before = undefined;
+      if (kind === "missing") server.files.remove(path);
+      else if (kind === "short") server.files.truncate(path, filterAt >> 1);
+      else {
+        flipBit(server, path, at ?? random.integer(0, filterAt - 1), round % 8);
+        await server.start();
+        before = await pipeline(server, gets);
+        server.kill();
+      }
+      const report = await repair(world, server);
+      await server.start();
+      const after = await pipeline(server, gets);
+      for (const [index, name] of names.entries()) {
+        const right = model.get(name) ?? null;
+        if (kind === "filter") assert.equal(before![index], right);
+        if (after[index] === right) continue;
+        assert.equal(at, undefined, `a corrupt ${kind} has cost ${name}`);
+        assert.ok(before === undefined || before[index] instanceof ReplyError);
+        if (after[index] === null) continue;
+        assert.ok(report.includes(`Outdated: database 0, key "${name}"`), name);
+      }
+      const keys = after.filter((value) => value !== null).length;
+      assert.equal(await server.call("DBSIZE"), keys);
+      server.kill();
+    }
+  }));
