@@ -277,7 +277,12 @@ class Loader {
         log.warning(
           `Bad checksum in the append only file ${name} at offset ${end.offset}: what is between ${end.validBytes} and there is not what was written.`,
         );
-        if (!end.isAtEnd) return this.#badFormat(name);
+        // A base was whole on the disk before the manifest named it: no crash tore it.
+        if (
+          !end.isAtEnd || name === this.#parts.directory.manifest.base?.name
+        ) {
+          return this.#badFormat(name);
+        }
         // Part of it has been run.
         this.#truncate(name, isLast, end.validBytes, "a wrong checksum");
         this.#parts.flushAll();

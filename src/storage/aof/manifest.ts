@@ -83,9 +83,20 @@ export class Manifest {
     return this.base === undefined ? this.incr : [this.base, ...this.incr];
   }
 
+  /**
+   * The number after `last` that gives a name which no loaded file has. Where `seq` is
+   * corrupt, the next number may be in use.
+   */
+  #next(last: number, prefix: string, suffix: string): number {
+    const names = new Set(this.files.map(({ name }) => name));
+    let sequence = last + 1;
+    while (names.has(`${prefix}${sequence}${suffix}`)) sequence++;
+    return sequence;
+  }
+
   /** With a new file to be written, behind all others. */
   withIncr(prefix: string): Manifest {
-    const sequence = this.incrSequence + 1;
+    const sequence = this.#next(this.incrSequence, `${prefix}.`, ".incr.aof");
     const file: AofFile = {
       name: `${prefix}.${sequence}.incr.aof`,
       sequence,
@@ -103,7 +114,11 @@ export class Manifest {
    * last `kept`, which become history.
    */
   withBase(prefix: string, suffix: "rdb" | "aof", kept: number): Manifest {
-    const sequence = this.baseSequence + 1;
+    const sequence = this.#next(
+      this.baseSequence,
+      `${prefix}.`,
+      `.base.${suffix}`,
+    );
     const first = this.incr.length - kept;
     const old = this.base === undefined ? [] : [toHistory(this.base)];
     return new Manifest({
@@ -179,7 +194,24 @@ function parseManifest(text: string): Manifest {
     const file = parseLine(line, fail);
     manifest = added(manifest, file, fail);
   }
+  checkHistory(manifest);
   return manifest;
+}
+
+/**
+ * `h` is one bit away from `i`, and would have a file deleted instead of loaded. A
+ * rewrite that supersedes increments supersedes the base before them, too; where there
+ * was none, it begins a later increment.
+ */
+function checkHistory({ base, history, incr }: Manifest): void {
+  if (history.length === 0) return;
+  if (!history.every(({ name }) => name.endsWith(".incr.aof"))) return;
+  const { name, sequence } = history[0];
+  const isFollowed = incr.some((file) => file.sequence > sequence);
+  if ((base?.sequence ?? 1) === 1 && isFollowed) return;
+  throw new ManifestError(
+    `The AOF manifest is corrupt: ${name} has type h, but no rewrite has superseded it. Give it type i to load it, or remove its line.`,
+  );
 }
 
 function parseLine(line: string, fail: (message: string) => void): AofFile {
