@@ -20,6 +20,7 @@ import {
   parseFacts,
 } from "../../cluster/topology/node_facts.ts";
 import type { MessageLog } from "../../observability/log.ts";
+import { parseChecked, withCheck } from "./checked_json.ts";
 import type { Ids } from "./identity.ts";
 
 /** Facts about a cluster as a node knew them last. */
@@ -121,18 +122,16 @@ function textOf({ cluster, document, facts }: Remembered): string {
   const nodes = [...facts].map(([node, each]) =>
     `"${node}":${factsText(each)}`
   );
-  return `{"format":${FORMAT},"cluster":"${cluster}","document":${
-    documentText(document)
-  },"nodes":{${nodes}}}\n`;
+  return withCheck(
+    `{"format":${FORMAT},"cluster":"${cluster}","document":${
+      documentText(document)
+    },"nodes":{${nodes}}}`,
+  );
 }
 
 function parse(text: string): Remembered | undefined {
-  let content: Readonly<Record<string, unknown>>;
-  try {
-    content = Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const content = parseChecked(text);
+  if (content === undefined) return undefined;
   const { format, cluster, document, nodes } = content;
   const stored = parseDocument(JSON.stringify(document ?? null));
   if (format !== FORMAT || stored.kind !== "document") return undefined;

@@ -3,7 +3,7 @@
  * Everything else is in the store. While the node runs it holds a lock on the file,
  * so that no other node takes the same identity.
  *
- *     {"format":1,"node":"<40 hex digits>","cluster":"<40 hex digits>"}
+ *     {"format":1,"node":"<40 hex digits>","cluster":"<40 hex digits>","check":"…"}
  */
 
 import { FileError, fileErrorText } from "../../base/file_error.ts";
@@ -11,6 +11,7 @@ import type { Files, OpenFile, Random } from "../../base/interfaces.ts";
 import { directoryOf } from "../../base/path.ts";
 import { randomId } from "../../base/random_id.ts";
 import { isId } from "../../cluster/topology/document.ts";
+import { parseChecked, withCheck } from "./checked_json.ts";
 
 /** Ids of 40 hexadecimal digits. */
 export interface Ids {
@@ -91,7 +92,7 @@ export class Identity {
     try {
       file.tryLock();
       const text = JSON.stringify({ format: FORMAT, ...ids });
-      file.write(new TextEncoder().encode(`${text}\n`));
+      file.write(new TextEncoder().encode(withCheck(text)));
       file.sync();
       files.rename(temporary, this.#path);
       files.syncDirectory(directoryOf(this.#path));
@@ -124,13 +125,9 @@ function parse(path: string, bytes: Uint8Array): Ids {
       `${path} is the configuration file of a Redis Cluster node. AiKv keeps another one: name a file that does not exist with cluster-config-file.`,
     );
   }
-  try {
-    const { format, node, cluster } = Object(JSON.parse(text));
-    if (format === FORMAT && isId(node) && isId(cluster)) {
-      return { node, cluster };
-    }
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
+  const { format, node, cluster } = parseChecked(text) ?? {};
+  if (format === FORMAT && isId(node) && isId(cluster)) {
+    return { node, cluster };
   }
   throw new IdentityError(
     `The cluster configuration file ${path} is damaged. Put it back from a copy; without it, this node comes back as a new one, and its slots must be given to it again.`,

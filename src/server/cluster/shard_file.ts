@@ -12,6 +12,7 @@
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { SavedCopy } from "../../cluster/shard/held_copy.ts";
+import { parseChecked, withCheck } from "./checked_json.ts";
 
 /** See the top of the file. */
 export interface ShardNotes {
@@ -59,7 +60,9 @@ export class ShardFile {
     try {
       const file = this.#files.open(temporary, { mode: "truncate" });
       try {
-        file.write(new TextEncoder().encode(`${JSON.stringify(content)}\n`));
+        file.write(
+          new TextEncoder().encode(withCheck(JSON.stringify(content))),
+        );
         file.sync();
       } finally {
         file.close();
@@ -81,12 +84,8 @@ export class ShardFile {
 }
 
 function parse(text: string): ShardNotes | undefined {
-  let content: Readonly<Record<string, unknown>>;
-  try {
-    content = Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const content = parseChecked(text);
+  if (content === undefined) return undefined;
   const { format, shard, copy, acceptedEpoch, epochs, record, endOffset } =
     content;
   const isSound = format === FORMAT && typeof shard === "string" &&
