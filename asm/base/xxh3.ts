@@ -1,6 +1,6 @@
 /**
- * XXH3 with 64 bits, the hash of DIGEST. Source: the public description of
- * xxHash, version 0.8; the seed is 0 and the secret its default one.
+ * XXH3 with 64 bits, the hash of DIGEST, and with 128, that of XADD IDMPAUTO. Source:
+ * the public description of xxHash, version 0.8; the seed is 0 and the secret its default one.
  *
  * How it goes depends on the length: one multiplication up to 16 bytes, one for
  * each 16 bytes up to 240. Beyond, eight sums of 64 bits take in stripes of 64
@@ -187,4 +187,79 @@ function hashLong(ptr: u32, length: u32): u64 {
 export function xxh3(ptr: u32, length: u32): u64 {
   if (length <= 16) return hashShort(ptr, length);
   return length <= 240 ? hashMiddle(ptr, length) : hashLong(ptr, length);
+}
+
+// ------------------------------------------------------------------- 128 bits
+
+/** The halves of the last hash of 128 bits; accumulators while it is made. */
+export let xxh3Low: u64 = 0;
+export let xxh3High: u64 = 0;
+
+/** Exactly 8 bytes. */
+function wideOfWord(ptr: u32): void {
+  const keyed = load<u64>(ptr) ^ load<u64>(SECRET, 16) ^ load<u64>(SECRET, 24);
+  let low = mulWide(keyed, PRIME64_1 + (8 << 2));
+  const high = mulWideHigh() + (low << 1);
+  low ^= high >> 3;
+  low = (low ^ low >> 35) * PRIME_MX2;
+  xxh3Low = low ^ low >> 28;
+  xxh3High = avalanche(high);
+}
+
+/** 9 to 16 bytes. */
+function wideShort(ptr: u32, length: u32): void {
+  const last = load<u64>(ptr + length - 8);
+  const both = load<u64>(ptr) ^ last ^ load<u64>(SECRET, 32) ^ load<u64>(SECRET, 40);
+  const keyed = last ^ load<u64>(SECRET, 48) ^ load<u64>(SECRET, 56);
+  const low = mulWide(both, PRIME64_1) + (<u64>(length - 1) << 54);
+  const high = mulWideHigh() + keyed + <u64><u32>keyed * (PRIME32_2 - 1);
+  xxh3Low = avalanche(mulWide(low ^ bswap<u64>(high), PRIME64_2));
+  xxh3High = avalanche(mulWideHigh() + high * PRIME64_2);
+}
+
+/** Takes two pieces of 16 bytes into the accumulators. */
+function mix32(a: u32, b: u32, secret: u32): void {
+  xxh3Low = xxh3Low + mix16(a, secret) ^ load<u64>(b) + load<u64>(b, 8);
+  xxh3High = xxh3High + mix16(b, secret + 16) ^ load<u64>(a) + load<u64>(a, 8);
+}
+
+/** 17 to 240 bytes. */
+function wideMiddle(ptr: u32, length: u32): void {
+  const end = ptr + length;
+  xxh3Low = <u64>length * PRIME64_1;
+  xxh3High = 0;
+  if (length <= 128) {
+    // From the middle towards both ends.
+    for (let at = <i32>((length - 1) >> 5 << 4); at >= 0; at -= 16) {
+      mix32(ptr + at, end - 16 - at, SECRET + (at << 1));
+    }
+  } else {
+    for (let at: u32 = 0; at < 128; at += 32) mix32(ptr + at, ptr + at + 16, SECRET + at);
+    xxh3Low = avalanche(xxh3Low);
+    xxh3High = avalanche(xxh3High);
+    for (let at: u32 = 128; at + 32 <= length; at += 32) {
+      mix32(ptr + at, ptr + at + 16, SECRET + 3 + at - 128);
+    }
+    mix32(end - 16, end - 32, SECRET + 136 - 17 - 16);
+  }
+  const high = xxh3Low * PRIME64_1 + xxh3High * PRIME64_4 + <u64>length * PRIME64_2;
+  xxh3Low = avalanche(xxh3Low + xxh3High);
+  xxh3High = 0 - avalanche(high);
+}
+
+/** More than 240 bytes: the lower half is the hash of 64 bits. */
+function wideLong(ptr: u32, length: u32): void {
+  xxh3Low = hashLong(ptr, length);
+  let hash = ~(<u64>length * PRIME64_2);
+  for (let i: u32 = 0; i < 64; i += 16) hash += mix16(SUMS + i, SECRET + 117 + i);
+  xxh3High = avalanche(hash);
+}
+
+/** XXH3-128 of at least 8 bytes, in `xxh3Low` and `xxh3High`. */
+export function xxh3Wide(ptr: u32, length: u32): void {
+  if (INVARIANTS) if (length < 8) unreachable();
+  if (length == 8) wideOfWord(ptr);
+  else if (length <= 16) wideShort(ptr, length);
+  else if (length <= 240) wideMiddle(ptr, length);
+  else wideLong(ptr, length);
 }

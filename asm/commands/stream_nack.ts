@@ -3,7 +3,7 @@ import { dirtyAdd } from "../keyspace/touched";
 import { argLength, argPtr } from "../resp/frame";
 import { cursorFind } from "../types/stream/cursor";
 import { deliveriesKeep } from "../types/stream/deliveries";
-import { pendingDeliver, pendingFind, pendingNew } from "../types/stream/groups";
+import { consumerFind, pendingDeliver, pendingFind, pendingNew } from "../types/stream/groups";
 import { PENDING_DELIVERIES } from "../types/stream/layout";
 import { effectClaim } from "./stream_effects";
 import { ID, idParse } from "./stream_ids";
@@ -68,4 +68,9 @@ export function effectsGiveBack(
     const pending = pendingFind(group, load<u64>(ID), load<u64>(ID, 8));
     if (pending != 0) effectClaim(db, 1, 2, group, pending, i);
   }
+}
+
+/** Whether a client has made a consumer of the group whose name is empty. */
+export function streamHasNamelessConsumer(group: u32): bool {
+  return consumerFind(group, 0, 0) != 0;
 }

@@ -2,6 +2,8 @@
 import { nowMs } from "../keyspace/clock";
 import { dirtyAdd } from "../keyspace/touched";
 import { put32, put64, undoReserve } from "../keyspace/undo";
+import { alloc, free } from "../base/memory";
+import { xxh3High, xxh3Low, xxh3Wide } from "../base/xxh3";
 import { xxh64 } from "../base/xxh64";
 import { argLength, argPtr } from "../resp/frame";
 import { cursorFind } from "../types/stream/cursor";
@@ -24,6 +26,9 @@ let iidLength: u32 = 0;
 
 /** IID that is made from fields and values. */
 const DIGEST: u32 = <u32>memory.data(16, 16);
+/** The same with XXH64, as it stands in data that earlier releases have stored. */
+const LEGACY_DIGEST: u32 = <u32>memory.data(16, 16);
+const DIGEST_BYTES: u32 = 16;
 
 /** Whether the stream has the entry of the ID register. */
 export function streamHasId(stream: u32): bool {
@@ -37,10 +42,45 @@ export function streamIidIs(argument: u32): void {
 }
 
 /**
- * The IID is made from so many fields and their values, from argument `first` on:
- * the same in any order. It is the same on every server, as replicas make it too.
+ * The IID is made from so many fields and their values, from argument `first` on, as
+ * Redis 8.8 makes it: from the sum and the XOR of a hash of each pair, so that it is the
+ * same in any order. False when out of memory.
  */
-export function streamIidOfFields(first: u32, fields: u32): void {
+export function streamIidOfFields(first: u32, fields: u32): bool {
+  let sumLow: u64 = 0;
+  let sumHigh: u64 = 0;
+  let xorLow: u64 = 0;
+  let xorHigh: u64 = 0;
+  for (let i = first; i < first + (fields << 1); i += 2) {
+    if (!hashPair(i)) return false;
+    sumLow += xxh3Low;
+    sumHigh += xxh3High;
+    xorLow ^= xxh3Low;
+    xorHigh ^= xxh3High;
+  }
+  store<u64>(DIGEST, sumLow ^ rotl<u64>(xorHigh, 1));
+  store<u64>(DIGEST, sumHigh ^ rotl<u64>(xorLow, 1), 8);
+  iid = DIGEST;
+  iidLength = DIGEST_BYTES;
+  makeLegacyDigest(first, fields);
+  return true;
+}
+
+/** Hashes the field at an argument, its length in 8 bytes, and its value. */
+function hashPair(field: u32): bool {
+  const nameBytes = argLength(field);
+  const bytes = nameBytes + 8 + argLength(field + 1);
+  const pair = alloc(bytes);
+  if (pair == 0) return false;
+  memory.copy(pair, argPtr(field), nameBytes);
+  store<u64>(pair + nameBytes, <u64>nameBytes);
+  memory.copy(pair + nameBytes + 8, argPtr(field + 1), argLength(field + 1));
+  xxh3Wide(pair, bytes);
+  free(pair);
+  return true;
+}
+
+function makeLegacyDigest(first: u32, fields: u32): void {
   let a: u64 = 0;
   let b: u64 = 0;
   for (let i = first; i < first + (fields << 1); i += 2) {
@@ -48,22 +88,27 @@ export function streamIidOfFields(first: u32, fields: u32): void {
     a += xxh64(argPtr(i + 1), argLength(i + 1), ofField);
     b += xxh64(argPtr(i + 1), argLength(i + 1), ~ofField);
   }
-  store<u64>(DIGEST, a);
-  store<u64>(DIGEST, b, 8);
-  iid = DIGEST;
-  iidLength = 16;
+  store<u64>(LEGACY_DIGEST, a);
+  store<u64>(LEGACY_DIGEST, b, 8);
+}
+
+/** The IID that the command is about. */
+export function streamIidPtr(): u32 {
+  return iid;
+}
+
+export function streamIidLength(): u32 {
+  return iidLength;
 }
 
 /** Whether the producer in an argument has used the IID; the ID register holds the entry. */
 export function streamProducerFind(stream: u32, producer: u32): bool {
-  const addition = additionFind(
-    stream,
-    argPtr(producer),
-    argLength(producer),
-    iid,
-    iidLength,
-    nowMs,
-  );
+  const name = argPtr(producer);
+  const nameBytes = argLength(producer);
+  let addition = additionFind(stream, name, nameBytes, iid, iidLength, nowMs);
+  if (addition == 0 && iid == DIGEST) {
+    addition = additionFind(stream, name, nameBytes, LEGACY_DIGEST, iidLength, nowMs);
+  }
   if (addition == 0) return false;
   idSet(ID, load<u64>(addition), load<u64>(addition, 8));
   return true;

@@ -33,7 +33,9 @@ export {
 export {
   streamHasId,
   streamIidIs,
+  streamIidLength,
   streamIidOfFields,
+  streamIidPtr,
   streamProducerFigures,
   streamProducerFind,
   streamProducerNote,
@@ -41,7 +43,7 @@ export {
   streamProducersSet,
 } from "./stream_producers";
 export { streamProducerLimits } from "../types/stream/producers";
-export { effectsGiveBack, streamGiveBack } from "./stream_nack";
+export { effectsGiveBack, streamGiveBack, streamHasNamelessConsumer } from "./stream_nack";
 export { effectDepartures } from "./stream_effects";
 export { departuresBegin } from "../types/stream/departures";
 export { streamDeleteReferenced } from "./stream_references";

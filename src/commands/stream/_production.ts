@@ -56,7 +56,10 @@ export function checkProduction(call: Call, idHow: number): boolean {
 /** The core is told which IID the command is about. */
 function setIid(call: Call, { iid }: Production, first: number): void {
   if (iid !== undefined) call.x.streamIidIs(iid);
-  else call.x.streamIidOfFields(first, (call.argc - first) / 2);
+  else {
+    const pairs = (call.argc - first) / 2;
+    call.keyspace.need(call.x.streamIidOfFields(first, pairs));
+  }
 }
 
 /**
