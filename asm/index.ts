@@ -488,6 +488,7 @@ export {
 } from "./keyspace/field_expires";
 export * from "./commands/streams";
 export * from "./commands/arrays";
+export { featureWasUsed } from "./keyspace/features";
 export { arrayTotal } from "./types/array/array";
 export { vectorSetTotal } from "./types/vector_set/vector_set";
 export * from "./commands/vector_sets";

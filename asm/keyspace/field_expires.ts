@@ -38,6 +38,7 @@ import {
   expiresUpdateAt,
   expiresWhenAt,
 } from "./expires";
+import { FEATURE_MEMBER_EXPIRY, featureNote, featureWasUsed } from "./features";
 import { isStill, STILL_AT_ONCE, STILL_MS } from "./slot_states";
 
 // @ts-ignore: decorator
@@ -95,6 +96,7 @@ export function fieldExpiresRoom(db: u32, entry: u32): bool {
 export function fieldExpiresSchedule(db: u32, entry: u32, whenMs: i64): void {
   const fields = index(db);
   const place = entryFieldPlace(entry);
+  if (entryType(entry) == TYPE_SET) featureNote(FEATURE_MEMBER_EXPIRY);
   if (place == 0) expiresAddAt(fields, entry, whenMs);
   else if (whenMs < expiresWhenAt(fields, place - 1)) {
     expiresUpdateAt(fields, place - 1, entry, whenMs);
@@ -137,6 +139,7 @@ export function fieldExpiresForget(entry: u32): void {
 
 /** A set of which a member expires, 0 if there is none. O(hashes and sets that had one) at worst. */
 export function memberExpiresAny(db: u32): u32 {
+  if (!featureWasUsed(FEATURE_MEMBER_EXPIRY)) return 0;
   const count = fieldExpiresCount(db);
   for (let i: u32 = 0; i < count; i++) {
     const entry = expiresAt(index(db), i);

@@ -1,5 +1,6 @@
 /** Streams from RDB: the forms of Redis 5, 7.0, 7.2, 8.6 and 8.8. */
 import { alloc, free } from "../base/memory";
+import { FEATURE_STREAM_8_8, featureNote } from "../keyspace/features";
 import { lpCount, lpGet, lpInt, lpNext, lpFirst } from "../types/listpack";
 import {
   consumerFind,
@@ -309,6 +310,7 @@ function readGivenBack(group: u32): void {
     if (!deliveryAdd(group, pending)) return problemNote(PROBLEM_MEMORY);
   }
   store<u32>(group, <u32>count, GROUP_UNOWNED);
+  if (count != 0) featureNote(FEATURE_STREAM_8_8);
 }
 
 function readGroup(stream: u32, type: u32): void {

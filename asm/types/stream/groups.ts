@@ -6,6 +6,7 @@
  */
 import { usableSize } from "../../base/memory";
 import { bytesCompare } from "../../base/bytes";
+import { FEATURE_STREAM_8_8, featureNote } from "../../keyspace/features";
 import {
   put32,
   put64,
@@ -293,6 +294,7 @@ export function deliveredAgain(deliveries: u64): u64 {
 function countUnowned(group: u32, change: i32): void {
   const at = group + GROUP_UNOWNED;
   put32(at, load<u32>(at) + change);
+  featureNote(FEATURE_STREAM_8_8);
 }
 
 /** An entry becomes pending that is not yet; 0 when out of memory. `consumer` may be 0. */

@@ -22,6 +22,7 @@
  */
 import { free, usableSize } from "../../base/memory";
 import { xxh64 } from "../../base/xxh64";
+import { FEATURE_STREAM_8_8, featureNote } from "../../keyspace/features";
 import { put32, put64, undoAlloc, undoFree, undoReserve } from "../../keyspace/undo";
 import { namedNew, nameLength, namePtr } from "./groups";
 import {
@@ -100,6 +101,7 @@ export function producersNeed(stream: u32): u32 {
   store<u32>(producers, secondsDefault);
   store<u32>(producers, mostDefault, PRODUCERS_MAX);
   put32(stream + STREAM_PRODUCERS, producers);
+  featureNote(FEATURE_STREAM_8_8);
   return producers;
 }
 
