@@ -76,6 +76,8 @@ export {
   FORMAT_STORE,
 } from "./keyspace/snapshot";
 
+export { FEATURE_STREAM_8_8 } from "./keyspace/features";
+
 // RDB.
 export {
   ACCESS_FREQUENCY,
@@ -85,6 +87,7 @@ export {
   FORM_REDIS_7_0,
   FORM_REDIS_7_4,
   FORM_REDIS_8_8,
+  FORM_VALKEY_9_0,
 } from "./rdb/record";
 export {
   OPCODE_AUX,

@@ -1,7 +1,7 @@
 /** Writing payloads of DUMP (payload.ts has their form). */
 import { crc64 } from "../base/crc64";
 import { encodeValue, rdbTypeOf } from "./encode";
-import { RDB_JSON, RDB_VERSION } from "./layout";
+import { RDB_HASH_VALKEY, RDB_JSON, RDB_VERSION, RDB_VERSION_VALKEY } from "./layout";
 import {
   outFailed,
   outTruncate,
@@ -25,7 +25,7 @@ export function dump(entry: u32, form: u32): u32 {
   const type = typeFor(entry, form);
   putByte(type);
   encodeAs(entry, type);
-  putFooter(dumpStart);
+  putFooter(dumpStart, type == RDB_HASH_VALKEY ? RDB_VERSION_VALKEY : RDB_VERSION);
   return dumpEnd();
 }
 
@@ -46,9 +46,9 @@ export function dumpDocument(text: u32, length: u32): u32 {
   return dumpEnd();
 }
 
-function putFooter(start: u32): void {
-  putByte(RDB_VERSION);
-  putByte(RDB_VERSION >> 8);
+function putFooter(start: u32, version: u32 = RDB_VERSION): void {
+  putByte(version);
+  putByte(version >> 8);
   put64Bits(crc64(0, rdbOutData() + start, rdbOutLength() - start));
 }
 

@@ -42,7 +42,6 @@ import {
 import { heapCount, heapWhen } from "../types/hash/expiries";
 import { fieldKey, fieldKeyLength, fieldValue } from "../types/hash/field";
 import { hashNextExpiry } from "../types/hash/mod";
-import { EXPIRY_STEP } from "../types/hash/pack";
 import { tableDict, tableLength, tableWhen } from "../types/hash/table";
 import {
   listHead,
@@ -208,7 +207,7 @@ function encodeSet(encoding: u32, ptr: u32): void {
 }
 
 /** An element of a listpack as a string of its own. */
-function putElement(p: u32): void {
+export function putElement(p: u32): void {
   const mark = <u32>load<u8>(p);
   if (mark < 0x80) putInteger(<i64>mark);
   else if (mark < 0xc0) putString(p + 1, mark & 63);
@@ -255,22 +254,6 @@ function encodeHash(encoding: u32, ptr: u32): void {
     put64Bits(<u64>hashNextExpiryOrNever(encoding, ptr));
   }
   putString(ptr, lpBytes(ptr));
-}
-
-/**
- * Fields and values of a small hash that has places for expiries, as Redis 7.0
- * reads them: none of them may expire.
- */
-export function encodeLasting(lp: u32): void {
-  let elements: u32 = 0;
-  for (let p = lp + LP_HEADER_BYTES; load<u8>(p) != 0xff; p += elementBytes(p)) {
-    elements++;
-  }
-  putLength(elements / EXPIRY_STEP);
-  elements = 0;
-  for (let p = lp + LP_HEADER_BYTES; load<u8>(p) != 0xff; p += elementBytes(p)) {
-    if (++elements % EXPIRY_STEP != 0) putElement(p);
-  }
 }
 
 /** Redis 7.4's EB_EXPIRE_TIME_INVALID: 48 bits and one more. */

@@ -60,7 +60,7 @@ export function streamForm(stream: u32): u32 {
   return RDB_STREAM_2;
 }
 
-/** Writes a stream as a type, RDB_STREAM_2 or RDB_STREAM_5. */
+/** Writes a stream as a type, RDB_STREAM_2, RDB_STREAM_3 or RDB_STREAM_5. */
 export function encodeStream(stream: u32, type: u32): void {
   putLength(idCount(stream));
   let node = idFirst(stream);
@@ -113,6 +113,7 @@ function encodeGroup(group: u32, type: u32): void {
     putLength(count + 1);
     putString(0, 0);
     put64Bits(0);
+    if (type != RDB_STREAM_2) put64Bits(0);
     putLength(unowned);
     encodeGivenBack(group);
   } else putLength(count);
@@ -134,7 +135,7 @@ function encodeGivenBack(group: u32): void {
 function encodeConsumer(consumer: u32, type: u32, more: u32): void {
   putString(namePtr(consumer), nameLength(consumer));
   put64Bits(load<u64>(consumer, CONSUMER_SEEN));
-  if (type == RDB_STREAM_5) put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
+  if (type != RDB_STREAM_2) put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
   const tree = consumer + CONSUMER_PENDING;
   putLength(idCount(tree) + more);
   let pending = idFirst(tree);

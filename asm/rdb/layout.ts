@@ -36,6 +36,8 @@ export const RDB_STREAM_2: u32 = 19;
 export const RDB_SET_LISTPACK: u32 = 20;
 export const RDB_STREAM_3: u32 = 21;
 export const RDB_HASH_METADATA_OLD: u32 = 22;
+/** The same number to Valkey 9: its hash of which fields expire. */
+export const RDB_HASH_VALKEY: u32 = 22;
 export const RDB_HASH_LISTPACK_EX_OLD: u32 = 23;
 export const RDB_HASH_METADATA: u32 = 24;
 export const RDB_HASH_LISTPACK_EX: u32 = 25;

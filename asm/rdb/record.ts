@@ -15,7 +15,8 @@ import {
   documentWhen,
 } from "../keyspace/snapshot_documents";
 import { putConsumerTimes } from "./consumer_times";
-import { encodeLasting, encodeValue, rdbTypeOf } from "./encode";
+import { encodeValue, rdbTypeOf } from "./encode";
+import { encodePairs } from "./encode_pairs";
 import { encodeStream } from "./encode_stream";
 import {
   OPCODE_EXPIRETIME_MS,
@@ -24,8 +25,11 @@ import {
   OPCODE_SELECTDB,
   RDB_HASH,
   RDB_HASH_LISTPACK_EX,
+  RDB_HASH_METADATA,
+  RDB_HASH_VALKEY,
   RDB_JSON,
   RDB_STREAM_2,
+  RDB_STREAM_3,
   RDB_STREAM_5,
   RDB_STRING,
 } from "./layout";
@@ -44,8 +48,10 @@ export const ACCESS_FREQUENCY: u32 = 2;
 export const FORM_AIKV: u32 = 0;
 export const FORM_REDIS_7_4: u32 = 1;
 export const FORM_REDIS_7_0: u32 = 2;
-/** As 7.4, and it knows arrays and vector sets. */
+/** As 7.4, and it knows arrays, vector sets and producers. */
 export const FORM_REDIS_8_8: u32 = 3;
+/** As Redis 7.4, with a type of its own for fields that expire. */
+export const FORM_VALKEY_9_0: u32 = 4;
 
 const NO_DATABASE: u32 = 0xffffffff;
 
@@ -114,16 +120,26 @@ export function documentType(form: u32): u32 {
 
 /** The type that an entry is written as: an older one if the reader does not know its own. */
 export function typeFor(entry: u32, form: u32): u32 {
-  const type = rdbTypeOf(entry);
-  if (form != FORM_AIKV && type == RDB_STREAM_5) return RDB_STREAM_2;
-  const isUnknown = form == FORM_REDIS_7_0 && type == RDB_HASH_LISTPACK_EX;
-  return isUnknown ? RDB_HASH : type;
+  return typeInForm(rdbTypeOf(entry), form);
+}
+
+/** `typeFor` of a value that AiKv writes as this type. */
+export function typeInForm(type: u32, form: u32): u32 {
+  if (form == FORM_AIKV) return type;
+  if (type == RDB_STREAM_2 || type == RDB_STREAM_5) {
+    if (form == FORM_REDIS_7_0) return RDB_STREAM_2;
+    return form == FORM_REDIS_8_8 && type == RDB_STREAM_5 ? type : RDB_STREAM_3;
+  }
+  if (type != RDB_HASH_LISTPACK_EX && type != RDB_HASH_METADATA) return type;
+  if (form == FORM_REDIS_7_0) return RDB_HASH;
+  return form == FORM_VALKEY_9_0 ? RDB_HASH_VALKEY : type;
 }
 
 /** Writes an entry's value as the type that `typeFor` has given it. */
 export function encodeAs(entry: u32, type: u32): void {
   if (type == rdbTypeOf(entry)) encodeValue(entry);
-  else if (type == RDB_HASH) encodeLasting(valuePtr(entry));
+  else if (type == RDB_HASH) encodePairs(entry, false);
+  else if (type == RDB_HASH_VALKEY) encodePairs(entry, true);
   else encodeStream(valuePtr(entry), type);
 }
 

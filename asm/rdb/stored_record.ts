@@ -6,21 +6,16 @@ import {
   VALUE_TIMES,
 } from "../keyspace/cold_value";
 import { entryOfStored } from "../keyspace/cold_fetch";
-import { ENCODING_INT, valuePtr } from "../keyspace/entry";
+import { ENCODING_INT } from "../keyspace/entry";
 import { entryFree } from "../keyspace/entry_value";
-import { encodeLasting, NEVER } from "./encode";
-import { encodeStream } from "./encode_stream";
-import { inputBegin, readString, textPtr } from "./input";
+import { NEVER } from "./encode";
 import {
   RDB_ARRAY,
-  RDB_HASH,
   RDB_HASH_LISTPACK_EX,
   RDB_HASH_METADATA,
   RDB_JSON,
   RDB_MODULE_2,
   RDB_SET_METADATA,
-  RDB_STREAM_2,
-  RDB_STREAM_5,
   RDB_STRING,
 } from "./layout";
 import {
@@ -33,15 +28,17 @@ import {
   rdbOutData,
   rdbOutLength,
 } from "./out";
-import { problemReset } from "./problem";
 import {
   ACCESS_FREQUENCY,
   ACCESS_IDLE,
   documentType,
+  encodeAs,
   FORM_AIKV,
   FORM_REDIS_7_0,
   FORM_REDIS_8_8,
   keyHead,
+  typeFor,
+  typeInForm,
 } from "./record";
 
 /** Where the records begin: behind what a snapshot under way has pending. */
@@ -79,38 +76,28 @@ export function storedRecord(
     : access == ACCESS_FREQUENCY
     ? lfuDecayed(bits)
     : 0;
-  if (form != FORM_AIKV && type == RDB_STREAM_5) {
+  const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
+  if (form == FORM_REDIS_7_0 && !lasts(type, value + head)) return false;
+  if (form != FORM_AIKV && type == RDB_SET_METADATA) return false;
+  const isOld = form != FORM_AIKV && form != FORM_REDIS_8_8;
+  if (isOld && (type == RDB_ARRAY || type == RDB_MODULE_2)) return false;
+  if (typeInForm(type, form) != type) {
     const entry = entryOfStored(key, keyLength, value, valueLength);
     if (entry == 0) outFail();
     else {
-      keyHead(access, whenMs, accessed, RDB_STREAM_2, key, keyLength);
-      encodeStream(valuePtr(entry), RDB_STREAM_2);
+      const converted = typeFor(entry, form);
+      keyHead(access, whenMs, accessed, converted, key, keyLength);
+      encodeAs(entry, converted);
       entryFree(entry);
     }
     return true;
   }
-  const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
-  const mustLast = form == FORM_REDIS_7_0;
-  if (mustLast && !lasts(type, value + head)) return false;
-  if (form != FORM_AIKV && type == RDB_SET_METADATA) return false;
-  const isOld = form != FORM_AIKV && form != FORM_REDIS_8_8;
-  if (isOld && (type == RDB_ARRAY || type == RDB_MODULE_2)) return false;
-  const lasting = mustLast && type == RDB_HASH_LISTPACK_EX;
-  const typeThere = lasting
-    ? RDB_HASH
-    : type == RDB_JSON
-    ? documentType(form)
-    : type;
+  const typeThere = type == RDB_JSON ? documentType(form) : type;
   keyHead(access, whenMs, accessed, typeThere, key, keyLength);
   if (type == RDB_STRING && flags >> 4 == ENCODING_INT) {
     putInteger(load<i64>(value + head));
   } else if (type == RDB_STRING || type == RDB_JSON) {
     putString(value + head, valueLength - head);
-  } else if (lasting) {
-    problemReset();
-    inputBegin(value + head + 8, valueLength - head - 8);
-    if (readString()) encodeLasting(textPtr);
-    else outFail();
   } else {
     // Figures that Redis has no place for are left out.
     const more = (flags & VALUE_TIMES) == 0

@@ -21,6 +21,7 @@ export type { CommandOutput, KeyFilter, LsmStatistics } from "./lsm/mod.ts";
 export { blessedKeys } from "./blessed.ts";
 export {
   findUnfitKey,
+  FORMS,
   Snapshot,
   SnapshotAborted,
   Snapshots,

@@ -14,6 +14,7 @@ import {
   FORM_REDIS_7_0,
   FORM_REDIS_7_4,
   FORM_REDIS_8_8,
+  FORM_VALKEY_9_0,
   FORMAT_COMMANDS,
   FORMAT_RDB,
   FORMAT_STORE,
@@ -33,10 +34,15 @@ export type SnapshotAccess = "none" | "idle" | "frequency";
 
 /**
  * Readers of an RDB. To a Redis, documents are strings of their text, and no member
- * of a set may expire. Redis 7.4 knows no arrays, and 7.0 no hash fields that expire:
- * there must be none.
+ * of a set may expire. Redis 7.4 and Valkey know no arrays, and Redis 7.0 no hash
+ * fields that expire: there must be none.
  */
-export type RdbForm = "aikv" | "redis-8.8" | "redis-7.4" | "redis-7.0";
+export type RdbForm =
+  | "aikv"
+  | "redis-8.8"
+  | "redis-7.4"
+  | "redis-7.0"
+  | "valkey-9.0";
 
 const FORMATS: Readonly<Record<SnapshotFormat, number>> = {
   rdb: FORMAT_RDB,
@@ -55,6 +61,7 @@ export const FORMS: Readonly<Record<RdbForm, number>> = {
   "redis-8.8": FORM_REDIS_8_8,
   "redis-7.4": FORM_REDIS_7_4,
   "redis-7.0": FORM_REDIS_7_0,
+  "valkey-9.0": FORM_VALKEY_9_0,
 };
 
 /** Values that some reader of an RDB cannot hold, by how errors name them. */

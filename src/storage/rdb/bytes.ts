@@ -16,10 +16,11 @@ import type { RdbForm } from "../snapshot.ts";
  * these, whatever is in the file, so that a replica shows by loading one what it knows.
  */
 const VERSIONS: Readonly<Record<RdbForm, string>> = {
-  "aikv": "0010",
-  "redis-7.0": "0010",
-  "redis-7.4": "0012",
-  "redis-8.8": "0014",
+  "aikv": "REDIS0010",
+  "redis-7.0": "REDIS0010",
+  "redis-7.4": "REDIS0012",
+  "redis-8.8": "REDIS0014",
+  "valkey-9.0": "VALKEY080",
 };
 
 /** A place in the history of changes that masters and replicas share. */
@@ -99,7 +100,7 @@ class Bytes {
 /** All that stands before the keys. */
 export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
   const bytes = new Bytes()
-    .add(...new TextEncoder().encode(`REDIS${VERSIONS[header.form ?? "aikv"]}`))
+    .add(...new TextEncoder().encode(VERSIONS[header.form ?? "aikv"]))
     .aux("redis-ver", REDIS_VERSION)
     .aux("redis-bits", 64)
     .aux("ctime", header.createdSeconds)
