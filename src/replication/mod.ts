@@ -1,5 +1,6 @@
 /** Redis's replication: masters, replicas and the stream between them. @module */
 export { type BacklogReader, ReplicationBacklog } from "./backlog.ts";
+export { formCapability, requestedForm } from "./declared_form.ts";
 export type { DirectedCopy, Direction } from "./direction.ts";
 export { Failover } from "./failover.ts";
 export type { FailoverRequest, FailoverState } from "./failover.ts";

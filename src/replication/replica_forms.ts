@@ -7,6 +7,7 @@
  */
 
 import type { RdbForm } from "../storage/mod.ts";
+import { declaredForm, knowsCommandsOf } from "./declared_form.ts";
 import type { ReplicaLink } from "./replica_link.ts";
 
 /** Forms of Redis, each of which has all that the one before has. */
@@ -34,6 +35,8 @@ export class ReplicaForms {
   /** The oldest form that has a place for all data. */
   readonly #neededForm: () => RdbForm;
   readonly #nowMs: () => number;
+  /** Whether streams may have what is lost in forms before that of 8.8. */
+  readonly #hasNewStreams: () => boolean;
   /** The last ones that were sent a newer form, and have not said that they have loaded it. */
   readonly #trials = new Map<string, Trial>();
   /** Indexes of the newest forms that servers have loaded. */
@@ -45,7 +48,12 @@ export class ReplicaForms {
    */
   readonly #wanted = new Map<string, number>();
 
-  constructor(neededForm: () => RdbForm, nowMs: () => number) {
+  constructor(
+    neededForm: () => RdbForm,
+    nowMs: () => number,
+    hasNewStreams: () => boolean,
+  ) {
+    this.#hasNewStreams = hasNewStreams;
     this.#neededForm = neededForm;
     this.#nowMs = nowMs;
   }
@@ -59,11 +67,18 @@ export class ReplicaForms {
   /** The form that a replica can read, or that will show whether it can. */
   formOf(link: ReplicaLink): RdbForm {
     if (this.isAikv(link)) return "aikv";
-    // Valkey tells its version, and knows nothing that Redis has added since 7.2.
-    if (link.traits.version !== "") return FORMS[0];
+    const declared = declaredForm(link.traits);
+    if (declared !== undefined) return declared;
     const wanted = this.#wanted.get(link.name) ?? 0;
     const needed = Math.max(wanted, FORMS.indexOf(this.#neededForm()));
-    return FORMS[Math.min(needed, this.#latestFor(link))];
+    const best = Math.max(needed, this.#preferredFor(link));
+    return FORMS[Math.min(best, this.#latestFor(link))];
+  }
+
+  /** Index of the form that keeps most of the streams, as far as it is worth a try. */
+  #preferredFor({ traits }: ReplicaLink): number {
+    if (!traits.capabilities.has("rdb-channel-repl")) return 0;
+    return this.#hasNewStreams() ? FORMS.length - 1 : HASH_FIELDS;
   }
 
   /** Index of the newest form that it has not just failed to load. */
@@ -99,8 +114,10 @@ export class ReplicaForms {
 
   /** Whether it reads what has been added in a version of Redis. */
   knows(link: ReplicaLink, form: RdbForm): boolean {
-    return this.isAikv(link) ||
-      form !== "aikv" && this.#provenOf(link) >= FORMS.indexOf(form);
+    if (this.isAikv(link)) return true;
+    const declared = declaredForm(link.traits);
+    if (declared !== undefined) return knowsCommandsOf(declared, form);
+    return form !== "aikv" && this.#provenOf(link) >= FORMS.indexOf(form);
   }
 
   /**
@@ -109,11 +126,11 @@ export class ReplicaForms {
    */
   isInDoubt(link: ReplicaLink): boolean {
     // No server, but a tool that reads the stream.
-    if (link.isTool) return false;
+    if (link.isTool || declaredForm(link.traits) !== undefined) return false;
     const needed = FORMS.indexOf(this.#neededForm());
     const isInDoubt = FORMS.indexOf(link.form ?? FORMS[0]) < needed &&
       this.#provenOf(link) < needed &&
-      FORMS.indexOf(this.formOf(link)) === needed;
+      FORMS.indexOf(this.formOf(link)) >= needed;
     if (isInDoubt) remember(this.#wanted, link.name, needed);
     return isInDoubt;
   }

@@ -67,6 +67,8 @@ export interface ReplicasParts extends FullSyncParts {
   problemOf(request: SnapshotRequest): string | undefined;
   /** The oldest form that has a place for all data. */
   neededForm(): RdbForm;
+  /** Whether streams may have producers, or entries that XNACK has given back. */
+  hasNewStreams(): boolean;
   /** Whether nothing is to be added to the stream but effects. */
   isQuiet(): boolean;
   /** A client is closed for what it has not taken. */
@@ -99,6 +101,7 @@ export class Replicas {
     this.#forms = new ReplicaForms(
       parts.neededForm,
       () => parts.clock.nowMs(),
+      parts.hasNewStreams,
     );
     const { stream } = parts;
     stream.onGrown = () => this.#pumpSoon();

@@ -5,7 +5,9 @@ import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
 import { FORM_AIKV } from "../../core/mod.ts";
 import type { JsonValue } from "../../json/mod.ts";
-import { OutOfMemory, TYPE_JSON } from "../../keyspace/mod.ts";
+import { OutOfMemory, TYPE_HASH, TYPE_JSON } from "../../keyspace/mod.ts";
+import { requestedForm } from "../../replication/mod.ts";
+import { FORMS } from "../../storage/mod.ts";
 import {
   type CommandSpec,
   integer,
@@ -81,9 +83,17 @@ function dumpHandler(call: Call): void {
   const { x, reply } = call;
   const entry = call.lookupRead(1);
   if (entry === 0) return reply.null();
-  const length = serialize(call.services, entry);
+  const length = serialize(call.services, entry, formFor(call, entry));
   reply.bulk(x.dumpData(), length);
   x.dumpDone();
+}
+
+/** The form that the client has asked for, unless that would drop expiries of fields. */
+function formFor({ client, db, services, x }: Call, entry: number): number {
+  const form = requestedForm(services.replication.traitsOf(client)) ?? "aikv";
+  const isUnfit = form === "redis-7.0" && x.entryType(entry) === TYPE_HASH &&
+    x.fieldExpiresAny(db) !== 0;
+  return isUnfit ? FORM_AIKV : FORMS[form];
 }
 
 /**

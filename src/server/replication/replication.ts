@@ -14,7 +14,7 @@ import type {
   SyncRequest,
 } from "../../commands/services.ts";
 import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
+import { type Core, FEATURE_STREAM_8_8 } from "../../core/mod.ts";
 import type { Effects, TimedConfirmations } from "../../effects/mod.ts";
 import type { Trace } from "../../observability/trace.ts";
 import type { Logs } from "../../observability/log.ts";
@@ -162,6 +162,10 @@ export class Replication implements ReplicationControl {
       isSnapshotBusy: () => parts.persistence.isSnapshotBusy,
       problemOf: (request) => this.#problemOf(request),
       neededForm: () => this.#neededForm(),
+      // Nobody knows what streams have that are on disk only.
+      hasNewStreams: () =>
+        parts.config.values.storageEngine === "lsm" ||
+        parts.core.x.featureWasUsed(FEATURE_STREAM_8_8) !== 0,
       selectedDb: () => this.follower.db,
       newMark: () => randomId(random),
       newFileName: () =>
@@ -268,7 +272,7 @@ export class Replication implements ReplicationControl {
       }
       const [kind, command, others] = unfit.kind === "set"
         ? ["sets of which members", "SPERSIST", "AiKv"]
-        : ["hashes of which fields", "HPERSIST", "Redis 7.4 or AiKv"];
+        : ["hashes of which fields", "HPERSIST", "Redis 7.4, Valkey 9 or AiKv"];
       const place = `'${toText(unfit.key)}' in database ${unfit.db}`;
       return `ERR this replica cannot hold ${kind} expire, such as ${place}. Use ${command} or DEL on them, or ${others} for the replica`;
     }
