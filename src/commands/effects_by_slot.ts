@@ -4,7 +4,7 @@
  * where nodes forward (docs/forwarding.md). Its effects are recorded key by key then.
  */
 
-import { FORM_AIKV, FORM_REDIS_7_0, FORM_REDIS_7_4 } from "../core/mod.ts";
+import { FORM_AIKV } from "../core/mod.ts";
 import { type EffectArgument, type Effects } from "../effects/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
@@ -65,37 +65,33 @@ function recordKeys(
   }
 }
 
-/**
- * Records what a key is now: the command has made it anew, or removed it. `reader` is
- * who is to load the value. Throws `OutOfMemory`.
- */
-export function recordValue(
-  call: Call,
-  effects: Effects,
-  index: number,
-  reader: "aikv" | "redis" = "aikv",
-): void {
-  const { keyspace, services, x } = call;
+/** Records what a key is now: the command has made it anew, or removed it. Throws `OutOfMemory`. */
+function recordValue(call: Call, effects: Effects, index: number): void {
+  const { keyspace, x } = call;
   const db = databaseOf(call, index);
   const name = call.effectArg(index);
   const entry = keyspace.lookupWrite(db, x.argPtr(index), x.argLength(index));
   if (entry === 0) return effects.emit(db, ["DEL", name]);
-  const whenMs = x.expiryOf(entry);
-  const ttl: EffectArgument = whenMs < 0n ? 0 : whenMs;
-  const length = serialize(services, entry, formFor(call, reader));
-  const value = { ptr: x.dumpData(), length };
-  effects.emit(db, ["RESTORE", name, ttl, value, "REPLACE", "ABSTTL"]);
+  effects.emit(db, restoreOf(call, name, entry, FORM_AIKV));
   x.dumpDone();
 }
 
-/** If fields expire, every Redis that listens knows that. */
-function formFor({ db, x }: Call, reader: "aikv" | "redis"): number {
-  if (reader === "aikv") return FORM_AIKV;
-  return x.fieldExpiresAny(db) === 0 ? FORM_REDIS_7_0 : FORM_REDIS_7_4;
+/** The RESTORE that makes an entry for readers of a form; `dumpDone` must follow. */
+export function restoreOf(
+  { services, x }: Call,
+  name: EffectArgument,
+  entry: number,
+  form: number,
+): EffectArgument[] {
+  const whenMs = x.expiryOf(entry);
+  const ttl: EffectArgument = whenMs < 0n ? 0 : whenMs;
+  const length = serialize(services, entry, form);
+  const value = { ptr: x.dumpData(), length };
+  return ["RESTORE", name, ttl, value, "REPLACE", "ABSTTL"];
 }
 
 /** Database of a key: COPY may name another one than the client's for the second. */
-function databaseOf(call: Call, index: number): number {
+export function databaseOf(call: Call, index: number): number {
   if (call.entry.fullName !== "copy" || index !== 2) return call.db;
   for (let at = 3; at < call.argc - 1; at++) {
     if (call.argIs(at, "db")) return Number(call.argInteger(at + 1));

@@ -26,7 +26,7 @@ import {
   string,
   token,
 } from "../spec.ts";
-import { NOTHING } from "../translation.ts";
+import { NOTHING, tellNewerRedis } from "../translation.ts";
 import {
   addOnce,
   checkProduction,
@@ -419,11 +419,18 @@ function finishAdding(call: Call, options: Options): void {
 /** Emits in older words what XADD has done. */
 function tellAdded(
   call: Call,
-  { idIndex, trimming }: Options,
+  { idIndex, trimming, production }: Options,
   id: string | undefined,
 ): void {
   const [given, ...pairs] = call.effectArgs(idIndex);
-  call.emit(["XADD", call.effectArg(1), id ?? given, ...pairs]);
+  const { x } = call;
+  const key = call.effectArg(1);
+  call.emit(["XADD", key, id ?? given, ...pairs]);
+  if (production !== undefined) {
+    const producer = call.effectArg(production.producer);
+    const iid = { ptr: x.streamIidPtr(), length: x.streamIidLength() };
+    tellNewerRedis(call, key, ["XIDMPRECORD", key, producer, iid, id ?? given]);
+  }
   if (trimming !== undefined) tellTrimmed(call, trimming);
 }
 

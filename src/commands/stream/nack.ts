@@ -14,6 +14,7 @@ import {
   string,
   token,
 } from "../spec.ts";
+import { tellNewerRedis } from "../translation.ts";
 import { findGroup, needIds } from "./_ids.ts";
 
 /** `XNACK` */
@@ -104,6 +105,31 @@ function refuse(call: Call, error: string): undefined {
   return undefined;
 }
 
+/** IDs in one command for a script. */
+const IDS_PER_SCRIPT = 1000;
+
+/**
+ * In older words, a consumer without a name claims the entries. Redis 8.8 then gives them
+ * back with the delivery counts that they have, and drops that consumer.
+ */
+function tellGivenBack(
+  call: Call,
+  group: number,
+  firstId: number,
+  ids: number,
+): void {
+  const { x } = call;
+  x.effectsGiveBack(call.db, group, firstId, ids);
+  const [key, name] = call.effectArgs(1, 2);
+  for (let done = 0; done < ids; done += IDS_PER_SCRIPT) {
+    const count = Math.min(IDS_PER_SCRIPT, ids - done);
+    const some = ["IDS", count, ...call.effectArgs(firstId + done, count)];
+    tellNewerRedis(call, key, ["XNACK", key, name, "FAIL", ...some]);
+  }
+  if (x.streamHasNamelessConsumer(group) !== 0) return;
+  tellNewerRedis(call, key, ["XGROUP", "DELCONSUMER", key, name, ""]);
+}
+
 function xnackHandler(call: Call): void {
   const { x } = call;
   const found = findGroup(call, 1, 2);
@@ -125,7 +151,7 @@ function xnackHandler(call: Call): void {
   const givenBack = force ? allOrNone(call, giveBack) : giveBack();
   if (givenBack < 0) call.keyspace.need(0);
   call.reply.integer(givenBack);
-  call.translate(() => x.effectsGiveBack(call.db, found.group, firstId, ids));
+  call.translate(() => tellGivenBack(call, found.group, firstId, ids));
   // To WATCH the key is as it was, but those who wait to claim must hear.
   if (givenBack > 0) call.services.blocking.signal(call.db, call.argText(1));
 }

@@ -5,7 +5,7 @@ import { allOrNone } from "../_all_or_none.ts";
 import { type Call, WRONG } from "../call.ts";
 import * as errors from "../errors.ts";
 import { type CommandSpec, integer, key, keyAt, string } from "../spec.ts";
-import { NOTHING } from "../translation.ts";
+import { NOTHING, tellNewerRedis } from "../translation.ts";
 import { idText, readId } from "./_ids.ts";
 
 /** `XCFGSET` */
@@ -88,6 +88,13 @@ function readSettings(call: Call): number[] | undefined {
   return refuse("ERR At least one parameter must be specified");
 }
 
+/** Redis 8.8 takes the command as it is; older ones have no producers. */
+function translate(call: Call): void {
+  call.translate(() =>
+    tellNewerRedis(call, call.effectArg(1), call.effectArgs())
+  );
+}
+
 function xcfgsetHandler(call: Call): void {
   const stream = needStream(call);
   if (stream === 0) return;
@@ -99,7 +106,7 @@ function xcfgsetHandler(call: Call): void {
   if (settings === undefined) return;
   const [seconds, most] = settings;
   call.keyspace.need(call.x.streamProducersSet(stream, seconds, most));
-  call.translate(NOTHING);
+  translate(call);
   call.reply.ok();
 }
 
@@ -142,6 +149,6 @@ function xidmprecordHandler(call: Call): void {
   }
   allOrNone(call, () => x.streamProducerNote(stream, 2) - 1);
   x.dirtyAdd(1);
-  call.translate(NOTHING);
+  translate(call);
   call.reply.ok();
 }
