@@ -378,8 +378,7 @@ function readRecord(): u32 {
         problemNote(PROBLEM_KEY_META);
         break;
       case VALKEY_SLOT_IMPORT:
-        problemNote(PROBLEM_SLOT_IMPORT);
-        break;
+        return passSlotImport();
       case OPCODE_EOF:
         return LOAD_END;
       default:
@@ -387,6 +386,20 @@ function readRecord(): u32 {
     }
   }
   return LOAD_BAD;
+}
+
+/**
+ * Slots that Valkey was importing. Where a log or a master's stream follows, which is
+ * when expired keys are kept, that brings the rest of their keys or removes them.
+ */
+function passSlotImport(): u32 {
+  if (dropsExpired) problemNote(PROBLEM_SLOT_IMPORT);
+  else readString();
+  for (let ranges = readLength(); ranges > 0 && problem == 0; ranges--) {
+    readLength();
+    readLength();
+  }
+  return LOAD_MORE;
 }
 
 /**

@@ -12,7 +12,7 @@
  *   M what a module has written, up to its end
  */
 import { SCORE_NAN } from "./decode_zset";
-import { isValkeyFile, numberFrom, VALKEY_HASH } from "./dialect";
+import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
 import { at, inputBegin, passString, readByte, readLength, readRaw } from "./input";
 import {
   ELEMENT_DOUBLE,
@@ -132,6 +132,8 @@ function patternOf(opcode: u32): string {
       return "S(SS)LLLLLLLL(SLLL(888L)(S88(88))(88))LL(S(SLL))LL";
     case VALKEY_HASH:
       return "S(SS8)";
+    case VALKEY_SLOT_IMPORT:
+      return "S(LL)";
     case RDB_ARRAY:
       return "S#O[LE]";
     case RDB_MODULE_2:
