@@ -103,6 +103,7 @@ import { slowlog } from "./server/slowlog.ts";
 import { migrate } from "./keys/migrate.ts";
 import { asking, readonly, readwrite } from "./cluster/redirection.ts";
 import { cluster } from "./cluster/cluster.ts";
+import { trimslots } from "./cluster/foreign_migration.ts";
 import { clusterscan } from "./cluster/scan.ts";
 import { failover } from "./replication/failover.ts";
 import { replicaof, slaveof } from "./replication/replicaof.ts";
@@ -291,6 +292,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   client,
   cluster,
   clusterscan,
+  trimslots,
   command,
   commandlog,
   config,

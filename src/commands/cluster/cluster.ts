@@ -1,6 +1,7 @@
 /** CLUSTER: the view that clients and tools have of a cluster, and changes of it. */
 
 import type { CommandSpec } from "../spec.ts";
+import { clusterSyncslots } from "./foreign_migration.ts";
 import {
   clusterCountkeysinslot,
   clusterFlushslot,
@@ -90,5 +91,6 @@ export const cluster: CommandSpec = {
     clusterSlaves,
     clusterSlotStats,
     clusterSlots,
+    clusterSyncslots,
   ],
 };

@@ -6,6 +6,7 @@ import type { ClusterControl } from "../services.ts";
 import { type CommandSpec, integer, oneOf, string, token } from "../spec.ts";
 import { SYNTAX } from "../errors.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { removeSlotKeys } from "./_slot_removal.ts";
 
 /** `CLUSTER KEYSLOT` */
 export const clusterKeyslot: CommandSpec = {
@@ -65,8 +66,17 @@ export const clusterFlushslot: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: inCluster(flushslotHandler),
+  handler: (call) =>
+    call.isReplay ? replayFlushslot(call) : inCluster(flushslotHandler)(call),
 };
+
+/** Valkey propagates the command itself. */
+function replayFlushslot(call: Call): void {
+  const slot = slotAt(call, 2);
+  if (slot === undefined) return call.reply.error(INVALID_SLOT);
+  removeSlotKeys(call, new Set([slot]));
+  call.reply.ok();
+}
 
 /** Keys of a slot that another node has are none of this one's, though some may be on their way. */
 function flushslotHandler(call: Call, { keys, view }: ClusterControl): void {
