@@ -5,6 +5,7 @@ import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import { type CommandSpec, string } from "../spec.ts";
 import type { InfoSection } from "./_info_text.ts";
+import { datatypeLines } from "./info_datatypes.ts";
 import { keyspaceLines } from "./info_keyspace.ts";
 import { keySizeLines } from "./info_keysizes.ts";
 import { figureLines } from "./lsm.ts";
@@ -80,6 +81,7 @@ const SECTIONS: readonly Section[] = [
   section("Cluster", true, clusterLines),
   section("LSM", true, lsmLines),
   section("JSON", true, jsonLines),
+  section("Datatypes", false, datatypeLines),
   section("Keyspace", true, keyspaceLines),
   section("Keysizes", false, keySizeLines),
 ];

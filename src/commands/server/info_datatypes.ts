@@ -1,0 +1,18 @@
+/** INFO datatypes: data in memory that Redis or Valkey may have no place for. */
+
+import { FEATURE_STREAM_8_8 } from "../../core/mod.ts";
+import type { Services } from "../services.ts";
+
+/** `aikv-follow` reads these before it moves data to another kind of server. */
+export function datatypeLines({ core: { x }, keyspace }: Services): string[] {
+  let hasMemberExpiry = false;
+  for (let db = 0; db < keyspace.databases; db++) {
+    hasMemberExpiry ||= x.memberExpiresAny(db) !== 0;
+  }
+  return [
+    `arrays:${x.arrayTotal()}`,
+    `vector_sets:${x.vectorSetTotal()}`,
+    `set_members_expire:${hasMemberExpiry ? 1 : 0}`,
+    `stream_idmp_or_nack_used:${x.featureWasUsed(FEATURE_STREAM_8_8)}`,
+  ];
+}
