@@ -1,26 +1,13 @@
 /** Whether one server can take the place of another, from what both tell of themselves. */
 
 import { count, megabytes } from "./_words.ts";
+import { checkDatatypes, checkStreamLink } from "./datatypes.ts";
 import type { ServerFacts } from "./facts.ts";
+import { type Finding, type Found, KINDS, risk, stop } from "./finding.ts";
 import { type Address, isLoopback } from "./link.ts";
 import type { MovingOptions } from "./options.ts";
 import type { Info } from "./server.ts";
 
-/** Kinds of results, the gravest first. */
-export const KINDS = ["stop", "risk", "loss", "copy", "note"] as const;
-
-/** One result of the checks. */
-export interface Finding {
-  /**
-   * `stop`: it cannot work. `risk`: it may go wrong, and `--force` tries it.
-   * `loss`: the new server holds it as something else. `copy`: it does not come
-   * along. `note`: good to know.
-   */
-  readonly kind: typeof KINDS[number];
-  readonly text: string;
-}
-
-export type Found = readonly Finding[];
 type Check = (
   from: ServerFacts,
   to: ServerFacts,
@@ -37,14 +24,6 @@ const COPIED_SETTINGS = [
   ...["client-output-buffer-limit", "min-replicas-to-write"],
 ];
 const NOTHING: Found = [];
-
-export function stop(text: string): Found {
-  return [{ kind: "stop", text }];
-}
-
-function risk(text: string): Found {
-  return [{ kind: "risk", text }];
-}
 
 /** Results of all checks, the gravest first. */
 export function check(
@@ -160,12 +139,14 @@ function checkRoles(
   }
   if (options.isSwitching && sentinels > 0) {
     found.push(...risk(
+      "sentinel",
       `${count(sentinels, "Sentinel")} would take the switch for a failure. ` +
         "Have them forget the old server before (SENTINEL REMOVE), and watch the new one after it.",
     ));
   }
   if (settings.get("replica-read-only") === "no") {
     found.push(...risk(
+      "writable-replica",
       "The new server takes writes while it follows, so its data may come to differ. " +
         "Send it CONFIG SET replica-read-only yes.",
     ));
@@ -241,6 +222,7 @@ export function checkMemoryOf(
   );
   if (dataBytes <= limitBytes) return NOTHING;
   return risk(
+    "memory",
     `The old server's data take ${
       megabytes(dataBytes)
     }, and the new one has room for ${megabytes(limitBytes)}. ` +
@@ -257,32 +239,29 @@ export function checkData(
 ): Found {
   const found: Finding[] = [];
   const modulesOf = (info: Info) =>
-    info.lines(/^module:name=([^,\r]+)/gm).map(([, name]) => name);
+    info.lines(/^module:name=([^,\r]+)/gm).map(([, name]) => name)
+      // Valkey's engine for scripts has no data.
+      .filter((name) => name !== "lua");
   const known = to.isAikv ? KNOWN_MODULES : modulesOf(to);
   const missing = modulesOf(from).filter((name) => !known.includes(name));
   if (from.isAikv) {
     if (!to.isAikv) found.push(...checkForRedis(from, to));
   } else if (missing.length > 0) {
     found.push(...risk(
+      "modules",
       `The old server has modules that the new one lacks: ${
         missing.join(", ")
       }. If there are keys of their types, it cannot follow.`,
     ));
   }
-  const hashes = from.lines(/^db\d+:.*\bsubexpiry=(\d+)/gm)
-    .reduce((sum, [, hashCount]) => sum + Number(hashCount), 0);
-  if (hashes > 0 && !to.isSince(7, 4)) {
-    found.push(...stop(
-      `${
-        count(hashes, "hash", "hashes")
-      } of the old server with fields that expire: ${to.product} does not know such. ` +
-        "Follow with Redis 7.4 or later, or take the expiries away with HPERSIST.",
-    ));
-  }
-  if (from.isSince(8, 0) && to.isAikv) {
+  const isUntried = from.isValkey
+    ? from.isValkeySince(9, 2)
+    : !from.isAikv && from.isSince(8, 9);
+  if (isUntried && to.isAikv) {
     found.push(...risk(
-      `${from.product} is newer than Redis 7.4, as which AiKv reads data. ` +
-        "If it has keys of newer types, AiKv cannot follow.",
+      "version",
+      `${from.product} is newer than Redis 8.8 and Valkey 9.1, which AiKv is tested with. ` +
+        "If it has data or sends commands that AiKv does not know, AiKv cannot follow.",
     ));
   }
   return found;
@@ -351,5 +330,7 @@ const CHECKS: readonly Check[] = [
   checkDatabases,
   checkMemory,
   checkData,
+  checkDatatypes,
+  checkStreamLink,
   checkSurroundings,
 ];

@@ -13,6 +13,8 @@ export interface ServerFacts {
   readonly refusals: ReadonlyMap<string, string>;
   /** Sentinels that watch it. */
   readonly sentinels: number;
+  /** `EVAL` has been renamed or removed. */
+  readonly lacksEval?: boolean;
 }
 
 /** Whether a server is the old one, and gets another role. */
@@ -31,7 +33,7 @@ export async function factsOf(
   server: Server,
   { isOld, isSwitching }: Part,
 ): Promise<ServerFacts> {
-  const info = await server.info();
+  const info = await server.infoWithDatatypes();
   const commands = [
     ...isOld ? [PSYNC] : [REPLICAOF],
     ...isOld && isSwitching ? [REPLICAOF, PAUSE] : [],
@@ -47,6 +49,7 @@ export async function factsOf(
     users: await server.users(),
     refusals,
     sentinels: await sentinelsOf(server),
+    lacksEval: !await server.hasCommand("EVAL"),
   };
 }
 

@@ -1,13 +1,13 @@
 /** Results of the checks as people read them, and whether to go on. */
 
-import { type Finding, KINDS } from "./checks.ts";
-import type { MovingOptions } from "./options.ts";
+import { type Finding, KINDS } from "./finding.ts";
+import type { MovingOptions, Risk } from "./options.ts";
 import { EXIT } from "./parts.ts";
 import type { Screen } from "./screen.ts";
 
 const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
   stop: "This cannot work:",
-  risk: "This may go wrong (--force tries it nevertheless):",
+  risk: "This may go wrong (--waive goes on despite one, --force despite all):",
   loss: "The new server will hold these as something else:",
   copy: "Replicas are not sent these; copy by hand what you need:",
   note: "Good to know:",
@@ -17,15 +17,23 @@ const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
 export function tellFindings(
   screen: Screen,
   findings: readonly Finding[],
-  { isForced, onlyChecks }: MovingOptions,
+  { isForced, onlyChecks, waived }: MovingOptions,
 ): number | undefined {
+  const isWaived = (risk: Risk) => isForced || waived.has(risk);
   for (const kind of KINDS) {
     const texts = findings.filter((finding) => finding.kind === kind);
     if (texts.length > 0) screen.line(HEADINGS[kind]);
-    for (const { text } of texts) screen.line(`  - ${text}`);
+    for (const { text, risk } of texts) {
+      const hint = risk === undefined
+        ? ""
+        : isWaived(risk)
+        ? " (waived)"
+        : ` (--waive ${risk})`;
+      screen.line(`  - ${text}${hint}`);
+    }
   }
-  const isStopped = findings.some(({ kind }) =>
-    kind === "stop" || kind === "risk" && !isForced
+  const isStopped = findings.some(({ kind, risk }) =>
+    kind === "stop" || risk !== undefined && !isWaived(risk)
   );
   if (isStopped) {
     screen.line("Nothing was changed.");

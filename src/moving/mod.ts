@@ -7,6 +7,7 @@
 
 import { count, megabytes } from "./_words.ts";
 import { check, isFollowing } from "./checks.ts";
+import { datatypeNotes } from "./datatypes.ts";
 import { factsOf } from "./facts.ts";
 import { tellFindings } from "./findings.ts";
 import {
@@ -100,7 +101,10 @@ class Move {
       );
       return isSwitching ? EXIT.done : EXIT.checkFailed;
     }
-    const findings = check(from, to, this.#options);
+    const findings = [
+      ...check(from, to, this.#options),
+      ...datatypeNotes(from.info, to.info),
+    ];
     const exitCode = tellFindings(this.#screen, findings, this.#options);
     if (exitCode !== undefined) return exitCode;
     await this.#follow(from.info, to.info);

@@ -19,12 +19,25 @@ export interface TlsPaths {
   readonly key?: string;
 }
 
+/** Names of the warnings that `--waive` takes. */
+export const RISKS = [
+  "memory",
+  "modules",
+  "scripts",
+  "sentinel",
+  "version",
+  "writable-replica",
+] as const;
+export type Risk = typeof RISKS[number];
+
 export interface MovingOptions {
   readonly from: Endpoint;
   readonly to: Endpoint;
   readonly isSwitching: boolean;
   readonly isReplacing: boolean;
   readonly isForced: boolean;
+  /** Warnings that do not stop the move, even without `--force`. */
+  readonly waived: ReadonlySet<Risk>;
   readonly endsInSync: boolean;
   readonly onlyChecks: boolean;
   /** Longest time that writes are held back by the switch. */
@@ -41,7 +54,7 @@ export const USAGE =
   `Usage: aikv-follow --from redis://[user:password@]host[:port] --to redis://… [OPTION]…
 
 Makes the server --to a replica of the running server --from, shows how far it
-is, and says when it is safe to switch. Either may be AiKv or Redis.
+is, and says when it is safe to switch. Either may be AiKv, Redis or Valkey.
 
 If --to is a node of a cluster, that takes the place of --from, which is a node of
 another one, or a single server. Then the program has to run until the switch.
@@ -52,7 +65,9 @@ another one, or a single server. Then the program has to run until the switch.
   --check         only checks whether all is well, and changes nothing
   --until-synced  ends as soon as it is safe to switch
   --replace       what --to holds may be deleted
-  --force         goes on in spite of what the checks warn of
+  --waive NAME    goes on in spite of one warning; may be repeated. Names:
+                  ${RISKS.join(", ")}
+  --force         goes on in spite of all warnings
   --cacert FILE   authorities to trust, for rediss:// (PEM)
   --cert FILE     certificate to show to the servers, with --key FILE (PEM)
 
@@ -82,6 +97,7 @@ const VALUES = [
   "--from",
   "--to",
   "--hold",
+  "--waive",
   "--cacert",
   "--cert",
   "--key",
@@ -96,6 +112,7 @@ export function parseOptions(
 ): MovingOptions {
   const flags = new Set<Flag>();
   const values = new Map<ValueName, string>();
+  const waived = new Set<Risk>();
   for (let index = 0; index < args.length; index++) {
     const [word, ...rest] = args[index].split("=");
     const flag = FLAGS.find((one) => one === args[index]);
@@ -104,7 +121,8 @@ export function parseOptions(
     else if (name !== undefined) {
       const value = rest.length > 0 ? rest.join("=") : args[++index];
       if (value === undefined) throw new UsageError(`${name} needs a value`);
-      values.set(name, value);
+      if (name === "--waive") waived.add(riskOf(value));
+      else values.set(name, value);
     } // An argument that is unknown may hold a password.
     else throw new UsageError(`Unknown option ${withoutSecrets(word)}`);
   }
@@ -119,6 +137,7 @@ export function parseOptions(
     isSwitching: flags.has("--switch"),
     isReplacing: flags.has("--replace"),
     isForced: flags.has("--force"),
+    waived,
     endsInSync: flags.has("--until-synced"),
     onlyChecks: flags.has("--check"),
     holdMs: holdMs(values.get("--hold")),
@@ -132,6 +151,12 @@ export function parseOptions(
 
 function withoutSecrets(word: string): string {
   return word.replace(/\/\/.*@/, "//…@");
+}
+
+function riskOf(text: string): Risk {
+  const risk = RISKS.find((one) => one === text);
+  if (risk !== undefined) return risk;
+  throw new UsageError(`--waive takes one of ${RISKS.join(", ")}`);
 }
 
 function holdMs(text: string | undefined): number {

@@ -81,10 +81,22 @@ export class Info {
     return this.get("aikv_version") !== "";
   }
 
+  get isValkey(): boolean {
+    return !this.isAikv && this.get("valkey_version") !== "";
+  }
+
+  /** Whether it is a Valkey of this version, or of a later one. */
+  isValkeySince(major: number, minor: number): boolean {
+    return this.isValkey && this.#isSince("valkey_version", major, minor);
+  }
+
   /** Whether the server offers what this version of Redis does. */
   isSince(major: number, minor: number): boolean {
-    const [ownMajor, ownMinor] = this.get("redis_version").split(".")
-      .map(Number);
+    return this.#isSince("redis_version", major, minor);
+  }
+
+  #isSince(field: string, major: number, minor: number): boolean {
+    const [ownMajor, ownMinor] = this.get(field).split(".").map(Number);
     return ownMajor > major || ownMajor === major && ownMinor >= minor;
   }
 }
@@ -210,6 +222,19 @@ export class Server {
     const info = new Info(textOf(await this.call("INFO")));
     this.name = `${info.product} at ${addressOf(this.endpoint)}`;
     return info;
+  }
+
+  /** The same with what AiKv reports on request only: the kinds of data that it holds. */
+  async infoWithDatatypes(): Promise<Info> {
+    const info = await this.info();
+    if (!info.isAikv) return info;
+    return new Info(info.text + textOf(await this.call("INFO", "datatypes")));
+  }
+
+  /** Whether the server knows a command by this name; it must need arguments. */
+  async hasCommand(name: string): Promise<boolean> {
+    const reply = await this.#reply([name]);
+    return !(reply instanceof RespError && /unknown command/.test(reply.text));
   }
 
   /** Settings by their names; none where the server does not tell. */

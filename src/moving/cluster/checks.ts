@@ -6,15 +6,13 @@ import {
   checkKeys,
   checkMemoryOf,
   checkSurroundings,
-  type Finding,
-  type Found,
   highestDatabase,
-  KINDS,
-  stop,
 } from "../checks.ts";
+import { checkDatatypes } from "../datatypes.ts";
+import { type Finding, type Found, KINDS, stop } from "../finding.ts";
 import type { MovingOptions } from "../options.ts";
 import type { ClusterMap } from "./cluster_map.ts";
-import type { ClusterFacts } from "./facts.ts";
+import { type ClusterFacts, databasesOf } from "./facts.ts";
 
 /** Results of the checks of two clusters that are whole, the gravest first. */
 export function checkClusters(
@@ -28,6 +26,7 @@ export function checkClusters(
     ...checkKeys(to.info, options),
     ...checkMemoryOf(from, to, to.masterCount),
     ...checkData(from, to),
+    ...checkDatatypes(from, to),
     ...checkSurroundings(from, to),
   ];
   return found.map(ofCluster)
@@ -35,8 +34,9 @@ export function checkClusters(
 }
 
 /** Some checks are those of single servers. */
-function ofCluster({ kind, text }: Finding): Finding {
-  return { kind, text: text.replace(/\b(old|new) server/g, "$1 cluster") };
+function ofCluster(finding: Finding): Finding {
+  const text = finding.text.replace(/\b(old|new) server/g, "$1 cluster");
+  return { ...finding, text };
 }
 
 /** Whether these are two clusters, and whole. */
@@ -86,9 +86,8 @@ function checkVersions(from: ClusterFacts, to: ClusterFacts): Found {
       `${fresh.product} cannot read the data of ${old.product}, which is newer.`,
     );
   }
-  return highestDatabase(from.info) > 0 && !fresh.isAikv
-    ? stop(
-      "The old cluster has keys in other databases than the first, which the new one does not have.",
-    )
-    : [];
+  const highest = highestDatabase(from.info);
+  return highest < databasesOf(to) ? [] : stop(
+    `The old cluster has keys in database ${highest}, which is not among the databases of the new one.`,
+  );
 }

@@ -3,6 +3,7 @@
 import type { Endpoint } from "../options.ts";
 import { type Connect, Server, ServerError, textOf } from "../server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
+import { isMigrating } from "./migrations.ts";
 
 /** Nodes that take longer to answer are left out for now. */
 const PATIENCE_MS = 1000;
@@ -93,12 +94,17 @@ export class Cluster {
       const text = await nodesOf(server);
       this.#map = new ClusterMap([{ host: this.endpoint.host, text }]);
     }
-    const answers = await this.ask(this.nodes, nodesOf);
+    const answers = await this.ask(this.nodes, async (server, node) => ({
+      // In this order a migration that ends in between shows in the map.
+      isMigrating: node.isMaster && node.id !== SINGLE &&
+        await isMigrating(server),
+      text: await nodesOf(server),
+    }));
     if (answers.size === 0) {
       throw new ServerError("No node of the cluster can be reached", true);
     }
     this.#map = new ClusterMap(
-      [...answers].map(([{ host }, text]) => ({ host, text })),
+      [...answers].map(([{ host }, answer]) => ({ host, ...answer })),
     );
     return this.#map;
   }

@@ -6,6 +6,7 @@
 import type { Clock, Stream } from "../../base/interfaces.ts";
 import { lowerCase } from "../../base/byte_string.ts";
 import type { RespReply } from "../../base/resp_client.ts";
+import type { RdbForm } from "../../storage/mod.ts";
 import type { Endpoint } from "../options.ts";
 import { type Server, ServerError, textOf } from "../server.ts";
 import type { Cluster } from "./cluster.ts";
@@ -26,6 +27,8 @@ export interface CopyParts {
   readonly from: Cluster;
   readonly to: Cluster;
   readonly isAikv: boolean;
+  /** The form in which an AiKv is asked for data that go to another kind of server. */
+  readonly form?: RdbForm;
   /** Whether the old cluster may have other databases than the first. */
   readonly hasDatabases: boolean;
   /** Number of the last database with keys in either cluster; -1 if there are none. */
@@ -74,6 +77,7 @@ export class ClusterCopy {
       },
       target: this.target,
       isAikv: parts.isAikv,
+      form: parts.form,
       hasDatabases: parts.hasDatabases,
       emptyTarget: from.isSingle ? () => emptied(to) : undefined,
       databases: new Set(

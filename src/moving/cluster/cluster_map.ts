@@ -22,6 +22,8 @@ export interface NodesAnswer {
   /** Where it was asked: a node may not know its own address. */
   readonly host: string;
   readonly text: string;
+  /** The node takes part in an atomic slot migration. */
+  readonly isMigrating?: boolean;
 }
 
 interface Line extends ClusterNode {
@@ -37,7 +39,7 @@ export class ClusterMap {
   readonly nodes: ReadonlyMap<string, ClusterNode>;
   /** By slot. */
   readonly owners: readonly (ClusterNode | undefined)[];
-  /** Slots that are on their way from one node to another. */
+  /** Slots that are on their way from one node to another; an atomic migration counts as one. */
   readonly movingSlots: number;
 
   constructor(answers: readonly NodesAnswer[]) {
@@ -62,7 +64,8 @@ export class ClusterMap {
     }
     this.owners = owners;
     this.movingSlots = [...lines.values()]
-      .reduce((sum, { moving }) => sum + moving, 0);
+      .reduce((sum, { moving }) => sum + moving, 0) +
+      Number(answers.some(({ isMigrating }) => isMigrating));
   }
 
   /** Nodes that have slots, in the order of these. */

@@ -18,8 +18,11 @@ export interface ClusterFacts extends ServerFacts {
 const SUMMED = [
   ...["used_memory", "used_memory_dataset", "maxmemory"],
   ...["total_system_memory", "json_documents", "lsm_file_bytes"],
+  ...["arrays", "vector_sets", "blessed_keys"],
+  ...["set_members_expire", "stream_idmp_or_nack_used"],
 ];
-const DATABASE = /^db(\d+):keys=(\d+),expires=(\d+)(?:.*\bsubexpiry=(\d+))?/gm;
+const DATABASE =
+  /^db(\d+):keys=(\d+),expires=(\d+)(?:.*\b(?:subexpiry|keys_with_volatile_items)=(\d+))?/gm;
 
 /**
  * Asks all masters. Rejects with `ServerError` if one does not answer.
@@ -32,7 +35,7 @@ export async function clusterFactsOf(
 ): Promise<ClusterFacts> {
   const { masters } = cluster.map;
   const answers = await cluster.tell(masters, async (server) => ({
-    info: await server.info(),
+    info: await server.infoWithDatatypes(),
     settings: await server.settings(),
     users: await server.users(),
     refusals: await refusalsOf(server, commands),
@@ -87,6 +90,13 @@ export function sumOf(infos: readonly Info[]): Info {
     lines.push(`db${db}:keys=${keys},expires=${expires},subexpiry=${fields}`);
   }
   return new Info(lines.join("\r\n"));
+}
+
+/** Databases that a cluster offers: Redis has one, Valkey as many as it is told. */
+export function databasesOf({ info, settings }: ClusterFacts): number {
+  return info.isAikv
+    ? Number(settings.get("databases") ?? Infinity)
+    : Number(settings.get("cluster-databases") ?? 1);
 }
 
 /** `3 masters, 550,668 keys, 115.0 MB` */

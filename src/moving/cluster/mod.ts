@@ -7,6 +7,7 @@
 
 import { count } from "../_words.ts";
 import { highestDatabase } from "../checks.ts";
+import { datatypeNotes, formOf } from "../datatypes.ts";
 import { tellFindings } from "../findings.ts";
 import type { MovingOptions } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
@@ -16,7 +17,12 @@ import { checkClusters, checkMaps } from "./checks.ts";
 import { Cluster } from "./cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
 import { ClusterFigures } from "./figures.ts";
-import { type ClusterFacts, clusterFactsOf, clusterSizeText } from "./facts.ts";
+import {
+  type ClusterFacts,
+  clusterFactsOf,
+  clusterSizeText,
+  databasesOf,
+} from "./facts.ts";
 import { unfence, unfenced } from "./fence.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
 import { ClusterProgress, type ShardFigures } from "./progress.ts";
@@ -93,11 +99,14 @@ class ClusterMove {
     screen.line(`New: ${newFacts.name}, ${clusterSizeText(newFacts)}`);
     const others = await to.ask(to.map.masters, isFollowed);
     if ([...others.values()].includes(true)) return await this.#giveOrder();
-    const findings = checkClusters(
-      oldFacts,
-      { ...newFacts, settings: unfenced(newFacts.settings) },
-      this.#options,
-    );
+    const findings = [
+      ...checkClusters(
+        oldFacts,
+        { ...newFacts, settings: unfenced(newFacts.settings) },
+        this.#options,
+      ),
+      ...datatypeNotes(oldFacts.info, newFacts.info),
+    ];
     const exitCode = tellFindings(screen, findings, this.#options);
     if (exitCode !== undefined || onlyChecks) return exitCode ?? EXIT.done;
     await to.tell(to.nodes, unfence);
@@ -128,9 +137,10 @@ class ClusterMove {
   }
 
   async #follow(
-    { info: oldInfo }: ClusterFacts,
+    oldFacts: ClusterFacts,
     { info: newInfo }: ClusterFacts,
   ): Promise<number> {
+    const { info: oldInfo } = oldFacts;
     const { clock, open, screen } = this.#parts;
     const copy = await ClusterCopy.start({
       clock,
@@ -138,7 +148,8 @@ class ClusterMove {
       from: this.#from,
       to: this.#to,
       isAikv: oldInfo.isAikv && newInfo.isAikv,
-      hasDatabases: oldInfo.isAikv || this.#from.isSingle,
+      form: oldInfo.isAikv && !newInfo.isAikv ? formOf(newInfo) : undefined,
+      hasDatabases: databasesOf(oldFacts) > 1 || this.#from.isSingle,
       isFresh: true,
       highestDatabase: Math.max(
         ...[oldInfo, newInfo].map(highestDatabase),

@@ -13,6 +13,7 @@ import {
 import { keySlot } from "../../../base/key_slot.ts";
 import type { Doubts } from "./doubts.ts";
 import { keyIdOf } from "./key_id.ts";
+import { slotsInDoubt } from "../source/slot_commands.ts";
 import type { StreamCommand } from "../source/stream_command.ts";
 
 /**
@@ -48,6 +49,8 @@ export interface DispatcherParts {
   /** All keys have changed, or nobody knows which. */
   onEverything(): void;
   onFunctions(): void;
+  /** Slots may have migrated at the source. */
+  onMigration(): void;
   /** The master wants to know how far this replica is. */
   onQuestion(): void;
 }
@@ -107,6 +110,13 @@ export class Dispatcher {
         return parts.onEverything();
       case "functions":
         return parts.onFunctions();
+      case "slots":
+        for (const [first, last] of slotsInDoubt(command)) {
+          for (let slot = first; slot <= last; slot++) {
+            parts.doubts.addSlot(slot);
+          }
+        }
+        return parts.onMigration();
       case "remark":
         if (command.equals(1, "getack")) return parts.onQuestion();
         break;

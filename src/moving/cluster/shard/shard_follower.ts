@@ -10,6 +10,7 @@ import {
   type Position,
   type Transfer,
 } from "../../../replication/mod.ts";
+import type { RdbForm } from "../../../storage/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { Info } from "../../server.ts";
 import type { CommandKinds } from "../source/command_kinds.ts";
@@ -41,6 +42,8 @@ export interface FollowerParts {
   readonly target: Target;
   /** Whether source and target read what AiKv alone has. */
   readonly isAikv: boolean;
+  /** The form in which an AiKv is asked for data that go to another kind of server. */
+  readonly form?: RdbForm;
   /**
    * Present if the source cannot list the keys of slots, as it is no cluster: deletes all
    * keys of the target, so that a snapshot can take their place.
@@ -115,6 +118,7 @@ export class ShardFollower {
       times,
       onEverything: () => doubts.addAll(),
       onFunctions,
+      onMigration: onConfusion,
       onQuestion: () => this.acknowledge(),
     });
     this.copier = new Copier({
@@ -187,7 +191,8 @@ export class ShardFollower {
       this.#signal,
     );
     this.#stream = stream;
-    const self = { user, password, isAikv: this.#parts.isAikv };
+    const { isAikv, form } = this.#parts;
+    const self = { user, password, isAikv, form };
     if (takesSnapshot) this.problem = "it begins a snapshot";
     const beginning = await stream.begin(self, wanted);
     this.problem = undefined;
@@ -268,7 +273,11 @@ export class ShardFollower {
     if (this.#reader === undefined || this.#reader.isClosed) {
       try {
         const stream = await this.#parts.open(this.#endpoint);
-        this.#reader = await SourceReader.open(stream, this.#endpoint);
+        this.#reader = await SourceReader.open(
+          stream,
+          this.#endpoint,
+          this.#parts.form,
+        );
       } catch {
         return undefined;
       }

@@ -24,6 +24,8 @@ export type Role =
   /** Changes the whole key space. */
   | "everything"
   | "functions"
+  /** Belongs to a slot migration, or removes the keys of whole slots. */
+  | "slots"
   /** Is for replicas only. */
   | "remark"
   /** Changes no data. */
@@ -64,6 +66,8 @@ const ROLES: Readonly<Record<string, Role>> = {
   flushdb: "everything",
   swapdb: "everything",
   function: "functions",
+  cluster: "slots",
+  trimslots: "slots",
   replconf: "remark",
   ping: "nothing",
   publish: "nothing",
@@ -114,7 +118,7 @@ export class CommandKinds {
       entry !== undefined && entry.subcommands.length > 0 && command.length > 1
     ) {
       const sub = COMMAND_TABLE.find(`${full}|${lowerCase(command.text(1))}`);
-      if (sub !== undefined) return this.#kindOf(full, sub.spec);
+      return this.#kindOf(full, sub?.spec);
     }
     const kind = this.#kindOf(full, entry?.spec);
     this.#kinds.set(name, kind);

@@ -8,6 +8,8 @@ import type { Stream } from "../../../base/interfaces.ts";
 import { RespClient, RespError } from "../../../base/resp_client.ts";
 import { elementsOf } from "../../../cluster/forwarding/reply_scanner.ts";
 import type { Part } from "../../../cluster/links/frame_writer.ts";
+import { formCapability } from "../../../replication/mod.ts";
+import type { RdbForm } from "../../../storage/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { ServerError } from "../../server.ts";
 import { Pipeline, type Request } from "../links/pipeline.ts";
@@ -34,13 +36,24 @@ export class SourceReader {
     });
   }
 
-  /** Takes a new connection. Rejects if the log-in is refused. */
-  static async open(stream: Stream, endpoint: Endpoint): Promise<SourceReader> {
-    const { user, password } = endpoint;
-    if (password !== "") {
-      const client = new RespClient(stream, SILENCE_MS_MAX);
-      const names = user === "" ? [] : [user];
-      const reply = await client.call("AUTH", ...names, password);
+  /**
+   * Takes a new connection. Rejects if the log-in is refused.
+   *
+   * @param form in which an AiKv is to answer DUMP
+   */
+  static async open(
+    stream: Stream,
+    { user, password }: Endpoint,
+    form?: RdbForm,
+  ): Promise<SourceReader> {
+    const names = user === "" ? [] : [user];
+    const commands = [
+      ...password === "" ? [] : [["AUTH", ...names, password]],
+      ...form === undefined ? [] : [["REPLCONF", "capa", formCapability(form)]],
+    ];
+    const client = new RespClient(stream, SILENCE_MS_MAX);
+    for (const command of commands) {
+      const reply = await client.call(...command);
       if (reply instanceof RespError) {
         client.close();
         throw new ServerError(toText(reply.text));

@@ -7,11 +7,13 @@
 import type { Stream } from "../../../base/interfaces.ts";
 import { VALKEY_VERSION } from "../../../base/version.ts";
 import {
+  formCapability,
   LinkLost,
   MasterSession,
   type Position,
   Transfer,
 } from "../../../replication/mod.ts";
+import type { RdbForm } from "../../../storage/mod.ts";
 import type { Signal } from "../links/signal.ts";
 
 /** The beginning of a stream. */
@@ -30,6 +32,8 @@ export interface ReplicaSelf {
   readonly password: string;
   /** It reads what AiKv alone has, such as JSON documents. */
   readonly isAikv: boolean;
+  /** The form that it asks an AiKv for otherwise. */
+  readonly form?: RdbForm;
 }
 
 const SILENT_LOG = {
@@ -74,6 +78,10 @@ export class SourceStream {
       hasChannel: false,
       isRedis: !self.isAikv,
     });
+    if (self.form !== undefined) {
+      session.command("REPLCONF", "capa", formCapability(self.form));
+      await session.reply();
+    }
     const hasSnapshot = wanted === "snapshot";
     const position = hasSnapshot ? undefined : wanted;
     if (!hasSnapshot) {

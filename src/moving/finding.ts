@@ -1,0 +1,29 @@
+/** Results of the checks before a move. */
+
+import type { Risk } from "./options.ts";
+
+/** Kinds of results, the gravest first. */
+export const KINDS = ["stop", "risk", "loss", "copy", "note"] as const;
+
+/** One result of the checks. */
+export interface Finding {
+  /**
+   * `stop`: it cannot work. `risk`: it may go wrong, and `--force` tries it.
+   * `loss`: the new server holds it as something else. `copy`: it does not come
+   * along. `note`: good to know.
+   */
+  readonly kind: typeof KINDS[number];
+  readonly text: string;
+  /** The name of a risk, by which `--waive` accepts it. */
+  readonly risk?: Risk;
+}
+
+export type Found = readonly Finding[];
+
+export function stop(text: string): Found {
+  return [{ kind: "stop", text }];
+}
+
+export function risk(name: Risk, text: string): Found {
+  return [{ kind: "risk", text, risk: name }];
+}
