@@ -109,7 +109,8 @@ export const clusterSetslot: CommandSpec = {
     ]),
   ],
   clusterRequest: readSetslot,
-  handler: changeHandler,
+  // Valkey replicates the command; it is about Valkey's cluster, and changes no keys.
+  handler: (call) => call.isReplay ? call.reply.ok() : changeHandler(call),
 };
 
 function readSlots(
