@@ -129,6 +129,7 @@ function infoText(services: Services, wanted: readonly string[]): string {
   services.figures.settle();
   return SECTIONS.filter((one) =>
     (one.title !== "LSM" || services.lsm !== undefined) &&
+    (one.title !== "Datatypes" || wanted.includes("datatypes")) &&
     (one.title !== "JSON" || services.json.count > 0) &&
     (isAll || (isDefault && one.isDefault) ||
       one.names.some((name) => wanted.includes(name)))
