@@ -1,6 +1,7 @@
 /** Redis's replication: masters, replicas and the stream between them. @module */
 export { type BacklogReader, ReplicationBacklog } from "./backlog.ts";
 export { formCapability, requestedForm } from "./declared_form.ts";
+export type { RdbForm } from "../storage/mod.ts";
 export type { DirectedCopy, Direction } from "./direction.ts";
 export { Failover } from "./failover.ts";
 export type { FailoverRequest, FailoverState } from "./failover.ts";
@@ -19,7 +20,7 @@ export type {
 export { MasterSession } from "./master_session.ts";
 export type { Introduction, Position } from "./master_session.ts";
 export type { Log } from "./parts.ts";
-export { ReplicaTraits } from "./replica.ts";
+export { RELAY_CAPABILITY, ReplicaTraits } from "./replica.ts";
 export type { ReplicaFigures, ReplicaState } from "./replica.ts";
 export type { ReplicaLink, ReplicaPort } from "./replica_link.ts";
 export { Replicas } from "./replicas.ts";

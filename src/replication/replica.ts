@@ -10,6 +10,9 @@ export type ReplicaState =
   | "bg_transfer"
   | "online";
 
+/** The capability behind {@linkcode ReplicaTraits.isRelay}. */
+export const RELAY_CAPABILITY = "relay";
+
 /** Facts that a replica tells by REPLCONF before it asks for data. */
 export class ReplicaTraits {
   /** 0: it has not said. */
@@ -31,6 +34,11 @@ export class ReplicaTraits {
   snapshotClientId = 0;
   /** Parts of the data that the snapshot is to have (`rdb-filter-only`). */
   content: "all" | "functions" | "nothing" = "all";
+
+  /** It is no replica, but passes on commands as a master has propagated them. */
+  get isRelay(): boolean {
+    return this.capabilities.has(RELAY_CAPABILITY);
+  }
 }
 
 /** A replica that has asked for data. */

@@ -47,6 +47,8 @@ export class ReplicaForms {
    * be there again soon.
    */
   readonly #wanted = new Map<string, number>();
+  /** Forms that servers have declared: Valkey does not repeat its version on a second connection. */
+  readonly #declared = new Map<string, RdbForm>();
 
   constructor(
     neededForm: () => RdbForm,
@@ -67,12 +69,23 @@ export class ReplicaForms {
   /** The form that a replica can read, or that will show whether it can. */
   formOf(link: ReplicaLink): RdbForm {
     if (this.isAikv(link)) return "aikv";
-    const declared = declaredForm(link.traits);
+    const declared = this.#declaredBy(link);
     if (declared !== undefined) return declared;
     const wanted = this.#wanted.get(link.name) ?? 0;
     const needed = Math.max(wanted, FORMS.indexOf(this.#neededForm()));
     const best = Math.max(needed, this.#preferredFor(link));
     return FORMS[Math.min(best, this.#latestFor(link))];
+  }
+
+  /** A replica has asked for data on its first connection. */
+  noteAsked({ name, traits }: ReplicaLink): void {
+    const form = declaredForm(traits);
+    if (form !== undefined) remember(this.#declared, name, form);
+  }
+
+  #declaredBy({ name, traits }: ReplicaLink): RdbForm | undefined {
+    if (!traits.isSnapshotChannel) return declaredForm(traits);
+    return this.#declared.get(name) ?? FORMS[0];
   }
 
   /** Index of the form that keeps most of the streams, as far as it is worth a try. */
@@ -115,7 +128,7 @@ export class ReplicaForms {
   /** Whether it reads what has been added in a version of Redis. */
   knows(link: ReplicaLink, form: RdbForm): boolean {
     if (this.isAikv(link)) return true;
-    const declared = declaredForm(link.traits);
+    const declared = this.#declaredBy(link);
     if (declared !== undefined) return knowsCommandsOf(declared, form);
     return form !== "aikv" && this.#provenOf(link) >= FORMS.indexOf(form);
   }
@@ -126,7 +139,7 @@ export class ReplicaForms {
    */
   isInDoubt(link: ReplicaLink): boolean {
     // No server, but a tool that reads the stream.
-    if (link.isTool || declaredForm(link.traits) !== undefined) return false;
+    if (link.isTool || this.#declaredBy(link) !== undefined) return false;
     const needed = FORMS.indexOf(this.#neededForm());
     const isInDoubt = FORMS.indexOf(link.form ?? FORMS[0]) < needed &&
       this.#provenOf(link) < needed &&

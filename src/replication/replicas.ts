@@ -140,6 +140,7 @@ export class Replicas {
   ): boolean {
     const { log, stream } = this.#parts;
     const link = this.#newLink(port, traits, false);
+    this.#forms.noteAsked(link);
     if (!this.#canResume(link, id, offset)) {
       if (id !== "?") this.#parts.counters.partialRefused++;
       return false;

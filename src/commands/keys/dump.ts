@@ -3,11 +3,9 @@
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
-import { FORM_AIKV } from "../../core/mod.ts";
+import { FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
 import type { JsonValue } from "../../json/mod.ts";
 import { OutOfMemory, TYPE_HASH, TYPE_JSON } from "../../keyspace/mod.ts";
-import { requestedForm } from "../../replication/mod.ts";
-import { FORMS } from "../../storage/mod.ts";
 import {
   type CommandSpec,
   integer,
@@ -90,10 +88,10 @@ function dumpHandler(call: Call): void {
 
 /** The form that the client has asked for, unless that would drop expiries of fields. */
 function formFor({ client, db, services, x }: Call, entry: number): number {
-  const form = requestedForm(services.replication.traitsOf(client)) ?? "aikv";
-  const isUnfit = form === "redis-7.0" && x.entryType(entry) === TYPE_HASH &&
+  const form = services.replication.dumpFormOf(client);
+  const isUnfit = form === FORM_REDIS_7_0 && x.entryType(entry) === TYPE_HASH &&
     x.fieldExpiresAny(db) !== 0;
-  return isUnfit ? FORM_AIKV : FORMS[form];
+  return isUnfit ? FORM_AIKV : form;
 }
 
 /**

@@ -83,6 +83,8 @@ export interface ReplicationControl {
 
   /** Facts that the client has told by REPLCONF; kept for its connection. */
   traitsOf(client: Client): ReplicaTraits;
+  /** The form, as the core numbers them, in which the client has asked for payloads. */
+  dumpFormOf(client: Client): number;
   /** The client becomes a replica: it is sent data. */
   synchronize(call: Call, request: SyncRequest): void;
   /** A replica has executed, and its disk has, everything up to these offsets. */

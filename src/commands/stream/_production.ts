@@ -44,9 +44,15 @@ export function readProduction(
   return undefined;
 }
 
+/** Whether the command comes from a master's stream or a log, be it through `aikv-follow`. */
+function isRelayed({ client, isReplay, services }: Call): boolean {
+  return isReplay ||
+    services.replication.traitsOf(client).isRelay;
+}
+
 /** Whether the entry's ID is the server's choice, or was; if not, replies an error. */
 export function checkProduction(call: Call, idHow: number): boolean {
-  if (idHow === ID_AUTOMATIC || call.isReplay) return true;
+  if (idHow === ID_AUTOMATIC || isRelayed(call)) return true;
   call.reply.error(
     "ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs",
   );
@@ -76,7 +82,7 @@ export function findRepeated(
   const { x } = call;
   setIid(call, production, first);
   // In a log, the ID that was chosen stands where an entry was added.
-  if (call.isReplay && idHow !== ID_AUTOMATIC) return false;
+  if (idHow !== ID_AUTOMATIC) return false;
   const stream = entry === 0 ? 0 : x.valuePtr(entry);
   const isKnown = stream !== 0 &&
     x.streamProducerFind(stream, production.producer) !== 0;

@@ -26,10 +26,12 @@ import {
   Replicas,
   ReplicationStream,
   ReplicaTraits,
+  requestedForm,
   type SnapshotRequest,
   type SnapshotTask,
 } from "../../replication/mod.ts";
 import {
+  FORMS,
   type RdbForm,
   type RdbSink,
   type ReplicationPosition,
@@ -162,10 +164,7 @@ export class Replication implements ReplicationControl {
       isSnapshotBusy: () => parts.persistence.isSnapshotBusy,
       problemOf: (request) => this.#problemOf(request),
       neededForm: () => this.#neededForm(),
-      // Nobody knows what streams have that are on disk only.
-      hasNewStreams: () =>
-        parts.config.values.storageEngine === "lsm" ||
-        parts.core.x.featureWasUsed(FEATURE_STREAM_8_8) !== 0,
+      hasNewStreams: () => this.#hasNewStreams(),
       selectedDb: () => this.follower.db,
       newMark: () => randomId(random),
       newFileName: () =>
@@ -253,6 +252,13 @@ export class Replication implements ReplicationControl {
     return { ...position, db };
   }
 
+  /** Nobody knows what streams have that are on disk only. */
+  #hasNewStreams(): boolean {
+    const { config, core } = this.#parts;
+    return config.values.storageEngine === "lsm" ||
+      core.x.featureWasUsed(FEATURE_STREAM_8_8) !== 0;
+  }
+
   /** The oldest form of Redis that has a place for all data, but for members that expire. */
   #neededForm(): RdbForm {
     const { persistence } = this.#parts;
@@ -320,6 +326,10 @@ export class Replication implements ReplicationControl {
       this.#traits.set(client, traits);
     }
     return traits;
+  }
+
+  dumpFormOf(client: Client): number {
+    return FORMS[requestedForm(this.traitsOf(client)) ?? "aikv"];
   }
 
   synchronize(call: Call, request: SyncRequest): void {
