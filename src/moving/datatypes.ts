@@ -1,9 +1,9 @@
 /** Kinds of data that not every server has: what a move, or the way back, does with them. */
 
-import type { RdbForm } from "../storage/mod.ts";
+import type { RdbForm } from "../replication/mod.ts";
 import { count } from "./_words.ts";
 import type { ServerFacts } from "./facts.ts";
-import { type Finding, type Found, risk } from "./finding.ts";
+import { type Found, risk } from "./finding.ts";
 import type { Info } from "./server.ts";
 
 interface Datatype {
@@ -101,8 +101,7 @@ export function checkDatatypes(
       ? [{ kind: "loss", text: `${amount}: ${to.product} does not keep them` }]
       : [{
         kind: "stop",
-        text:
-          `The old server has ${amount}, which ${to.product} cannot hold. ${remedy}`,
+        text: `${amount}: ${to.product} cannot hold such data. ${remedy}`,
       }];
   });
 }
@@ -130,7 +129,7 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
     : [];
 }
 
-/** What the checks cannot see: data that are written after the switch, or are on disk only. */
+/** Notes on data that the checks cannot see: written after the switch, or on disk only. */
 export function datatypeNotes(from: Info, to: Info): Found {
   const isOnDisk = from.get("lsm_file_bytes") !== "";
   const other = to.isAikv ? from : to;
@@ -144,5 +143,5 @@ export function datatypeNotes(from: Info, to: Info): Found {
   const text = to.isAikv
     ? `For the way back: ${limits}`
     : `Keys on disk were not checked: ${limits}`;
-  return [{ kind: "note", text } satisfies Finding];
+  return [{ kind: "note", text }];
 }

@@ -8,9 +8,9 @@ import { fromBytes } from "../../../base/byte_string.ts";
 import {
   LinkLost,
   type Position,
+  type RdbForm,
   type Transfer,
 } from "../../../replication/mod.ts";
-import type { RdbForm } from "../../../storage/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { Info } from "../../server.ts";
 import type { CommandKinds } from "../source/command_kinds.ts";

@@ -11,9 +11,9 @@ import {
   LinkLost,
   MasterSession,
   type Position,
+  type RdbForm,
   Transfer,
 } from "../../../replication/mod.ts";
-import type { RdbForm } from "../../../storage/mod.ts";
 import type { Signal } from "../links/signal.ts";
 
 /** The beginning of a stream. */

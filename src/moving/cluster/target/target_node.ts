@@ -15,6 +15,7 @@ import {
   type RespReply,
 } from "../../../base/resp_client.ts";
 import { elementsOf } from "../../../cluster/forwarding/reply_scanner.ts";
+import { RELAY_CAPABILITY } from "../../../replication/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { Info, ServerError } from "../../server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
@@ -172,6 +173,8 @@ export class TargetNode {
     }
     this.#clientId = String(await call("CLIENT", "ID"));
     await call("CLIENT", "SETNAME", CLIENT_NAME);
+    // Without it, each XADD IDMP is refused for its ID, and its whole stream is copied.
+    if (info.isAikv) await client.call("REPLCONF", "capa", RELAY_CAPABILITY);
     const settings = await call("CONFIG", "GET", ...SETTINGS);
     const texts = (settings as readonly Uint8Array[]).map(fromBytes);
     const valueOf = (name: string) => texts[texts.indexOf(name) + 1];
