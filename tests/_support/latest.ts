@@ -55,6 +55,11 @@ export function startLatest(
   return startServer({ binary: pathOf(PROGRAMS[server]), options });
 }
 
+/** The program of this server, for `TestCluster`. */
+export function latestBinary(server: LatestServer): string {
+  return pathOf(PROGRAMS[server]);
+}
+
 /** `Deno.test` with this server as the reference. */
 export function latestTest(
   server: LatestServer,

@@ -10,6 +10,7 @@ interface Stated {
   readonly users?: readonly string[];
   readonly refusals?: Readonly<Record<string, string>>;
   readonly sentinels?: number;
+  readonly lacksEval?: boolean;
 }
 
 const REDIS = ["redis_version:7.0.15", "role:master", "run_id:old"];
@@ -28,6 +29,7 @@ function factsOf(base: readonly string[], stated: Stated): ServerFacts {
     users: stated.users ?? [],
     refusals: new Map(Object.entries(stated.refusals ?? {})),
     sentinels: stated.sentinels ?? 0,
+    lacksEval: stated.lacksEval,
   };
 }
 
@@ -189,4 +191,54 @@ Deno.test("users, passwords and settings that do not come along are listed witho
     "copy: requirepass: the new server asks for no password",
     'copy: maxmemory-policy: "allkeys-lru" there, "noeviction" here',
   ]);
+});
+
+const REDIS_8 = ["redis_version:8.8.0", "module:name=vectorset,ver=1"];
+const VALKEY_9 = [
+  ...["redis_version:7.2.4", "valkey_version:9.1.0"],
+  "module:name=lua,ver=1",
+];
+
+Deno.test("Redis 8.8 and Valkey 9.1 need no waiver, and later versions do", () => {
+  for (const info of [REDIS_8, VALKEY_9]) {
+    assert.deepEqual(found({ info }, {}), []);
+  }
+  for (const version of ["redis_version:8.10.0", "valkey_version:9.2.0"]) {
+    assertFound(found({ info: [version] }, {}), /^risk: .* is newer than/);
+  }
+});
+
+Deno.test("the way back names the data that the other server has no place for", () => {
+  const back = (from: string, info: readonly string[]) =>
+    found({ info: [from] }, { info }, "", [AIKV, REDIS]);
+  const fields = "db0:keys=9,expires=0,avg_ttl=0,subexpiry=2";
+  assert.deepEqual(back(fields, VALKEY_9), []);
+  assertFound(
+    back(fields, [VALKEY_9[0], "valkey_version:8.1.0"]),
+    /^stop: .*2 hashes/,
+  );
+  for (
+    const [line, pattern] of [
+      ["arrays:2", /^stop: .*2 arrays/],
+      ["vector_sets:1", /^stop: .*1 vector set/],
+      ["stream_idmp_or_nack_used:1", /^loss: stream producers/],
+    ] as const
+  ) {
+    assertFound(back(line, VALKEY_9), pattern);
+    assert.deepEqual(back(line, REDIS_8), []);
+  }
+  assertFound(back("set_members_expire:1", REDIS_8), /^stop: .*SPERSIST/);
+  assertFound(back("blessed_keys:3", REDIS_8), /^loss: 3 BLESS flags/);
+});
+
+Deno.test("settings that keep producers from a Redis 8.8 are named", () => {
+  const info = REDIS_8;
+  assertFound(found({ info, lacksEval: true }, {}), /^risk: .*has no EVAL/);
+  assertFound(found({ lacksEval: true }, {}), /^note: .*has no EVAL/);
+  assertFound(
+    found({ info }, { lacksEval: true }),
+    /^note: .*AiKv has no EVAL/,
+  );
+  const settings = { "repl-rdb-channel": "no" };
+  assertFound(found({ info, settings }, {}), /^note: .*repl-rdb-channel no/);
 });

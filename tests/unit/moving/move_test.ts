@@ -153,3 +153,21 @@ Deno.test("a terminal has one line that is written anew, cut to its width", asyn
   await run("--until-synced");
   assert(output().includes("\r\x1b[KFollowing: 100 keys\r\x1b[K"), output());
 });
+
+Deno.test("--waive accepts one warning, and --force all", async () => {
+  for (
+    const [options, exitCode] of [
+      ["", EXIT.checkFailed],
+      ["--waive modules", EXIT.checkFailed],
+      ["--waive modules --waive writable-replica", EXIT.done],
+      ["--force", EXIT.done],
+    ] as const
+  ) {
+    const { from, to, run, output } = program();
+    from.extra = ["module:name=bf,ver=1"];
+    to.settings.set("replica-read-only", "no");
+    assert.equal(await run(`--check ${options}`), exitCode, options);
+    const hint = options === "" ? "--waive modules" : "waived";
+    assert.ok(output().includes(`it cannot follow. (${hint})`), output());
+  }
+});

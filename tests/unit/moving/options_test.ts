@@ -73,3 +73,7 @@ Deno.test("a command line that cannot be understood says why, without passwords"
     "Unknown option redis://…@old",
   );
 });
+
+Deno.test("--waive takes only names of warnings", () => {
+  assert.throws(() => parse("--from a --to b --waive all"), /one of memory, /);
+});

@@ -4,6 +4,8 @@ import { strict as assert } from "node:assert";
 import { attach, commands, startMaster, synchronize } from "./_replicas.ts";
 
 const REDIS = "listening-port 7000";
+const SINCE_8_8 =
+  "EVAL if redis.REDIS_VERSION_NUM >= 0x080800 then redis.pcall(unpack(ARGV)) end 1";
 
 /** Commands before, a new one, and what a Redis hears of it. */
 const TRANSLATIONS: readonly (readonly [string[], string, string[]])[] = [
@@ -44,7 +46,12 @@ const TRANSLATIONS: readonly (readonly [string[], string, string[]])[] = [
     "XADD s ACKED MAXLEN 1 2-1 f v",
     ["XADD s 2-1 f v", "XTRIM s MAXLEN = 1"],
   ],
-  [["XADD s 1-1 f v"], "XCFGSET s IDMP-MAXSIZE 5", []],
+  [["XADD s 1-1 f v"], "XCFGSET s IDMP-MAXSIZE 5", [
+    `${SINCE_8_8} s XCFGSET s IDMP-MAXSIZE 5`,
+  ]],
+  [["XADD s 1-1 f v"], "XIDMPRECORD s p i 1-1", [
+    `${SINCE_8_8} s XIDMPRECORD s p i 1-1`,
+  ]],
   [["SET a 1"], "BLESS SET a NO-EVICT", []],
 ];
 
@@ -189,3 +196,49 @@ for (
     await attach(server, REDIS);
   });
 }
+
+Deno.test("a Valkey 9 stays when a field gets an expiry, and a Valkey 8 does not", async () => {
+  const server = await startMaster();
+  const nine = await attach(server, REDIS, "version 9.1.0");
+  const eight = await attach(server, "listening-port 7001", "version 8.1.0");
+  await server.connect().send("HSET h f v", "HEXPIRE h 100 FIELDS 1 f");
+  assert.match(await nine.replica.receive(), /HPEXPIREAT/);
+  assert.deepEqual([nine.replica.isClosed, eight.replica.isClosed], [
+    false,
+    true,
+  ]);
+});
+
+Deno.test("DUMP answers in the form that the client has asked for", async () => {
+  const server = await startMaster();
+  await server.connect().send(
+    "HSETEX h EX 100 FIELDS 1 f v",
+    "XADD s IDMP p i * f v",
+  );
+  const typesFor = async (form: string) => {
+    const client = server.connect();
+    await client.send(`REPLCONF capa form:${form}`);
+    const typeOf = (reply: string) => reply.charCodeAt(reply.indexOf("\n") + 1);
+    return [
+      typeOf(await client.send("DUMP h")),
+      typeOf(await client.send("DUMP s")),
+    ];
+  };
+  assert.deepEqual(await typesFor("valkey-9.0"), [22, 21]);
+  assert.deepEqual(await typesFor("redis-7.4"), [25, 21]);
+  assert.deepEqual(await typesFor("redis-8.8"), [25, 27]);
+  // Redis 7.0 refuses the hash, which is better than losing its expiry.
+  assert.deepEqual(await typesFor("redis-7.0"), [25, 19]);
+});
+
+Deno.test("XADD IDMPAUTO tells a Redis the ID that Redis 8.8 makes of the fields", async () => {
+  const server = await startMaster();
+  const { replica } = await attach(server, REDIS);
+  await server.connect().send("XADD s IDMPAUTO p * f v g w");
+  const iid = "845d09935adce8c49c7b239550de2bcd"
+    .replace(/../g, (pair) => String.fromCharCode(parseInt(pair, 16)));
+  const told = `${SINCE_8_8} s XIDMPRECORD s p ${iid} `;
+  assert.ok(
+    commands(await replica.receive()).some((one) => one.startsWith(told)),
+  );
+});

@@ -81,3 +81,13 @@ Deno.test("clusters must be two, and have all slots", () => {
   assert.match(checkMaps(whole, whole)[0].text, /the same cluster/);
   assert.match(checkMaps(whole, part)[0].text, /^383 slots of the new/);
 });
+
+Deno.test("a Valkey cluster takes as many databases as it is configured for", () => {
+  const from = factsOf(`${AIKV}\r\ndb3:keys=1,expires=0,avg_ttl=0`);
+  const valkey = (databases: string) => ({
+    ...factsOf("redis_version:7.2.4\r\nvalkey_version:9.1.0"),
+    settings: new Map([["cluster-databases", databases]]),
+  });
+  assert.deepEqual(found(from, valkey("4")), []);
+  assert.match(found(from, valkey("3"))[0], /^stop: .*database 3/);
+});

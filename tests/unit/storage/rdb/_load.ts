@@ -4,11 +4,15 @@ import { RdbLoad, type RdbSource } from "../../../../src/storage/mod.ts";
 import type { TestServer } from "../../commands/server_harness.ts";
 
 /** Begins to load; libraries of functions are left out. */
-export function loadOf({ server }: TestServer, source: RdbSource): RdbLoad {
+export function loadOf(
+  { server }: TestServer,
+  source: RdbSource,
+  dropsExpired = false,
+): RdbLoad {
   return new RdbLoad(server.core, source, {
     documents: server.json,
     replaces: false,
-    dropsExpired: false,
+    dropsExpired,
     checks: true,
     log: () => {},
     loadLibrary: () => undefined,

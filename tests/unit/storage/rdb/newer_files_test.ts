@@ -40,9 +40,10 @@ const VALKEY = bytesOf([
 async function load(
   bytes: Uint8Array,
   pieceBytes = 1e6,
+  isAlone = false,
 ): Promise<(command: string) => Promise<string>> {
   const test = await TestServer.start();
-  const load = loadOf(test, new PieceSource(bytes, () => pieceBytes));
+  const load = loadOf(test, new PieceSource(bytes, () => pieceBytes), isAlone);
   try {
     while (load.step(() => false));
   } finally {
@@ -126,10 +127,30 @@ for (
   ] as const
 ) {
   Deno.test(`a file with ${name} is refused`, async () => {
-    await assert.rejects(load(file), (error) => {
+    await assert.rejects(load(file, 1e6, true), (error) => {
       assert(error instanceof RdbError);
       assert.match(error.message, problem);
       return true;
     });
   });
 }
+
+Deno.test("slots on their way are loaded where a log or a master's stream follows", async () => {
+  const file = fileOf(
+    "VALKEY080",
+    243,
+    1,
+    97,
+    2,
+    0,
+    9,
+    20,
+    30,
+    0,
+    ...KEY,
+    ...KEY,
+  );
+  for (const pieceBytes of [1, 1e6]) {
+    assert.equal(await (await load(file, pieceBytes))("GET k"), "k");
+  }
+});

@@ -33,6 +33,7 @@ function start() {
     times: { monotonicMs: () => 0, targetMs: () => NOW_MS },
     onEverything: () => heard.push("everything"),
     onFunctions: () => heard.push("functions"),
+    onMigration: () => heard.push("migration"),
     onQuestion: () => heard.push("question"),
   });
   const take = (...texts: readonly string[]) => {
@@ -126,4 +127,25 @@ Deno.test("commands for slots of other shards are nobody's business", () => {
   doubts.own(new Set([slotOf("a")]));
   take("SET a 1", "SET b 1", "DEL b");
   assert.deepEqual(sent, ["SET a 1"]);
+});
+
+Deno.test("slots that are trimmed, flushed or imported are copied again, and no others", () => {
+  const { take, sent, heard, doubts } = start();
+  take(
+    "CLUSTER SYNCSLOTS CONF ASM-TASK id:a:b:migrate:completed:1-2",
+    "CLUSTER SYNCSLOTS ESTABLISH SOURCE a NAME b SLOTSRANGE 3 4",
+    "CLUSTER SETSLOT 5 NODE a",
+    "TRIMSLOTS RANGES 2 10 11 13 13",
+    "cluster flushslot 20",
+    "CLUSTER SYNCSLOTS CONF ASM-TASK id:a:b:import:completed:30-31",
+  );
+  assert.deepEqual([...doubts.slots()], [10, 11, 13, 20, 30, 31]);
+  assert.deepEqual(sent, []);
+  assert.deepEqual(heard, Array(6).fill("migration"));
+});
+
+Deno.test("an unknown subcommand does not hide the keys of known ones", () => {
+  const { take, sent, heard } = start();
+  take("XGROUP FOO s g", "XGROUP CREATE s g 0");
+  assert.deepEqual([heard, sent], [["everything"], ["XGROUP CREATE s g 0"]]);
 });
