@@ -13,7 +13,7 @@
  *   T the ID of a hash template, whose number of fields says how often […]
  */
 import { SCORE_NAN } from "./decode_zset";
-import { isValkeyFile, numberFrom, VALKEY_HASH } from "./dialect";
+import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
 import { templateFieldCount } from "./hash_templates";
 import {
   at,
@@ -173,6 +173,8 @@ function patternOf(opcode: u32): string {
       return "S(SS)LLLLLLLL(SLLL(888L)(S88(88))(88))LL(S(SLL))LL";
     case VALKEY_HASH:
       return "S(SS8)";
+    case VALKEY_SLOT_IMPORT:
+      return "S(LL)";
     case RDB_ARRAY:
       return "S#O[LE]";
     case RDB_MODULE_2:

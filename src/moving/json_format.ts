@@ -4,8 +4,8 @@
  */
 
 import { count } from "./_words.ts";
-import type { Found } from "./checks.ts";
 import type { ServerFacts } from "./facts.ts";
+import type { Found } from "./finding.ts";
 import type { Server } from "./server.ts";
 
 const SETTING = "json-export-format";

@@ -23,6 +23,7 @@ export { StoreUnreadable } from "../keyspace/mod.ts";
 export { blessedKeys } from "./blessed.ts";
 export {
   findUnfitKey,
+  FORMS,
   Snapshot,
   SnapshotAborted,
   Snapshots,

@@ -48,11 +48,6 @@ const KNOWN_OPTIONS: readonly KnownDifference[] = [
 
 const KNOWN_COMMANDS: readonly KnownDifference[] = [
   {
-    is: /^(trimslots|cluster\|syncslots)( is missing| lacks)/,
-    isOptional: true,
-    why: "They are internal to the slot migrations of those servers.",
-  },
-  {
     is: /^v[a-z]+ is in @(read|write) @(fast|slow), not in nothing$/,
     from: "redis",
     why:

@@ -157,8 +157,11 @@ redisTest(
   async () => {
     await using redis = await startServer({ binary: redisBinary() });
     const { port } = redis;
+    // It never answers, which keeps the program running.
+    using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    const to = `127.0.0.1:${silent.addr.port}`;
     const child = new Deno.Command(`${repositoryRoot}bin/aikv-follow`, {
-      args: ["--from", `redis://geheim@127.0.0.1:${port}`, "--to", "192.0.2.1"],
+      args: ["--from", `redis://geheim@127.0.0.1:${port}`, "--to", to],
       stdout: "null",
       stderr: "null",
     }).spawn();

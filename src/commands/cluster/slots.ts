@@ -110,7 +110,8 @@ export const clusterSetslot: CommandSpec = {
     integer("timeout", { token: "TIMEOUT", since: "8.0.0", optional: true }),
   ],
   clusterRequest: readSetslot,
-  handler: changeHandler,
+  // Valkey replicates the command; it is about Valkey's cluster, and changes no keys.
+  handler: (call) => call.isReplay ? call.reply.ok() : changeHandler(call),
 };
 
 function readSlots(

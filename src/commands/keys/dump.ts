@@ -4,9 +4,9 @@ import { toText } from "../../base/byte_string.ts";
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
-import { FORM_AIKV } from "../../core/mod.ts";
+import { FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
 import type { JsonValue } from "../../json/mod.ts";
-import { OutOfMemory, TYPE_JSON } from "../../keyspace/mod.ts";
+import { OutOfMemory, TYPE_HASH, TYPE_JSON } from "../../keyspace/mod.ts";
 import {
   type CommandSpec,
   integer,
@@ -85,9 +85,17 @@ function dumpHandler(call: Call): void {
   const { x, reply } = call;
   const entry = call.lookupRead(1);
   if (entry === 0) return reply.null();
-  const length = serialize(call.services, entry);
+  const length = serialize(call.services, entry, formFor(call, entry));
   reply.bulk(x.dumpData(), length);
   x.dumpDone();
+}
+
+/** The form that the client has asked for, unless that would drop expiries of fields. */
+function formFor({ client, db, services, x }: Call, entry: number): number {
+  const form = services.replication.dumpFormOf(client);
+  const isUnfit = form === FORM_REDIS_7_0 && x.entryType(entry) === TYPE_HASH &&
+    x.fieldExpiresAny(db) !== 0;
+  return isUnfit ? FORM_AIKV : form;
 }
 
 /**

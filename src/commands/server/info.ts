@@ -5,6 +5,7 @@ import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import { type CommandSpec, string } from "../spec.ts";
 import type { InfoSection } from "./_info_text.ts";
+import { datatypeLines } from "./info_datatypes.ts";
 import { keyspaceLines } from "./info_keyspace.ts";
 import { keySizeLines } from "./info_keysizes.ts";
 import { figureLines } from "./lsm.ts";
@@ -82,6 +83,7 @@ const SECTIONS: readonly Section[] = [
   section("Cluster Info", false, clusterInfoLines, "cluster_info"),
   section("LSM", true, lsmLines),
   section("JSON", true, jsonLines),
+  section("Datatypes", false, datatypeLines),
   section("Keyspace", true, keyspaceLines),
   section("Keysizes", false, keySizeLines),
 ];
@@ -130,6 +132,7 @@ function infoText(services: Services, wanted: readonly string[]): string {
   return SECTIONS.filter((one) =>
     (one.title !== "LSM" || services.lsm !== undefined) &&
     (one.title !== "Cluster Info" || services.cluster !== undefined) &&
+    (one.title !== "Datatypes" || wanted.includes("datatypes")) &&
     (one.title !== "JSON" || services.json.count > 0) &&
     (isAll || (isDefault && one.isDefault) ||
       one.names.some((name) => wanted.includes(name)))

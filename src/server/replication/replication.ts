@@ -14,7 +14,7 @@ import type {
   SyncRequest,
 } from "../../commands/services.ts";
 import type { Config } from "../../config/mod.ts";
-import type { Core } from "../../core/mod.ts";
+import { type Core, FEATURE_STREAM_8_8 } from "../../core/mod.ts";
 import type { Effects, TimedConfirmations } from "../../effects/mod.ts";
 import type { Trace } from "../../observability/trace.ts";
 import type { Logs } from "../../observability/log.ts";
@@ -26,10 +26,12 @@ import {
   Replicas,
   ReplicationStream,
   ReplicaTraits,
+  requestedForm,
   type SnapshotRequest,
   type SnapshotTask,
 } from "../../replication/mod.ts";
 import {
+  FORMS,
   type RdbForm,
   type RdbSink,
   type ReplicationPosition,
@@ -162,6 +164,7 @@ export class Replication implements ReplicationControl {
       isSnapshotBusy: () => parts.persistence.isSnapshotBusy,
       problemOf: (request) => this.#problemOf(request),
       neededForm: () => this.#neededForm(),
+      hasNewStreams: () => this.#hasNewStreams(),
       selectedDb: () => this.follower.db,
       newMark: () => randomId(random),
       newFileName: () =>
@@ -258,6 +261,13 @@ export class Replication implements ReplicationControl {
     return { ...position, db };
   }
 
+  /** Nobody knows what streams have that are on disk only. */
+  #hasNewStreams(): boolean {
+    const { config, core } = this.#parts;
+    return config.values.storageEngine === "lsm" ||
+      core.x.featureWasUsed(FEATURE_STREAM_8_8) !== 0;
+  }
+
   /** The oldest form of Redis that has a place for all data, but for members that expire. */
   #neededForm(): RdbForm {
     const { persistence } = this.#parts;
@@ -277,7 +287,7 @@ export class Replication implements ReplicationControl {
       }
       const [kind, command, others] = unfit.kind === "set"
         ? ["sets of which members", "SPERSIST", "AiKv"]
-        : ["hashes of which fields", "HPERSIST", "Redis 7.4 or AiKv"];
+        : ["hashes of which fields", "HPERSIST", "Redis 7.4, Valkey 9 or AiKv"];
       const place = `'${toText(unfit.key)}' in database ${unfit.db}`;
       return `ERR this replica cannot hold ${kind} expire, such as ${place}. Use ${command} or DEL on them, or ${others} for the replica`;
     }
@@ -325,6 +335,10 @@ export class Replication implements ReplicationControl {
       this.#traits.set(client, traits);
     }
     return traits;
+  }
+
+  dumpFormOf(client: Client): number {
+    return FORMS[requestedForm(this.traitsOf(client)) ?? "aikv"];
   }
 
   synchronize(call: Call, request: SyncRequest): void {
