@@ -78,6 +78,8 @@ const MARKS: ReadonlyMap<string, Mark> = new Map<string, Mark>([
   [")", ")"],
 ]);
 const MARK_LENGTH_MAX = 3;
+/** Enough characters to tell `null` from a longer word; more would make `((((…` quadratic. */
+const WORD_LENGTH_MAX = "null".length + 1;
 
 const SPACE = /[ \t-\r]/;
 const DIGIT = /[0-9]/;
@@ -101,7 +103,11 @@ class Tokens {
     return this.#position;
   }
 
-  /** All tokens; undefined if there is something else. */
+  /**
+   * All tokens; undefined if there is something else.
+   *
+   * @throws {ExpressionError} as soon as there are too many
+   */
   all(): Token[] | undefined {
     const tokens: Token[] = [];
     for (;;) {
@@ -109,7 +115,7 @@ class Tokens {
       if (this.#position === this.#text.length) return tokens;
       const token = this.#next(isOperand(tokens.at(-1)));
       if (token === undefined) return undefined;
-      tokens.push(token);
+      if (tokens.push(token) > STEPS_MAX) throw tooLong();
     }
   }
 
@@ -188,7 +194,7 @@ class Tokens {
   /** `null`, or the longest operator that the characters begin with. */
   #word(): Token | undefined {
     const start = this.#position;
-    const word = this.#skip(WORD);
+    const word = this.#skip(WORD, WORD_LENGTH_MAX);
     if (word === "null") return { kind: "value", value: null };
     for (let length = MARK_LENGTH_MAX; length > 0; length--) {
       const operator = MARKS.get(word.slice(0, length));
@@ -196,6 +202,8 @@ class Tokens {
       this.#position = start + length;
       return { kind: "operator", operator };
     }
+    // The error names the place behind the whole word.
+    this.#skip(WORD);
     return undefined;
   }
 }
@@ -284,7 +292,6 @@ export function compileExpression(expression: string): readonly Step[] {
     const isEnd = position === expression.length;
     throw syntaxError(isEnd ? text : text.slice(position));
   }
-  if (all.length > STEPS_MAX) throw tooLong();
   const program = new Program();
   if (all.every((token) => program.add(token)) && program.end()) {
     return program.steps;

@@ -129,3 +129,13 @@ Deno.test("expressions have a size", () => {
   assert.throws(() => new Filter(list(250_000)), /too long/);
   assert.throws(() => new Filter(`1${" + 1".repeat(2100)}`), /too long/);
 });
+
+Deno.test("an expression nested beyond the limit is refused without being read to its end", () => {
+  for (const opening of ["(", "!", "not(", "-("]) {
+    // The last character is no token: whoever read that far would report it.
+    const expression = `${opening.repeat(200_000)}1 #`;
+    assert.throws(() => new Filter(expression), /too long/, opening);
+  }
+  assert.equal(wants(`${"(".repeat(2000)} null ${")".repeat(2000)}`), false);
+  assert.throws(() => new Filter("nullx"), /syntax error/);
+});
