@@ -128,6 +128,7 @@ function formatJson(entry: LogEntry, time: string): string {
     level: LEVEL_NAMES[entry.level],
     message: entry.message,
     subsystem: entry.subsystem,
+    time: new Date(entry.timeMs).toISOString(),
     ...entry.fields && { fields: entry.fields },
   };
   return JSON.stringify(line, replaceUnusual) + "\n";

@@ -113,6 +113,7 @@ Deno.test("JSON lines carry the fields", () => {
   assert.equal(line.level, "notice");
   assert.equal(line.subsystem, "server");
   assert.equal(line.timestamp, "03 Feb 2026 04:05:06.007");
+  assert.equal(line.time, new Date(2026, 1, 3, 4, 5, 6, 7).toISOString());
   assert.equal(line.fields.size, "5");
   assert.equal(line.fields.error.name, "TypeError");
   test.log.close();
@@ -135,7 +136,9 @@ Deno.test("lines with names are those of Valkey, with the subsystem behind", () 
     lineOf("json"),
     '{"pid":42,"role":"primary","timestamp":"03 Feb 2026 04:05:06.007",' +
       '"level":"warning","message":"say \\"hi\\"\\r\\nlevel=debug",' +
-      '"subsystem":"storage"}\n',
+      `"subsystem":"storage","time":"${
+        new Date(2026, 1, 3, 4, 5, 6, 7).toISOString()
+      }"}\n`,
   );
   test.role = "S";
   test.settings.loglevel = "debug";
