@@ -5,7 +5,11 @@ import type { AdjustableClock } from "../../base/interfaces.ts";
 /** Parts of the server that go by the wall clock. */
 export interface TimeTravelParts {
   readonly clock: AdjustableClock;
-  readonly turns: { tick(): void };
+  readonly turns: {
+    readonly nowMs: number;
+    tick(): void;
+    freeze(nowMs: number): void;
+  };
   readonly blocking: { noteTime(): void };
   readonly keyspace: {
     readonly databases: number;
@@ -25,8 +29,13 @@ export function advanceTime(parts: TimeTravelParts, durationMs: number): void {
   turns.tick();
   blocking.noteTime();
   if (keyspace.isExpiryPaused) return;
+  // A key lives through the millisecond of its deadline, and the real clock may not
+  // have moved since the key was set: deadlines of this millisecond count as passed.
+  const { nowMs } = turns;
+  turns.freeze(nowMs + 1);
   for (let db = 0; db < keyspace.databases; db++) {
     keyspace.expireDue(db, () => false);
     keyspace.expireDueFields(db, () => false);
   }
+  turns.freeze(nowMs);
 }

@@ -43,3 +43,20 @@ Deno.test("the clock goes forward only", async () => {
     /^-ERR value is not/,
   );
 });
+
+Deno.test("a time to live that is exactly the time set forward is over, and one millisecond more is not", async () => {
+  const client = (await TestServer.start(SETTINGS)).connect();
+  for (const [name, ttlMs] of [["due", HOUR_MS], ["later", HOUR_MS + 1]]) {
+    await client.send(
+      `SET ${name} 1 PX ${ttlMs}`,
+      `HSETEX hash PX ${ttlMs} FIELDS 1 ${name} 1`,
+      `SADD set ${name}`,
+      `SPEXPIRE set ${ttlMs} MEMBERS 1 ${name}`,
+    );
+  }
+  await client.send(`DEBUG ADVANCE-CLOCK ${HOUR_MS}`);
+  assert.equal(await client.send("GET due"), "$-1\r\n");
+  assert.equal(await client.send("PTTL later"), ":1\r\n");
+  assert.equal(await client.send("HKEYS hash"), "*1\r\n$5\r\nlater\r\n");
+  assert.equal(await client.send("SMEMBERS set"), "*1\r\n$5\r\nlater\r\n");
+});
