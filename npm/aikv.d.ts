@@ -36,8 +36,9 @@ export interface AiKv {
   /** `redis://127.0.0.1:PORT`, with the password if `requirepass` is set. */
   readonly url: string;
   /**
-   * Removes all keys, scripts and functions. Clients stay connected, and the
-   * configuration as it is.
+   * Removes all keys and functions. Clients stay connected, and the configuration
+   * as it is. Cached scripts stay too, as after `FLUSHALL`: clients such as BullMQ
+   * load theirs once per connection.
    */
   clear(): Promise<void>;
   /**

@@ -152,7 +152,6 @@ class StartedServer implements AiKv {
 
   async clear(): Promise<void> {
     await this.#call("FLUSHALL", "SYNC");
-    await this.#call("SCRIPT", "FLUSH", "SYNC");
     await this.#call("FUNCTION", "FLUSH", "SYNC");
   }
 

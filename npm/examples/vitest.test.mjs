@@ -1,6 +1,6 @@
 // vitest run: the same with ioredis, and a queue of BullMQ's.
 import { start } from "aikv";
-import { Queue, Worker } from "bullmq";
+import { FlowProducer, Queue, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 
@@ -44,4 +44,20 @@ test("a queue works off its jobs", async () => {
   await queue.add("welcome", { to: "ada@example.org" });
   expect(await done).toBe("ada@example.org");
   await queue.close();
+});
+
+test("a producer of flows goes on after the server is cleared", async () => {
+  const flows = new FlowProducer({
+    connection: { host: server.host, port: server.port },
+  });
+  const flow = {
+    name: "order",
+    queueName: "orders",
+    children: [{ name: "pay", queueName: "payments" }],
+  };
+  await flows.add(flow);
+  await server.clear();
+  const { job } = await flows.add(flow);
+  expect(await redis.exists(`bull:orders:${job.id}`)).toBe(1);
+  await flows.close();
 });

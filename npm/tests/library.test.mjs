@@ -40,6 +40,36 @@ for (const runAs of ["thread", "process"]) {
   });
 }
 
+test("a key is gone after exactly its time to live, every time", async () => {
+  const redis = await start();
+  const socket = connect(redis.port, "127.0.0.1");
+  const send = (command) => {
+    socket.write(`${command}\r\n`);
+    return new Promise((resolve) => socket.once("data", resolve));
+  };
+  for (let round = 0; round < 200; round++) {
+    await send("SET session Ada EX 3600");
+    await redis.advance(3_600_000);
+    assert.equal(String(await send("GET session")), "$-1\r\n");
+  }
+  socket.destroy();
+  await redis.stop();
+});
+
+test("clearing keeps cached scripts, and removes functions", async () => {
+  const redis = await start();
+  const [, sha] = (await ask(redis.port, "SCRIPT LOAD 'return 7'")).split(
+    "\r\n",
+  );
+  const library =
+    "#!lua name=lib\\nredis.register_function('f', function() return 1 end)";
+  assert.match(await ask(redis.port, `FUNCTION LOAD "${library}"`), /\nlib/);
+  await redis.clear();
+  assert.equal(await ask(redis.port, `EVALSHA ${sha} 0`), ":7\r\n");
+  assert.equal(await ask(redis.port, "FUNCTION LIST"), "*0\r\n");
+  await redis.stop();
+});
+
 test("ten side by side have nothing in common", async () => {
   const servers = await Promise.all(Array.from({ length: 10 }, () => start()));
   await Promise.all(servers.map(({ port }) => ask(port, `SET port ${port}`)));

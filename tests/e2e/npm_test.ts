@@ -161,7 +161,7 @@ Deno.test({
             "npx",
             ...["vitest", "run", "tests/vitest.test.mjs"],
           );
-          assert.match(text, /Tests {2}2 passed/);
+          assert.match(text, /Tests {2}3 passed/);
         },
       );
     } finally {
