@@ -208,10 +208,16 @@ export const SET_BELOW_DELETED: i32 = -3;
  * XSETID: the ID register becomes the last ID, START the greatest deleted one
  * (unless 0-0), and `entriesAdded` (unless -1) the number of entries ever added.
  */
-export function streamSetId(stream: u32, entriesAdded: i64): i32 {
+export function streamSetId(
+  stream: u32,
+  entriesAdded: i64,
+  mayBeBelowDeleted: bool,
+): i32 {
   const ms = load<u64>(ID);
   const seq = load<u64>(ID, 8);
-  if (idCompare(stream + STREAM_DELETED, ms, seq) > 0) return SET_BELOW_DELETED;
+  if (!mayBeBelowDeleted && idCompare(stream + STREAM_DELETED, ms, seq) > 0) {
+    return SET_BELOW_DELETED;
+  }
   if (lengthOf(stream) != 0) {
     if (cursorLast(stream)) {
       if (ms < entryMs || ms == entryMs && seq < entrySeq) return SET_BELOW_TOP;

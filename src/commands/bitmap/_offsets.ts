@@ -3,6 +3,7 @@
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { type ArgumentSpec, oneOf, token } from "../spec.ts";
+import { stringBytesMax } from "../string/_values.ts";
 
 const BAD_OFFSET = "ERR bit offset is not an integer or out of range";
 
@@ -40,7 +41,7 @@ export function readBitOffset(
     }
   }
   const byte = Math.floor(offset / 8);
-  if (offset < 0 || byte >= call.services.config.values.protoMaxBulkLen) {
+  if (offset < 0 || byte >= stringBytesMax(call)) {
     call.reply.error(BAD_OFFSET);
     return undefined;
   }

@@ -112,7 +112,8 @@ function linsertHandler(call: Call): void {
 
 function lremHandler(call: Call): void {
   const { keyspace, reply, x } = call;
-  const count = call.needNegatable(2);
+  // Redis 7.0 and AiKv's first release take the least integer, too.
+  const count = call.isReplay ? call.needInteger(2) : call.needNegatable(2);
   if (count === undefined) return;
   const entry = call.lookupWriteOf(1, TYPE_LIST);
   if (entry === WRONG) return;

@@ -97,7 +97,8 @@ function readSetIdOptions(
       }
     } else if (hasMore && call.argIs(index, "maxdeletedid")) {
       if (!readId(call, index + 1, START)) return undefined;
-      if (call.x.streamIdIsBelowStart() !== 0) {
+      // A rewritten log has this for a stream that was set back: see the handler.
+      if (call.x.streamIdIsBelowStart() !== 0 && !call.isReplay) {
         call.reply.error(
           "ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id",
         );
@@ -125,6 +126,8 @@ function xsetidHandler(call: Call): void {
   const result = x.streamSetId(
     x.valuePtr(entry),
     options.entriesAdded ?? -1n,
+    // Redis 7.0 and AiKv's first release let a stream be set back behind a deletion.
+    call.isReplay ? 1 : 0,
   );
   if (result === STREAM_SET_BELOW_TOP) {
     call.reply.error(

@@ -105,9 +105,19 @@ export function notifySet(call: Call, index: number, old: number): void {
   call.notify("string", "set", index);
 }
 
+/** Longest string that the core makes. */
+const STRING_BYTES_MAX = 0xffe00000;
+
+/** Longest string that a command may make. A log or a master may have had a higher limit. */
+export function stringBytesMax(call: Call): number {
+  return call.isReplay
+    ? STRING_BYTES_MAX
+    : call.services.config.values.protoMaxBulkLen;
+}
+
 /** Whether a string may not be as long as this; if so, replies the error. */
 export function isTooLong(call: Call, bytes: number | bigint): boolean {
-  if (bytes <= call.services.config.values.protoMaxBulkLen) return false;
+  if (bytes <= stringBytesMax(call)) return false;
   call.reply.error(errors.STRING_TOO_LONG);
   return true;
 }

@@ -207,7 +207,8 @@ export class Scripting implements ScriptControl {
       this.libraries,
       code,
       isReplacing,
-      LIBRARY_LOAD_MS_MAX,
+      // It has loaded in time before, perhaps on a faster machine.
+      this.#parts.dispatcher.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
     );
   }
 
