@@ -52,6 +52,7 @@ export {
   CommandFile,
   loadAof,
   Manifest,
+  Provenance,
   sizeToLoad,
 } from "./aof/mod.ts";
 export type {
@@ -67,4 +68,5 @@ export type {
   Repair,
   RewriteStart,
   RunStop,
+  UnsignedLog,
 } from "./aof/mod.ts";

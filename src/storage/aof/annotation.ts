@@ -9,11 +9,13 @@
  *   #AT:OFFSET:DB:ID        AiKv's: the data up to here are those of replication
  *                           history ID up to OFFSET, and its stream has selected
  *                           database DB; without an ID, the last one in the file
+ *   #AIKV:VERSION:SEMANTICS AiKv's: the release that wrote what follows
  *
  * A checksum follows what it guards, so that an append-only file cut off
  * anywhere, or written on by a Redis, stays right.
  */
 
+import { SIGNATURE } from "../../base/semantics.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 
 /** Longest annotation, as Redis has it. */
@@ -67,4 +69,29 @@ export function parsePositionLine(
   return id === undefined
     ? undefined
     : { id, offset: Number(offset), db: Number(db) };
+}
+
+const SIGNATURE_PREFIX = "#AIKV:";
+
+/** The line that names this release, with its end. */
+export const SIGNATURE_LINE = `${SIGNATURE_PREFIX}${SIGNATURE}\r\n`;
+
+/** The release that wrote a log: see src/base/semantics.ts. */
+export interface Signature {
+  readonly version: string;
+  readonly semantics: number;
+}
+
+/** Reads `VERSION:SEMANTICS`; later releases may add fields behind another colon. */
+export function parseSignature(text: string): Signature | undefined {
+  const match = /^([\w.+-]{1,64}):(\d{1,9})(?::|\r?\n?$)/.exec(text);
+  if (match === null) return undefined;
+  return { version: match[1], semantics: Number(match[2]) };
+}
+
+/** Reads a signature line; undefined for any other annotation. */
+export function parseSignatureLine(line: string): Signature | undefined {
+  return line.startsWith(SIGNATURE_PREFIX)
+    ? parseSignature(line.slice(SIGNATURE_PREFIX.length))
+    : undefined;
 }

@@ -219,7 +219,7 @@ export class Aof {
     let { manifest } = directory;
     if (manifest.isEmpty && this.#parts.hasBase) {
       manifest = this.#firstBase(manifest);
-    }
+    } else this.writer.mustSign = true;
     const isNew = manifest.incr.length === 0;
     if (isNew) manifest = manifest.withIncr(directory.prefix);
     const { name } = manifest.incr.at(-1)!;
@@ -491,6 +491,8 @@ export class Aof {
     }
     log.notice(`Creating AOF incr file ${name} on background rewrite`);
     this.writer.switchTo(file);
+    // No base will carry the signature, and the file will be the log's first.
+    if (!this.#parts.hasBase) this.writer.mustSign = true;
     effects.subscribe(this.writer);
   }
 

@@ -12,7 +12,7 @@ import { blessedKeys } from "../blessed.ts";
 import type { SnapshotFile } from "../rdb/save.ts";
 import { CopyBuffer } from "../copy_buffer.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { checksumLine, timestampLine } from "./annotation.ts";
+import { checksumLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
 
 /** Written bytes after which the disk is told to begin. */
 const SYNC_BYTES = 4 * 1024 * 1024;
@@ -73,6 +73,7 @@ export class CommandFile implements SnapshotFile {
     if (stampSeconds !== undefined) {
       this.#write(toBytes(timestampLine(stampSeconds)));
     }
+    this.#write(toBytes(SIGNATURE_LINE));
     for (const code of libraries) {
       for (const bytes of libraryCommand(code)) this.#write(bytes);
     }
@@ -129,7 +130,6 @@ export class CommandFile implements SnapshotFile {
 
   writeEnd(): void {
     if (this.#blessed!.length > 0) this.#write(this.#blessed!);
-    if (this.#bytes === 0) return;
     const crc = this.#crc;
     this.#file.write(toBytes(checksumLine({ crc, bytes: this.#bytes })));
   }

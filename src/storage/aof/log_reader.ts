@@ -92,6 +92,8 @@ const HASH = 0x23;
 
 /** See the top of the file. Owner of a block of the core's memory until `close`. */
 export class LogReader {
+  /** Is given each annotation, after the commands before it have run. */
+  onAnnotation: (line: string) => void = () => {};
   readonly #core: Core;
   readonly #file: ReadableFile;
   readonly #runner: LogRunner;
@@ -280,6 +282,7 @@ export class LogReader {
     }
     const line = fromBytes(bytes.subarray(0, length));
     this.#notePosition(line);
+    this.onAnnotation(line);
     const checksum = parseChecksumLine(line);
     if (checksum === undefined) {
       this.#take(length);

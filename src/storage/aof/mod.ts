@@ -18,3 +18,4 @@ export type { LoadParts, LoadResult } from "./load.ts";
 export type { LogRunner, RunStop } from "./log_reader.ts";
 export type { AofLog } from "./directory.ts";
 export { Manifest } from "./manifest.ts";
+export { Provenance, type UnsignedLog } from "./provenance.ts";

@@ -17,7 +17,7 @@ import {
   type Sink,
 } from "../../effects/mod.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
-import { positionLine, timestampLine } from "./annotation.ts";
+import { positionLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
 
@@ -72,6 +72,8 @@ export class AofWriter implements Sink {
   delayedSyncs = 0;
   /** DEBUG AOF-FLUSH-SLEEP: what to wait before each write. */
   pauseBeforeWrite: (() => void) | undefined = undefined;
+  /** The log so far may be another release's: the next effects follow a signature. */
+  mustSign = false;
   readonly #parts: WriterParts;
   readonly #feed: Feed;
   #file: IncrFile | undefined = undefined;
@@ -127,6 +129,7 @@ export class AofWriter implements Sink {
 
   append(batch: EffectBatch): void {
     if (this.#parts.settings.aofTimestampEnabled) this.#stamp();
+    if (this.mustSign) this.mustSign = !this.#feed.write(SIGNATURE_LINE);
     if (!batch.addTo(this.#feed, this.audience)) this.missed();
     this.#offset = batch.offset;
     this.scheduleCommit();

@@ -1,0 +1,31 @@
+/**
+ * The signature of the release that writes a log. A log holds commands, so it
+ * replays to the same data only while they mean the same. AiKv's version does not
+ * tell that; the number of its command semantics does:
+ *
+ * 1. The first release, which reports `redis_version:7.4.0`.
+ * 2. Regular expressions of JSON paths are Rust's rather than JavaScript's, and
+ *    `XGROUP … ENTRIESREAD` is capped at the number of entries added.
+ */
+
+import { AIKV_VERSION } from "./version.ts";
+
+/**
+ * To be raised whenever a command that was valid in a log gets another effect. Its
+ * handler then keeps the old effect for logs with a lower number.
+ */
+export const SEMANTICS = 2;
+
+/** `VERSION:SEMANTICS` */
+export const SIGNATURE = `${AIKV_VERSION}:${SEMANTICS}`;
+
+/** The field of an RDB header that holds the signature, in the base of a log. */
+export const SIGNATURE_AUX = "aikv-signature";
+
+/** The choice between the first release's meaning of a command and the present one. */
+export interface Ambiguity {
+  /** Whether the first release's applies. */
+  readonly isFirstRelease: boolean;
+  /** Reports that the choice matters to this command. */
+  report(cause: string): void;
+}
