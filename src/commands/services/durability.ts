@@ -5,6 +5,7 @@ import type {
   LsmStatistics,
   RewriteStart,
   StoredKeys,
+  UnsignedLog,
 } from "../../storage/mod.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
@@ -77,6 +78,8 @@ export interface Persistence {
 export interface AofControl {
   readonly figures: AofFigures;
   readonly isRewriting: boolean;
+  /** Present while commands are loaded of which the release is not known. */
+  readonly unsignedLog: UnsignedLog | undefined;
   /** Whether the disk has everything up to a position in the stream of effects. */
   hasSynced(position: number): boolean;
   /** Why data must not be changed now, as an error text. */

@@ -27,10 +27,12 @@ import {
   type LoadResult,
   type LogRunner,
   Manifest,
+  Provenance,
   type ReplicationPosition,
   type RewriteStart,
   sizeToLoad,
   StoreUnreadable,
+  type UnsignedLog,
 } from "../../storage/mod.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
@@ -113,6 +115,8 @@ export class AppendOnly implements AofControl {
   /** `resume` has failed: the cron tries again. */
   #mustResume = false;
   #resumedMs = 0;
+  /** Present while a log is being loaded. */
+  #provenance: Provenance | undefined = undefined;
 
   constructor(parts: AppendOnlyParts) {
     this.#parts = parts;
@@ -231,6 +235,10 @@ export class AppendOnly implements AofControl {
 
   get isRewriting(): boolean {
     return this.#aof.isRewriting;
+  }
+
+  get unsignedLog(): UnsignedLog | undefined {
+    return this.#provenance?.unsigned;
   }
 
   get problem(): string | undefined {
@@ -453,6 +461,8 @@ export class AppendOnly implements AofControl {
       }
       return step.value;
     } finally {
+      this.#provenance?.end();
+      this.#provenance = undefined;
       this.#parts.effects.suspend(false);
       persistence.noteLoaded();
       this.#parts.updateLane();
@@ -461,6 +471,7 @@ export class AppendOnly implements AofControl {
 
   #load(directory: AofDirectory): Generator<number, LoadResult> {
     const { core, config, clock, logRunner, persistence } = this.#parts;
+    const provenance = this.#provenance = new Provenance(this.#log);
     return loadAof({
       core,
       clock,
@@ -468,8 +479,15 @@ export class AppendOnly implements AofControl {
       directory,
       runner: logRunner,
       mayTruncate: config.values.aofLoadTruncated,
-      loadRdb: (path) => persistence.loadBase(path),
-      flushAll: () => this.#flushAll(),
+      loadRdb: (path) => {
+        provenance.readBase(directory.files, path);
+        return persistence.loadBase(path);
+      },
+      flushAll: () => {
+        provenance.restart();
+        this.#flushAll();
+      },
+      onAnnotation: (line) => provenance.readAnnotation(line),
     });
   }
 

@@ -36,6 +36,8 @@ export interface LoadParts {
   loadRdb(path: string): Generator<number, number>;
   /** Drops all data. */
   flushAll(): void;
+  /** Is given each annotation, after the commands before it have run. */
+  onAnnotation(line: string): void;
 }
 
 /** Result of loading a log. */
@@ -150,6 +152,7 @@ class Loader {
     const file = this.#open(name);
     file.seek(offset);
     const reader = new LogReader(core, file, runner, offset);
+    reader.onAnnotation = this.#parts.onAnnotation;
     runner.begin();
     try {
       const end = yield* this.#readAll(name, reader);

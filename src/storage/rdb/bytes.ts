@@ -7,6 +7,7 @@ import {
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
 } from "../../core/mod.ts";
+import { SIGNATURE, SIGNATURE_AUX } from "../../base/semantics.ts";
 import { REDIS_VERSION } from "../../base/version.ts";
 import type { RdbForm } from "../snapshot.ts";
 
@@ -111,6 +112,7 @@ export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
       .aux("repl-offset", replication.offset);
   }
   bytes.aux("aof-base", header.isAofBase ? 1 : 0);
+  if (header.isAofBase) bytes.aux(SIGNATURE_AUX, SIGNATURE);
   for (const library of header.libraries) {
     bytes.add(OPCODE_FUNCTION_2).string(library);
   }
