@@ -90,25 +90,20 @@ export function streamGroupCreate(
     argLength(nameArgument),
     load<u64>(ID),
     load<u64>(ID, 8),
-    readAtMost(stream, entriesRead),
+    entriesRead,
   );
   if (group != 0) dirtyAdd(1);
   return group;
 }
 
 /** No more entries can have been read than there ever were. */
-function readAtMost(stream: u32, entriesRead: i64): i64 {
+export function streamReadAtMost(stream: u32, entriesRead: i64): i64 {
   return min<i64>(entriesRead, load<i64>(stream, STREAM_ADDED));
 }
 
 /** The group has read up to the ID register; false when out of memory. */
-export function streamGroupSetId(
-  stream: u32,
-  group: u32,
-  entriesRead: i64,
-): bool {
-  const read = readAtMost(stream, entriesRead);
-  if (!groupAdvance(group, load<u64>(ID), load<u64>(ID, 8), read)) {
+export function streamGroupSetId(group: u32, entriesRead: i64): bool {
+  if (!groupAdvance(group, load<u64>(ID), load<u64>(ID, 8), entriesRead)) {
     return false;
   }
   dirtyAdd(1);

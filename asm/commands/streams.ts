@@ -59,6 +59,7 @@ export {
   streamGroupVisit,
   streamGroupRemove,
   streamGroupSetId,
+  streamReadAtMost,
 } from "./stream_groups";
 export {
   streamAutoClaim,

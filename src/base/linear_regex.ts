@@ -32,8 +32,8 @@ export class LinearRegex {
   }
 
   /** Whether a part of the text matches; undefined if it would take too long to tell. */
-  test(text: string): boolean | undefined {
+  test(text: string, workMax = WORK_MAX): boolean | undefined {
     const work = this.size * text.length;
-    return work > WORK_MAX ? undefined : this.#expression.test(text);
+    return work > workMax ? undefined : this.#expression.test(text);
   }
 }

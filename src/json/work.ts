@@ -5,6 +5,7 @@
  * So both are counted as they are spent, and an error ends the command.
  */
 
+import type { Ambiguity } from "../base/semantics.ts";
 import {
   PATH_LEVELS_MAX,
   PATH_STEPS_MAX,
@@ -18,6 +19,10 @@ const BYTES_A_STEP = 2;
 
 /** See the top of the file. */
 export class JsonWork {
+  /** The command comes from a log or a master. */
+  isReplay = false;
+  /** Present if that log does not name its release; set after `begin`. */
+  ambiguity: Ambiguity | undefined = undefined;
   readonly #nowMs: () => number;
   #stepsLeft = PATH_STEPS_MAX;
   #bytesLeft: number;
@@ -44,9 +49,11 @@ export class JsonWork {
     bytesMax: number,
     stepsMax: number = PATH_STEPS_MAX,
   ): void {
+    this.isReplay = isReplay;
+    this.ambiguity = undefined;
     this.#stepsLeft = isReplay ? Infinity : stepsMax;
     this.#bytesLeft = bytesMax;
-    this.#placesLeft = PLACES_MAX;
+    this.#placesLeft = isReplay ? Infinity : PLACES_MAX;
     this.#levelsLeft = PATH_LEVELS_MAX;
     this.#number++;
   }

@@ -8,6 +8,7 @@ import {
 } from "../../json/mod.ts";
 import { fromText } from "../../base/byte_string.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import { ambiguityOf } from "../ambiguity.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import type { Handler } from "../spec.ts";
@@ -48,6 +49,7 @@ export function replying(handler: Handler): Handler {
   return (call) => {
     const { x, services: { json } } = call;
     json.begin(call.isReplay);
+    if (call.isReplay) json.work.ambiguity = ambiguityOf(call, 1);
     const output = x.outputSelected();
     const mark = output !== 0 ? x.outputLength(output) : 0;
     try {

@@ -2,6 +2,7 @@
 
 import { STREAM_READ_UNKNOWN } from "../../core/mod.ts";
 import { TYPE_STREAM } from "../../keyspace/mod.ts";
+import { ambiguityOf } from "../ambiguity.ts";
 import { type Call, WRONG } from "../call.ts";
 import { replyHelp, replyUnknownSubcommand } from "../help.ts";
 import {
@@ -212,6 +213,19 @@ function needGroup(call: Call, entry: number): number {
   return group;
 }
 
+/** ENTRIESREAD, capped at the entries added; the first release took it as it came. */
+function entriesReadOf(
+  call: Call,
+  stream: number,
+  { entriesRead }: GroupOptions,
+): bigint {
+  const capped = call.x.streamReadAtMost(stream, entriesRead);
+  if (capped === entriesRead) return capped;
+  const ambiguity = ambiguityOf(call, KEY);
+  ambiguity?.report("ENTRIESREAD is above the number of entries added");
+  return ambiguity?.isFirstRelease ? entriesRead : capped;
+}
+
 function xgroupCreateHandler(call: Call): void {
   const { x, keyspace } = call;
   const options = readOptions(call, true);
@@ -236,7 +250,7 @@ function xgroupCreateHandler(call: Call): void {
       x.streamCreate(call.db, x.argPtr(KEY), x.argLength(KEY)),
     );
   }
-  const { entriesRead } = options;
+  const entriesRead = entriesReadOf(call, x.valuePtr(entry), options);
   const group = x.streamGroupCreate(x.valuePtr(entry), GROUP, entriesRead);
   if (group === 0 && isNew) x.dropEntry(call.db, entry);
   keyspace.need(group);
@@ -263,7 +277,8 @@ function xgroupSetidHandler(call: Call): void {
     call.reply.error(INVALID_ID);
     return;
   }
-  call.keyspace.need(x.streamGroupSetId(stream, group, options.entriesRead));
+  const entriesRead = entriesReadOf(call, stream, options);
+  call.keyspace.need(x.streamGroupSetId(group, entriesRead));
   call.reply.ok();
   call.notify("stream", "xgroup-setid", KEY);
 }

@@ -17,7 +17,8 @@ import {
   type JsonTest,
   valueAlong,
 } from "./nodes.ts";
-import { isMatch, type RegexKind } from "./regex.ts";
+import { isMatch } from "./regex.ts";
+import type { RegexKind } from "./regex_syntax.ts";
 import { REGEX_FUNCTION } from "./rewrite.ts";
 import { CHARACTERS_A_STEP } from "../limits.ts";
 

@@ -4,13 +4,8 @@ import { LinearRegex } from "../../base/linear_regex.ts";
 import { REGEX_LENGTH_MAX } from "../limits.ts";
 import { JsonLimitError } from "../problems.ts";
 import type { JsonWork } from "../work.ts";
-import { fromIRegexp, fromRust } from "./regex_syntax.ts";
-
-/**
- * `=~` looks for a part that matches, in Rust's syntax, as do the functions
- * `search`, and `match` for the whole text, in that of RFC 9485.
- */
-export type RegexKind = "contains" | "match" | "search";
+import { firstRegex, mayMatchDifferently } from "./first_regex.ts";
+import { fromIRegexp, fromRust, type RegexKind } from "./regex_syntax.ts";
 
 const CACHE_MAX = 64;
 /** By kind and pattern; null for those that are not valid. */
@@ -27,6 +22,7 @@ export function isMatch(
   pattern: string,
   work: JsonWork,
 ): boolean {
+  if (work.isReplay) return isMatchInReplay(kind, text, pattern, work);
   if (pattern.length > REGEX_LENGTH_MAX) {
     throw new JsonLimitError("ERR regular expression too long");
   }
@@ -37,6 +33,31 @@ export function isMatch(
     if (matches !== undefined) return matches;
     throw new JsonLimitError("ERR text too long for the regular expression");
   });
+}
+
+/** The command has run before, perhaps elsewhere: no limit applies. */
+function isMatchInReplay(
+  kind: RegexKind,
+  text: string,
+  pattern: string,
+  { ambiguity }: JsonWork,
+): boolean {
+  const expression = compiled(kind, pattern);
+  const matches = expression?.test(text, Infinity) ?? false;
+  if (ambiguity === undefined) return matches;
+  const first = firstRegex(kind, pattern);
+  const isSame = first === null || expression === null
+    ? first === null && !matches
+    : !mayMatchDifferently(kind, pattern, text);
+  if (isSame) return matches;
+  // Only a pattern that JavaScript's engine has run before is known to end in it.
+  const result = ambiguity.isFirstRelease
+    ? first?.test(text) ?? false
+    : matches;
+  if (!ambiguity.isFirstRelease || result !== matches) {
+    ambiguity.report("regular expressions in paths have changed");
+  }
+  return result;
 }
 
 function compiled(kind: RegexKind, pattern: string): LinearRegex | null {

@@ -1,5 +1,11 @@
 /** Regular expressions as paths have them, in the syntax of RE2. */
 
+/**
+ * `=~` looks for a part that matches, in Rust's syntax, as do the functions
+ * `search`, and `match` for the whole text, in that of RFC 9485.
+ */
+export type RegexKind = "contains" | "match" | "search";
+
 // ------------------------------------------------- Rust's library `regex`
 
 /** A class in brackets, or an escape. */
