@@ -1,10 +1,14 @@
 /** Subscriptions of a client. */
 
+import { RETAINED_NAME_BYTES } from "../base/limits.ts";
+
 /** The three name spaces one may subscribe in. */
 export type SubscriptionKind = "channels" | "patterns" | "shardChannels";
 
-/** Bytes that a subscription costs besides its name, about. */
-const SUBSCRIPTION_BYTES = 128;
+/** Memory of a subscription, about. A pattern has a second copy, in the core. */
+function bytesOf(kind: SubscriptionKind, name: string): number {
+  return (kind === "patterns" ? 2 : 1) * name.length + RETAINED_NAME_BYTES;
+}
 
 /** Everything a client is subscribed to. Names are byte strings. */
 export class Subscriptions {
@@ -30,14 +34,14 @@ export class Subscriptions {
   add(kind: SubscriptionKind, name: string): boolean {
     if (this[kind].has(name)) return false;
     this[kind].add(name);
-    this.bytes += name.length + SUBSCRIPTION_BYTES;
+    this.bytes += bytesOf(kind, name);
     return true;
   }
 
   /** False if it was not there. */
   delete(kind: SubscriptionKind, name: string): boolean {
     if (!this[kind].delete(name)) return false;
-    this.bytes -= name.length + SUBSCRIPTION_BYTES;
+    this.bytes -= bytesOf(kind, name);
     return true;
   }
 }

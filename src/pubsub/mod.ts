@@ -57,13 +57,22 @@ export class PubSub {
   readonly #shardChannels = new Map<string, Set<Subscriber>>();
   readonly #patterns = new Map<string, Pattern>();
   readonly #onChange: () => void;
+  readonly #retain: (bytes: number) => void;
   /** Text on its way into the core. */
   #text = 0;
   #textBytes = 0;
   #clients = 0;
 
-  /** `onChange` is told when there begin or cease to be subscribers. */
-  constructor(core: Core, onChange: () => void = () => {}) {
+  /**
+   * @param onChange is told when there begin or cease to be subscribers
+   * @param retain counts the memory of subscriptions; negative when they end
+   */
+  constructor(
+    core: Core,
+    onChange: () => void,
+    retain: (bytes: number) => void,
+  ) {
+    this.#retain = retain;
     this.#core = core;
     this.#onChange = onChange;
     this.#envelope = new Envelope(core);
@@ -118,7 +127,9 @@ export class PubSub {
     this.#subscribersOf(kind, name).add(client);
     const isFirst = client.subscriptions === undefined;
     const subscriptions = client.subscriptions ??= new Subscriptions();
+    const { bytes } = subscriptions;
     subscriptions.add(kind, name);
+    this.#retain(subscriptions.bytes - bytes);
     if (isFirst && ++this.#clients === 1) this.#onChange();
     return subscriptions.count(kind);
   }
@@ -154,7 +165,9 @@ export class PubSub {
   ): number {
     const { subscriptions } = client;
     if (subscriptions === undefined) return 0;
+    const { bytes } = subscriptions;
     if (subscriptions.delete(kind, name)) this.#leave(client, kind, name);
+    this.#retain(subscriptions.bytes - bytes);
     const count = subscriptions.count(kind);
     if (subscriptions.isEmpty) this.#forget(client);
     return count;
@@ -167,6 +180,7 @@ export class PubSub {
     for (const kind of ["channels", "patterns", "shardChannels"] as const) {
       for (const name of subscriptions[kind]) this.#leave(client, kind, name);
     }
+    this.#retain(-subscriptions.bytes);
     this.#forget(client);
   }
 

@@ -10,6 +10,7 @@
  */
 
 import {
+  RETAINED_NAME_BYTES,
   TRACKING_EVICTED_MAX,
   TRACKING_STALE_IDS_MAX,
 } from "../../base/limits.ts";
@@ -31,6 +32,9 @@ const MOVABLE_KEYS = FLAG_BITS.movablekeys;
 /** Keys that are looked at in a row when some have gone to another node. */
 const LEFT_AT_ONCE = 1000;
 
+/** Bytes of a client's id among the readers of a key, about. */
+const READER_BYTES = 16;
+
 const CHANNEL = "__redis__:invalidate";
 
 /** Clients that hear of keys with a prefix. */
@@ -49,6 +53,13 @@ export interface TrackingParts {
   readonly onChange: () => void;
   /** `tracking-table-max-keys` */
   readonly keysMax: () => number;
+  /** Counts memory that is kept for clients; the table may take half of its limit. */
+  readonly retained: { add(bytes: number): void; readonly bytesMax: number };
+}
+
+/** Memory of a key in the table, or of a prefix. */
+function bytesOf(name: string): number {
+  return name.length + RETAINED_NAME_BYTES;
 }
 
 function bulk(text: string): string {
@@ -76,6 +87,7 @@ export class Tracking implements TrackingControl, TouchedListener {
   readonly #table = new Map<string, Set<number>>();
   readonly #audiences = new Map<string, Audience>();
   #itemCount = 0;
+  #tableBytes = 0;
   /** Keys that the current client is told of after its reply; null: all keys. */
   #pending: (string | null)[] = [];
   #isBroadcastDue = false;
@@ -119,6 +131,7 @@ export class Tracking implements TrackingControl, TouchedListener {
     const all = new Set(old?.prefixes);
     if (options.isBroadcast) {
       for (const prefix of prefixes.length === 0 ? [""] : prefixes) {
+        if (!all.has(prefix)) this.#countPrefix(client, bytesOf(prefix));
         all.add(prefix);
         this.#audienceOf(prefix).clients.add(client);
       }
@@ -141,6 +154,7 @@ export class Tracking implements TrackingControl, TouchedListener {
     if (tracking === undefined) return;
     for (const prefix of tracking.prefixes) {
       const audience = this.#audiences.get(prefix);
+      this.#countPrefix(client, -bytesOf(prefix));
       audience?.clients.delete(client);
       if (audience?.clients.size === 0) this.#audiences.delete(prefix);
     }
@@ -168,7 +182,19 @@ export class Tracking implements TrackingControl, TouchedListener {
 
   #clear(): void {
     this.#table.clear();
+    this.#countTable(-this.#tableBytes);
     this.#itemCount = 0;
+    for (const client of this.#known) client.trackedBytes = 0;
+  }
+
+  #countPrefix(client: Client, bytes: number): void {
+    client.retainedBytes += bytes;
+    this.#parts.retained.add(bytes);
+  }
+
+  #countTable(bytes: number): void {
+    this.#tableBytes += bytes;
+    this.#parts.retained.add(bytes);
   }
 
   // --------------------------------------------------------------- commands
@@ -244,14 +270,21 @@ export class Tracking implements TrackingControl, TouchedListener {
   #note(client: Client, index: number): void {
     const { core } = this.#parts;
     const key = core.text(core.x.argPtr(index), core.x.argLength(index));
+    // One command or script has read more than `limitTable` could give up in time.
+    if (this.#tableBytes > this.#parts.retained.bytesMax) {
+      this.#tellOfEverything();
+    }
     let ids = this.#table.get(key);
     if (ids === undefined) {
       ids = new Set();
       this.#table.set(key, ids);
+      this.#countTable(bytesOf(key));
     }
     if (ids.has(client.id)) return;
     ids.add(client.id);
     this.#itemCount++;
+    this.#countTable(READER_BYTES);
+    client.trackedBytes += bytesOf(key);
     if (ids.size > this.#known.size * 2 + TRACKING_STALE_IDS_MAX) {
       this.#dropStale(ids);
     }
@@ -263,6 +296,7 @@ export class Tracking implements TrackingControl, TouchedListener {
       if (this.#parts.clientOf(id) !== undefined) continue;
       ids.delete(id);
       this.#itemCount--;
+      this.#countTable(-READER_BYTES);
     }
   }
 
@@ -325,8 +359,10 @@ export class Tracking implements TrackingControl, TouchedListener {
     if (ids === undefined) return;
     this.#table.delete(key);
     this.#itemCount -= ids.size;
+    this.#countTable(-bytesOf(key) - ids.size * READER_BYTES);
     for (const id of ids) {
       const client = this.#parts.clientOf(id);
+      if (client !== undefined) client.trackedBytes -= bytesOf(key);
       const tracking = client?.tracking;
       if (client === undefined || tracking === undefined) continue;
       if (tracking.isBroadcast) continue;
@@ -339,13 +375,12 @@ export class Tracking implements TrackingControl, TouchedListener {
   }
 
   /**
-   * Gives up keys while there are more than `tracking-table-max-keys`: as their
-   * changes will not be noticed, clients are told at once. The more often it is
-   * too many, the more are given up.
+   * Gives up keys while there are more than `tracking-table-max-keys`, or they take
+   * too much memory: as their changes will not be noticed, clients are told at once.
+   * The more often it is too many, the more are given up.
    */
   limitTable(): void {
-    const keysMax = this.#parts.keysMax();
-    if (keysMax === 0 || this.#table.size <= keysMax) {
+    if (!this.#isOverfull) {
       this.#overfull = 0;
       return;
     }
@@ -353,9 +388,15 @@ export class Tracking implements TrackingControl, TouchedListener {
     for (const key of this.#table.keys()) {
       if (effort-- === 0) return;
       this.#invalidate(key);
-      if (this.#table.size <= keysMax) break;
+      if (!this.#isOverfull) break;
     }
     this.#overfull = 0;
+  }
+
+  get #isOverfull(): boolean {
+    const keysMax = this.#parts.keysMax();
+    return keysMax !== 0 && this.#table.size > keysMax ||
+      this.#tableBytes > this.#parts.retained.bytesMax / 2;
   }
 
   // ----------------------------------------------------------- broadcasting

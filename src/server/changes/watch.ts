@@ -3,6 +3,7 @@
  * concerned are marked.
  */
 
+import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Client, WatchedKey } from "../../commands/client.ts";
 import type { WatchControl } from "../../commands/services.ts";
 import type { Core } from "../../core/mod.ts";
@@ -13,15 +14,28 @@ function nameOf(db: number, key: string): string {
   return `${db}:${key}`;
 }
 
+/** Memory of a watched key, which is kept with and without its database. */
+function bytesOf(key: string): number {
+  return 2 * key.length + RETAINED_NAME_BYTES;
+}
+
 /** Watched keys and who watches them. */
 export class Watches implements WatchControl, TouchedListener {
   readonly #core: Core;
   readonly #keys: TouchedKeys;
   readonly #outcomes: Outcomes;
+  readonly #retain: (bytes: number) => void;
   /** Per key, each watching client with its own record of the key. */
   readonly #watchers = new Map<string, Map<Client, WatchedKey>>();
 
-  constructor(core: Core, keys: TouchedKeys, outcomes: Outcomes) {
+  /** `retain` counts the memory of watched keys; negative when they are released. */
+  constructor(
+    core: Core,
+    keys: TouchedKeys,
+    outcomes: Outcomes,
+    retain: (bytes: number) => void,
+  ) {
+    this.#retain = retain;
     this.#core = core;
     this.#keys = keys;
     this.#outcomes = outcomes;
@@ -40,6 +54,7 @@ export class Watches implements WatchControl, TouchedListener {
     const wasExpired = entry !== 0 && x.isExpired(entry) !== 0;
     const watched = { db, key, wasExpired };
     client.watched.push(watched);
+    this.#count(client, bytesOf(key));
     const name = nameOf(db, key);
     const watchers = this.#watchers.get(name);
     if (watchers !== undefined) {
@@ -55,11 +70,17 @@ export class Watches implements WatchControl, TouchedListener {
     for (const watched of client.watched) {
       const name = nameOf(watched.db, watched.key);
       const watchers = this.#watchers.get(name);
+      this.#count(client, -bytesOf(watched.key));
       watchers?.delete(client);
       if (watchers?.size === 0) this.#watchers.delete(name);
     }
     client.watched = [];
     if (this.#watchers.size === 0) this.#keys.remove(this);
+  }
+
+  #count(client: Client, bytes: number): void {
+    client.retainedBytes += bytes;
+    this.#retain(bytes);
   }
 
   touched(db: number, key: string): void {

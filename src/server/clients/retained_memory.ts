@@ -1,0 +1,146 @@
+/**
+ * Memory that the server retains for clients outside the core: watched keys, keys
+ * that they block on, subscriptions, tracking prefixes and the tracking table. It
+ * counts in `used_memory`, so eviction makes room for it; and it has a limit, so
+ * that it neither displaces all data nor grows when nothing is left to evict.
+ */
+
+import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
+import type { Client } from "../../commands/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
+import { OUT_OF_MEMORY } from "../../commands/errors.ts";
+import type { Core } from "../../core/mod.ts";
+import { retainedBytes } from "./client_memory.ts";
+
+/** Bytes that a client may have however short memory is: ordinary use always works. */
+const ALLOWANCE_BYTES = 1024 * 1024;
+/** Share of the server's memory that may be retained for all clients together. */
+const RETAINED_SHARE = 0.5;
+/** Share that the texts of scripts and libraries may take; compiled, they take more. */
+const SCRIPT_SHARE = 0.25;
+/** Shorter scripts of EVAL are never refused: only the last hundreds are kept. */
+const SHORT_SCRIPT_BYTES = 16 * 1024;
+
+/** Commands that retain their arguments, besides those that block. */
+const RETAINING: ReadonlySet<string> = new Set([
+  ...["watch", "subscribe", "psubscribe", "ssubscribe", "hello"],
+  ...["client|tracking", "client|setname", "client|setinfo"],
+]);
+/** Commands that retain code, and the argument from which on it may stand. */
+const LOADING: ReadonlyMap<string, number> = new Map([
+  ["eval", 1],
+  ["eval_ro", 1],
+  ["script|load", 2],
+  ["function|load", 2],
+  ["function|restore", 2],
+]);
+
+/** Parts of the server that the accounting uses. */
+export interface RetainedMemoryParts {
+  readonly core: Core;
+  readonly config: { readonly values: { readonly maxmemory: number } };
+  readonly process: { heapLimitBytes(): number };
+  /** The storage engine, which leaves a part of `maxmemory` for data. */
+  readonly engine: { readonly memoryMax: number } | undefined;
+  readonly memoryCheck: { readonly isOutOfMemory: boolean };
+  readonly scripting: {
+    readonly figures: {
+      readonly scriptBytes: number;
+      readonly libraryBytes: number;
+    };
+  };
+}
+
+/** Counts that memory, and refuses the commands that would retain too much. */
+export class RetainedMemory {
+  readonly #parts: RetainedMemoryParts;
+  readonly #heapBytes: number;
+  #bytes = 0;
+
+  constructor(parts: RetainedMemoryParts) {
+    this.#parts = parts;
+    this.#heapBytes = parts.process.heapLimitBytes();
+  }
+
+  /** Counts bytes that are retained, or, if negative, released. */
+  readonly add = (bytes: number): void => {
+    this.#bytes += bytes;
+    if (this.#bytes < 0) throw new Error("more was released than retained");
+    this.#parts.core.x.memoryExternal(bytes);
+  };
+
+  /** Bytes that may be retained for all clients together. */
+  get bytesMax(): number {
+    return Math.max(2 * ALLOWANCE_BYTES, this.#serverBytes * RETAINED_SHARE);
+  }
+
+  get #serverBytes(): number {
+    const { config, engine } = this.#parts;
+    const bytes = engine?.memoryMax ?? config.values.maxmemory;
+    return Math.min(bytes || Infinity, this.#heapBytes);
+  }
+
+  /** Whether {@linkcode refusal} may refuse a command. */
+  concerns({ fullName, flagBits }: CommandEntry): boolean {
+    return RETAINING.has(fullName) || LOADING.has(fullName) ||
+      (flagBits & FLAG_BITS.blocking) !== 0;
+  }
+
+  /** An error text if the command in the current frame would retain too much. */
+  refusal(client: Client, { fullName }: CommandEntry): string | undefined {
+    // Without prefixes, as with OFF, it retains nothing.
+    const isSwitch = fullName === "client|tracking" &&
+      this.#parts.core.x.frameCount() <= 3;
+    if (isSwitch) return undefined;
+    const codeIndex = LOADING.get(fullName);
+    const fits = codeIndex === undefined
+      ? this.#fitsNames(client)
+      : this.#fitsCode(codeIndex);
+    return fits ? undefined : OUT_OF_MEMORY;
+  }
+
+  /**
+   * The same when EXEC runs it: those before it may have retained much. Nothing blocks
+   * there, and scripts were counted as queued commands.
+   */
+  refusalInExec(client: Client, entry: CommandEntry): string | undefined {
+    return RETAINING.has(entry.fullName)
+      ? this.refusal(client, entry)
+      : undefined;
+  }
+
+  #fitsNames(client: Client): boolean {
+    const argc = this.#parts.core.x.frameCount();
+    const bytes = argc * RETAINED_NAME_BYTES + this.#argumentBytes(1, argc);
+    if (retainedBytes(client) + bytes <= ALLOWANCE_BYTES) return true;
+    return !this.#parts.memoryCheck.isOutOfMemory &&
+      this.#bytes + bytes <= this.bytesMax;
+  }
+
+  #fitsCode(index: number): boolean {
+    const { core, scripting } = this.#parts;
+    const isEval = index === 1;
+    const bytes = this.#argumentBytes(index, isEval ? 2 : core.x.frameCount());
+    if (isEval && bytes <= SHORT_SCRIPT_BYTES) return true;
+    const { scriptBytes, libraryBytes } = scripting.figures;
+    return scriptBytes + libraryBytes + bytes <=
+      Math.max(ALLOWANCE_BYTES, this.#serverBytes * SCRIPT_SHARE);
+  }
+
+  #argumentBytes(from: number, to: number): number {
+    const { x } = this.#parts.core;
+    let bytes = 0;
+    for (let index = from; index < to; index++) {
+      bytes += x.argLength(index) >>> 0;
+    }
+    return bytes;
+  }
+
+  /** An error text if a transaction, whose commands are in the core, may not grow. */
+  queueRefusal({ multiBytes }: Client): string | undefined {
+    if (multiBytes <= ALLOWANCE_BYTES) return undefined;
+    const { config: { values: { maxmemory } }, memoryCheck } = this.#parts;
+    const isTooLarge = maxmemory !== 0 && multiBytes > maxmemory;
+    return memoryCheck.isOutOfMemory || isTooLarge ? OUT_OF_MEMORY : undefined;
+  }
+}
