@@ -30,6 +30,7 @@ export {
   blockBytes,
   free,
   memoryActive,
+  memoryExternal,
   memoryInit,
   memoryLimitPages,
   memoryPeak,

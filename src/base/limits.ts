@@ -194,3 +194,9 @@ export const MOVES_REMEMBERED = 100;
 
 /** Longest delay that a timer of the runtime takes. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/**
+ * Bytes that a key, channel or prefix costs besides its name while it is kept for a
+ * client, about: entries of maps and sets in V8's heap.
+ */
+export const RETAINED_NAME_BYTES = 320;

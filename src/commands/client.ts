@@ -153,9 +153,6 @@ export interface ClientPort {
   readonly descriptor: number;
 }
 
-/** Bytes that a watched key costs besides its name. */
-const WATCHED_KEY_BYTES = 128;
-
 /** State of a client. */
 export class Client implements Subscriber {
   readonly id: number;
@@ -210,6 +207,10 @@ export class Client implements Subscriber {
   /** In a cluster: the slot of all their keys; negative if there is not exactly one. */
   queueSlot = -1;
   watched: WatchedKey[] = [];
+  /** Memory of the keys it watches or blocks on, and of its tracking prefixes, about. */
+  retainedBytes = 0;
+  /** Memory of the keys of the tracking table that it has read, about. */
+  trackedBytes = 0;
   /** Channels and patterns of a subscriber. */
   subscriptions: Subscriptions | undefined = undefined;
   /** A link to a replica: it carries data, and no replies. */
@@ -271,13 +272,6 @@ export class Client implements Subscriber {
     this.createdMs = nowMs;
     this.lastInteractionMs = nowMs;
     this.port = port;
-  }
-
-  /** Memory of the keys it watches, about. */
-  get watchedBytes(): number {
-    let bytes = 0;
-    for (const { key } of this.watched) bytes += key.length + WATCHED_KEY_BYTES;
-    return bytes;
   }
 
   get commandsSent(): number {

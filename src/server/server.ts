@@ -44,6 +44,7 @@ import { Backlog } from "./clients/backlog.ts";
 import { ClientEviction } from "./clients/client_eviction.ts";
 import { LoginQueries } from "./clients/login_queries.ts";
 import { Outbox } from "./clients/outbox.ts";
+import { RetainedMemory } from "./clients/retained_memory.ts";
 import { Registry } from "./clients/registry.ts";
 import { Replies } from "./clients/replies.ts";
 import { SendBuffers } from "./clients/send_buffers.ts";
@@ -135,6 +136,7 @@ export class Server implements Services, ServerFigures {
   readonly turns: Turns;
   readonly access: Access;
   readonly memoryCheck: MemoryCheck;
+  readonly retained: RetainedMemory;
   readonly heapRoom: HeapRoom;
   readonly heapDemand: HeapDemand;
   readonly refusals: Refusals;
@@ -231,7 +233,8 @@ export class Server implements Services, ServerFigures {
     this.migration = new Migrations(this);
     const updateLane = () => this.updateLane();
     this.touched = new TouchedKeys(core, updateLane);
-    this.watches = new Watches(core, this.touched, this.outcomes);
+    const retained = this.retained = new RetainedMemory(this);
+    this.watches = new Watches(core, this.touched, this.outcomes, retained.add);
     this.blocking = new BlockedKeys(this);
     this.tracking = new Tracking({
       core,
@@ -240,12 +243,13 @@ export class Server implements Services, ServerFigures {
       clientOf: (id) => this.clients.get(id),
       onChange: updateLane,
       keysMax: () => config.values.trackingTableMaxKeys,
+      retained,
     });
     this.keyspace.onDrop = (isDone) => this.tracking.dropping(isDone);
     this.pubsub = new PubSub(core, () => {
       this.notifications.update();
       this.updateLane();
-    });
+    }, retained.add);
     this.notifications = new Notifications(this.keyspace, this.pubsub);
     this.pause = new Pause(() => {
       this.updateLane();

@@ -6,7 +6,7 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { TIMER_MS_MAX } from "../../base/limits.ts";
+import { RETAINED_NAME_BYTES, TIMER_MS_MAX } from "../../base/limits.ts";
 import type { Call } from "../../commands/call.ts";
 import type { BlockedCommand, Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
@@ -28,6 +28,7 @@ export interface BlockingParts {
   readonly clock: Clock;
   readonly outcomes: Outcomes;
   readonly touched: TouchedKeys;
+  readonly retained: { add(bytes: number): void };
   /** Runs the commands of clients that have waited. */
   readonly dispatcher: {
     readonly call: {
@@ -179,6 +180,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
     const waiting = new Waiting(this, call, frame, names, options, untilMs);
     call.client.blocked = waiting;
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
+    this.#count(waiting, 1);
     for (const name of names) {
       const others = this.#waiting.get(name);
       if (others === undefined) this.#waiting.set(name, new Set([waiting]));
@@ -397,11 +399,20 @@ export class BlockedKeys implements Blocking, TouchedListener {
     this.#forget(blocked);
   }
 
+  /** Counts the memory of the keys that a client waits for as retained, or as released. */
+  #count({ client, names }: Waiting, sign: 1 | -1): void {
+    let bytes = names.length * RETAINED_NAME_BYTES;
+    for (const name of names) bytes += name.length;
+    client.retainedBytes += sign * bytes;
+    this.#parts.retained.add(sign * bytes);
+  }
+
   #forget(waiting: Waiting): void {
     clearTimeout(waiting.timer);
     this.#timed.delete(waiting);
     waiting.client.argumentBytes = 0;
     this.#parts.core.x.free(waiting.frame);
+    this.#count(waiting, -1);
     for (const name of waiting.names) {
       const others = this.#waiting.get(name);
       others?.delete(waiting);

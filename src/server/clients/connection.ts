@@ -38,7 +38,12 @@ import {
 } from "../../core/mod.ts";
 import { OutputLimitCheck } from "../../base/output_limit.ts";
 import type { Stream } from "../../base/interfaces.ts";
-import { blockBytes, CONNECTION_BYTES, keptBytes } from "./client_memory.ts";
+import {
+  blockBytes,
+  CONNECTION_BYTES,
+  keptBytes,
+  retainedBytes,
+} from "./client_memory.ts";
 import type { ConnectionParts, Owner } from "./connection_parts.ts";
 import { DirectOutput } from "./direct_output.ts";
 import { Input, type InputTaker } from "./input.ts";
@@ -658,7 +663,8 @@ export class Connection implements ClientPort, InputTaker, PushTarget {
     return blockBytes(x, this.parser) + blockBytes(x, this.#query.block) +
       blockBytes(x, this.#sending) + blockBytes(x, this.output) +
       (x.parserHeldBytes(this.parser) >>> 0) +
-      (x.outputCapacity(this.output) >>> 0) + this.client.multiBytes;
+      (x.outputCapacity(this.output) >>> 0) + this.client.multiBytes +
+      retainedBytes(this.client);
   }
 
   get isLoopback(): boolean {

@@ -10,6 +10,7 @@ import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
+import { NEVER_QUEUED } from "./never_queued.ts";
 import { shownArgument } from "./unknown_command.ts";
 
 const WRITE = FLAG_BITS.write;
@@ -123,6 +124,12 @@ export interface RefusalParts {
   readonly clientEviction: {
     readonly isOn: boolean;
     afterTurn(client: Client): void;
+  };
+  readonly retained: {
+    concerns(entry: CommandEntry): boolean;
+    refusal: Check;
+    refusalInExec: Check;
+    queueRefusal(client: Client): string | undefined;
   };
   readonly heapDemand: {
     /** Tells if V8's heap has no room for what the command keeps there. */
@@ -430,6 +437,18 @@ export class Refusals {
             ? errors.OUT_OF_MEMORY
             : undefined
         ),
+      },
+      {
+        // Behind "memory", which has found out whether eviction makes room.
+        name: "memory retained for the client",
+        concerns: (entry) => parts.retained.concerns(entry),
+        client: (client, entry) => parts.retained.refusal(client, entry),
+        exec: (client, entry) => parts.retained.refusalInExec(client, entry),
+      },
+      {
+        name: "memory of the transaction",
+        concerns: ({ fullName }) => !NEVER_QUEUED.has(fullName),
+        client: (client) => parts.retained.queueRefusal(client),
       },
       {
         name: "disk",
