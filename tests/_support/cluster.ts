@@ -166,7 +166,7 @@ async function stateOf(node: TestServer): Promise<string> {
   return `${state} ${JSON.stringify(slots)}`;
 }
 
-function findLowPort(): number {
+export function findLowPort(): number {
   for (;;) {
     const port = findFreePort();
     if (port <= PORT_MAX && isFree(port + BUS_PORT_DISTANCE)) return port;

@@ -1,0 +1,66 @@
+/**
+ * Records what a release has stored and named, for the tests beside this file. Give it
+ * a checkout of the release in which `deno task build` has run:
+ *
+ *   deno run --allow-all tests/compatibility/record.ts CHECKOUT NAME
+ *
+ * It writes `golden/NAME`: a data directory of each form, what the release answered
+ * about each before it stopped (`data.json`), and its public names (`names.json`).
+ */
+
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import {
+  FORMS,
+  readData,
+  rewrite,
+  startOn,
+  until,
+  writeData,
+} from "./_data.ts";
+import { collectNames } from "./_names.ts";
+
+/** Fills a directory; half of the data are in a base or in tables, half in the log. */
+async function record(binary: string, form: string, hasBless: boolean) {
+  const directory = `${golden}/${form}`;
+  await Deno.mkdir(directory);
+  await using server = await startOn(directory, form, binary);
+  using client = await server.connect();
+  if (form === "cluster") {
+    await client.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
+    await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
+  }
+  await writeData(client, "base");
+  if (form !== "rdb") await rewrite(server);
+  await writeData(client, "log");
+  if (form === "rdb") await client.call("SAVE");
+  const data = await readData(server, hasBless);
+  // An orderly end might move the log into tables.
+  server.signal("SIGKILL");
+  // A node makes a new one.
+  if (form === "cluster") await Deno.remove(`${directory}/store/secret`);
+  return data;
+}
+
+if (Deno.args.length !== 2) throw new Error("expected CHECKOUT and NAME");
+const checkout = resolve(Deno.args[0]);
+const golden = fileURLToPath(
+  new URL(`golden/${Deno.args[1]}`, import.meta.url),
+);
+// Fails if it exists: what a release has written never changes.
+await Deno.mkdir(golden);
+const write = (name: string, value: unknown) =>
+  Deno.writeTextFile(
+    `${golden}/${name}.json`,
+    `${JSON.stringify(value, null, 2)}\n`,
+  );
+
+const names = await collectNames(checkout);
+await write("names", names);
+const data: Record<string, Record<string, string>> = {};
+for (const form of Object.keys(FORMS)) {
+  if (form === "cluster" && !names.options.includes("cluster-store")) continue;
+  const hasBless = names.commands.includes("bless");
+  data[form] = await record(`${checkout}/bin/aikv-server`, form, hasBless);
+}
+await write("data", data);
