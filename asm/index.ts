@@ -34,6 +34,7 @@ export {
   memoryCap,
   memoryDataFree,
   memoryDataMax,
+  memoryExternal,
   memoryHeadroom,
   memoryInit,
   memoryLimitPages,

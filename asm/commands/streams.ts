@@ -61,6 +61,7 @@ export {
   streamGroupVisit,
   streamGroupRemove,
   streamGroupSetId,
+  streamReadAtMost,
 } from "./stream_groups";
 export {
   streamAutoClaim,

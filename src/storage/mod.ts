@@ -55,6 +55,7 @@ export {
   CommandFile,
   loadAof,
   Manifest,
+  Provenance,
   sizeToLoad,
 } from "./aof/mod.ts";
 export type {
@@ -71,4 +72,5 @@ export type {
   RewriteStart,
   RunFailure,
   RunStop,
+  UnsignedLog,
 } from "./aof/mod.ts";

@@ -8,6 +8,7 @@ import {
 } from "../../json/mod.ts";
 import { fromText } from "../../base/byte_string.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import { ambiguityOf } from "../ambiguity.ts";
 import type { Call } from "../call.ts";
 import { FLAG_BITS } from "../entries.ts";
 import * as errors from "../errors.ts";
@@ -49,6 +50,7 @@ export function replying(handler: Handler): Handler {
   return (call) => {
     const { x, services: { json } } = call;
     json.begin(call.isReplay);
+    if (call.isReplay) json.work.ambiguity = ambiguityOf(call, 1);
     const output = x.outputSelected();
     const mark = output !== 0 ? x.outputLength(output) : 0;
     try {

@@ -27,10 +27,12 @@ import {
   type LoadResult,
   type LogRunner,
   Manifest,
+  Provenance,
   type ReplicationPosition,
   type RewriteStart,
   sizeToLoad,
   StoreUnreadable,
+  type UnsignedLog,
 } from "../../storage/mod.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
@@ -113,6 +115,8 @@ export class AppendOnly implements AofControl {
   /** `resume` has failed: the cron tries again. */
   #mustResume = false;
   #resumedMs = 0;
+  /** Present while a log is being loaded. */
+  #provenance: Provenance | undefined = undefined;
 
   constructor(parts: AppendOnlyParts) {
     this.#parts = parts;
@@ -232,6 +236,10 @@ export class AppendOnly implements AofControl {
 
   get isRewriting(): boolean {
     return this.#aof.isRewriting;
+  }
+
+  get unsignedLog(): UnsignedLog | undefined {
+    return this.#provenance?.unsigned;
   }
 
   get problem(): string | undefined {
@@ -457,6 +465,8 @@ export class AppendOnly implements AofControl {
       }
       return step.value;
     } finally {
+      this.#provenance?.end();
+      this.#provenance = undefined;
       this.#parts.effects.suspend(false);
       persistence.noteLoaded();
       this.#parts.updateLane();
@@ -465,6 +475,7 @@ export class AppendOnly implements AofControl {
 
   #load(directory: AofDirectory): Generator<number, LoadResult> {
     const { core, config, clock, logRunner, persistence } = this.#parts;
+    const provenance = this.#provenance = new Provenance(this.#log);
     return loadAof({
       core,
       clock,
@@ -472,12 +483,17 @@ export class AppendOnly implements AofControl {
       directory,
       runner: logRunner,
       mayTruncate: config.values.aofLoadTruncated,
-      loadRdb: (path) => persistence.loadBase(path),
+      loadRdb: (path) => {
+        provenance.readBase(directory.files, path);
+        return persistence.loadBase(path);
+      },
       flushAll: () => {
+        provenance.restart();
         this.#flushAll();
         // The log is replayed again, over what the store has from before it.
         if (this.#hasStore && directory !== this.#other) this.#returnToStore();
       },
+      onAnnotation: (line) => provenance.readAnnotation(line),
     });
   }
 
