@@ -29,6 +29,11 @@ const KNOWN_OPTIONS: readonly KnownDifference[] = [
     why: "The test sets them.",
   },
   {
+    is: /^default of propagation-error-behavior: stop, not ignore$/,
+    why:
+      "AiKv does not skip a write that fails on replay unless it is told to.",
+  },
+  {
     is: /^default of loading-process-events-interval-bytes:/,
     from: "redis",
     why: "AiKv has the default of Redis 7 and Valkey.",
@@ -47,6 +52,11 @@ const KNOWN_OPTIONS: readonly KnownDifference[] = [
 ];
 
 const KNOWN_COMMANDS: readonly KnownDifference[] = [
+  {
+    is: /^cluster\|syncslots lacks [A-Z-]+$/,
+    from: "redis",
+    why: "It is internal to Redis's slot migrations; AiKv only replays it.",
+  },
   {
     is: /^v[a-z]+ is in @(read|write) @(fast|slow), not in nothing$/,
     from: "redis",

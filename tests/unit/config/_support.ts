@@ -68,6 +68,13 @@ export function newConfig(directory = Deno.cwd()): TestConfig {
   return { config, logged };
 }
 
+/** With Redis's value for the one option whose default differs on purpose. */
+export function configAsRedis(directory: string): Config {
+  const { config } = newConfig(directory);
+  config.assign("propagation-error-behavior", ["ignore"]);
+  return config;
+}
+
 /** Commands that exist, nobody at standard input. */
 export const HOOKS = {
   commandExists: (name) =>

@@ -1,7 +1,7 @@
 /** AiKv's configuration beside that of a real redis-server 7.0. */
 import assert from "node:assert/strict";
 import { OPTION_ENTRIES, type OptionEntry } from "../../../src/config/mod.ts";
-import { get, newConfig } from "./_support.ts";
+import { configAsRedis, get } from "./_support.ts";
 import {
   configGet,
   type RedisClient,
@@ -19,6 +19,7 @@ const EXPLAINED: Readonly<Record<string, string>> = {
   "maxmemory-samples": "7.4 accepts at most 64",
   activedefrag:
     "Redis refuses or applies it by its allocator; AiKv does nothing",
+  "propagation-error-behavior": "AiKv has 'stop' as well, and as its default",
 };
 
 /** Newer names of options whose aliases Redis 7.0 has. */
@@ -39,7 +40,7 @@ redisTest(
   "CONFIG GET * has every name of Redis with the same default",
   async () => {
     const directory = await temporaryDirectory();
-    const { config } = newConfig(directory);
+    const config = configAsRedis(directory);
     await withRedis(
       directory,
       (port) => ["--port", `${port}`],
@@ -65,7 +66,7 @@ redisTest(
 
 redisTest("CONFIG GET finds the same names by pattern", async () => {
   const directory = await temporaryDirectory();
-  const { config } = newConfig(directory);
+  const config = configAsRedis(directory);
   const requests = [
     ["port"],
     ["PORT", "port", "databases"],
@@ -240,7 +241,7 @@ const NOT_TRIED = new Set([
 
 async function trySet(
   client: RedisClient,
-  config: ReturnType<typeof newConfig>["config"],
+  config: ReturnType<typeof configAsRedis>,
   pairs: [string, string][],
 ): Promise<void> {
   const theirs = await client.command("CONFIG", "SET", ...pairs.flat());
@@ -257,7 +258,7 @@ redisTest(
   "CONFIG SET answers and changes the same for many values",
   async () => {
     const directory = await temporaryDirectory();
-    const { config } = newConfig(directory);
+    const config = configAsRedis(directory);
     config.assign("enable-protected-configs", ["yes"]);
     const args = (port: number) => [
       "--port",
@@ -294,7 +295,7 @@ redisTest(
   "CONFIG SET of options with side effects refuses the same values",
   async () => {
     const directory = await temporaryDirectory();
-    const { config } = newConfig(directory);
+    const config = configAsRedis(directory);
     config.assign("enable-protected-configs", ["yes"]);
     const args = (
       port: number,
@@ -359,7 +360,7 @@ redisTest(
   "CONFIG SET of several options is all or nothing, with the same errors",
   async () => {
     const directory = await temporaryDirectory();
-    const { config } = newConfig(directory);
+    const config = configAsRedis(directory);
     const requests: [string, string][][] = [
       [["timeout", "5"], ["databases", "3"]],
       [["databases", "3"], ["nosuch", "1"]],

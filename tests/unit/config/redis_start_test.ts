@@ -1,7 +1,7 @@
 /** Files, arguments and rewriting beside a real redis-server 7.0. */
 import assert from "node:assert/strict";
 import { startUp } from "../../../src/config/mod.ts";
-import { get, HOOKS, newConfig, REMOTE } from "./_support.ts";
+import { configAsRedis, get, HOOKS, newConfig, REMOTE } from "./_support.ts";
 import {
   configGet,
   redisTest,
@@ -218,7 +218,7 @@ redisTest("good arguments give the same configuration", async () => {
     ["--replicaof", "no", "one"],
   ];
   for (const args of cases) {
-    const { config } = newConfig(directory);
+    const config = configAsRedis(directory);
     const ours = startUp(config, args, HOOKS);
     assert.equal(ours.action, "serve", args.join(" "));
     const password = get(config, "requirepass")!;
