@@ -187,13 +187,18 @@ export const TLS_OPTIONS = [
     isSensitive: true,
     noop: "Deno reads only private keys that are not encrypted.",
   }),
-  string("tls-ca-cert-file", null, "Certificates clients are checked with.", {
-    ...TLS_FILE,
-  }),
+  string(
+    "tls-ca-cert-file",
+    null,
+    "Authorities that clients and other servers are verified with, instead of the public roots.",
+    {
+      ...TLS_FILE,
+    },
+  ),
   string(
     "tls-ca-cert-dir",
     null,
-    "Directory of certificates clients are checked with.",
+    "Directory of more such authorities.",
     TLS_FILE,
   ),
   oneOf(
@@ -268,6 +273,12 @@ export const TLS_OPTIONS = [
   bool(
     "tls-replication",
     false,
-    "Use TLS towards the master, whose certificate must name the host in `replicaof`.",
+    "Use TLS towards the master.",
+  ),
+  bool(
+    "tls-verify-hostname",
+    true,
+    "Whether the certificate of a master, another node or a target of MIGRATE must name the host that was connected to. Redis does not check that.",
+    { since: "aikv" },
   ),
 ] as const;
