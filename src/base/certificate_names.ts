@@ -40,6 +40,23 @@ export function certificateNames(der: Uint8Array): CertificateNames {
   }
 }
 
+/** What the issuer of a certificate has signed, and the signature. */
+export interface SignedParts {
+  readonly isVersion1: boolean;
+  readonly statement: Uint8Array;
+  readonly signature: Uint8Array;
+}
+
+/** Undefined for a certificate that cannot be read. */
+export function signedParts(der: Uint8Array): SignedParts | undefined {
+  try {
+    return new Reader(der).signedParts();
+  } catch (error) {
+    if (!(error instanceof Malformed)) throw error;
+    return undefined;
+  }
+}
+
 class Malformed extends Error {}
 
 class Reader {
@@ -59,6 +76,18 @@ class Reader {
     return {
       commonName: this.#commonName(subject),
       uris: extensions === undefined ? [] : this.#uris(extensions),
+    };
+  }
+
+  signedParts(): SignedParts {
+    const der = this.#der;
+    const [statement, , bits] = this.#children(this.#element(0, der.length));
+    if (bits === undefined) throw new Malformed();
+    return {
+      isVersion1: der[statement.start] !== VERSION,
+      statement: der.subarray(statement.at, statement.end),
+      // A bit string begins with the number of its unused bits.
+      signature: der.subarray(bits.start + 1, bits.end),
     };
   }
 

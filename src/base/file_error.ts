@@ -17,6 +17,7 @@ const TEXT_BY_CODE: Readonly<Record<string, string>> = {
   ENAMETOOLONG: "File name too long",
   ENFILE: "Too many open files in system",
   ENOENT: "No such file or directory",
+  ENOLCK: "No locks available",
   ENOSPC: "No space left on device",
   ENOTDIR: "Not a directory",
   ENOTEMPTY: "Directory not empty",

@@ -236,15 +236,20 @@ export type ListenTarget =
 export type ConnectTarget =
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
   | { readonly kind: "unix"; readonly path: string }
-  | {
-    readonly kind: "tls";
-    readonly host: string;
-    readonly port: number;
-    /** PEM texts: one of these must have signed for the host, or one that the system trusts. */
-    readonly authorities: readonly string[];
-    /** PEM texts that this side shows if it is asked for a certificate. */
-    readonly own?: { readonly certificate: string; readonly key: string };
-  };
+  | (
+    & { readonly kind: "tls"; readonly host: string; readonly port: number }
+    & TlsTrust
+  );
+
+/** The certificates of an outgoing TLS connection. */
+export interface TlsTrust {
+  /** PEM texts: one of these must have signed for the peer. If empty, a public root must. */
+  readonly authorities: readonly string[];
+  /** PEM texts that this side shows if it is asked for a certificate. */
+  readonly own?: { readonly certificate: string; readonly key: string };
+  /** The peer's certificate must name the host, unless this option turns that off. */
+  readonly hostNameCheck?: { readonly option: string; readonly isOn: boolean };
+}
 
 /** A listening socket. */
 export interface Listener {
@@ -269,7 +274,7 @@ export interface ListenerHooks {
   hasRoom?(): boolean;
   /** The address was to be had a little later, and then was not. */
   onFailure(error: ListenError): void;
-  /** A client has not shown the certificate that it must have. */
+  /** A client's TLS handshake has failed, or its certificate is refused. */
   onRefused(reason: string, address: string): void;
 }
 
@@ -289,15 +294,12 @@ export interface Network {
 export interface MachineNetwork extends Network {
   /** Throws the `ListenError` that `listen` would throw now, and does nothing else. */
   probe(target: ListenTarget): void;
+  /** Unfinished TLS handshakes of all listeners may use `limit()` descriptors. */
+  limitHandshakes(limit: () => number): void;
 }
 
 /** TLS of an HTTP client. */
-export interface HttpTrust {
-  /** PEM texts: one of these must have signed for the server, or one that the system trusts. */
-  readonly authorities: readonly string[];
-  /** PEM texts that this side shows if it is asked for a certificate. */
-  readonly own?: { readonly certificate: string; readonly key: string };
-}
+export type HttpTrust = TlsTrust;
 
 /** A POST request. */
 export interface HttpRequest {

@@ -28,6 +28,8 @@ export const QUERY_LARGE_BYTES = 32 * 1024;
 export const QUERY_IDLE_SECONDS = 2;
 /** A peer has so long for its TLS handshake: until then it is no client, and nothing else ends it. */
 export const TLS_HANDSHAKE_MS_MAX = 10_000;
+/** Unfinished TLS handshakes of a thread, where descriptors do not allow fewer. */
+export const TLS_HANDSHAKES_MAX = 4096;
 /** A client that has sent its last byte waits so long after its last turn for what it is owed. */
 export const ENDED_CLIENT_SECONDS_MAX = 5;
 
@@ -130,6 +132,8 @@ export const SCRIPT_STUCK_MS_MAX = 5000;
 
 /** Connections to an HTTP port that have not become clients. */
 export const HTTP_CONNECTIONS_MAX = 32;
+/** Unanswered requests of one HTTP connection; it is closed if it sends more. */
+export const HTTP_PIPELINE_MAX = 16;
 /** Bytes of an HTTP request up to its body. */
 export const HTTP_HEAD_BYTES_MAX = 16 * 1024;
 /** Milliseconds in which an HTTP request must have come. */
