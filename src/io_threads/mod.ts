@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Backoff } from "../base/backoff.ts";
 import type {
   ConnectTarget,
   Listener,
@@ -30,8 +31,9 @@ import { type LoopParts, type Work, WorkLoop } from "./work_loop.ts";
 
 export { SocketThread } from "./socket_thread.ts";
 
-/** Time between attempts to start a thread in the place of one that has died. */
-const RESTART_MS = 1000;
+/** Pauses before a thread is started in the place of one that has died. */
+const RESTART_MS_MIN = 100;
+const RESTART_MS_MAX = 10_000;
 /** Bytes of records between two looks at the clock: some 64 short commands. */
 const BYTES_A_LOOK = 4096;
 /** A record counts for so many bytes more than it has. */
@@ -59,6 +61,8 @@ export class IoThreads implements Network, Threads, Work {
   readonly #memory: CommonMemory;
   readonly #loop: WorkLoop;
   readonly #listeners: ThreadListeners;
+  readonly #restarts = new Backoff(RESTART_MS_MIN, RESTART_MS_MAX);
+  #restartedMs = -Infinity;
   #ports: ThreadPort[] = [];
   /** Records that are written now will be published without being asked for. */
   #willSettle = false;
@@ -115,10 +119,15 @@ export class IoThreads implements Network, Threads, Work {
   }
 
   #beginAgain(number: number): void {
-    this.#begin(number).catch((error) => {
-      this.#parts.warn(`A thread for sockets cannot be started: ${error}`);
-      setTimeout(() => this.#beginAgain(number), RESTART_MS);
-    });
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs - this.#restartedMs > RESTART_MS_MAX) this.#restarts.reset();
+    const pauseMs = this.#restarts.fail();
+    this.#restartedMs = nowMs + pauseMs;
+    setTimeout(() =>
+      this.#begin(number).catch((error) => {
+        this.#parts.warn(`A thread for sockets cannot be started: ${error}`);
+        this.#beginAgain(number);
+      }), pauseMs);
   }
 
   // -------------------------------------------------------------- executing

@@ -36,9 +36,18 @@ export class SocketCounts {
 
   /** Whether all threads together have fewer than they may. */
   get hasRoom(): boolean {
+    return this.#freeCount > 0;
+  }
+
+  /** This thread's share of the free descriptors; the server's thread has one, too. */
+  get handshakesMax(): number {
+    return Math.ceil(this.#freeCount / this.#words.length);
+  }
+
+  get #freeCount(): number {
     const words = this.#words;
     let sum = 0;
     for (let i = 1; i < words.length; i++) sum += Atomics.load(words, i);
-    return sum < words[LIMIT];
+    return words[LIMIT] - sum;
   }
 }

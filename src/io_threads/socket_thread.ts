@@ -6,7 +6,7 @@
 import type {
   Listener,
   ListenTarget,
-  Network,
+  MachineNetwork,
   Stream,
 } from "../base/interfaces.ts";
 import type { ListenError } from "../base/listen_error.ts";
@@ -32,7 +32,7 @@ const encoder = new TextEncoder();
 
 /** The runtime of a thread for sockets, and its line to the server. */
 export interface SocketThreadParts extends LoopParts {
-  readonly network: Network;
+  readonly network: MachineNetwork;
   readonly line: Pick<WorkerLine, "send" | "listen">;
 }
 
@@ -60,6 +60,7 @@ export class SocketThread implements SocketHost, Work {
     this.#parts = parts;
     this.#tickets = new Int32Array(memory.tickets);
     this.#counts = new SocketCounts(memory.socketCounts, memory.thread);
+    parts.network.limitHandshakes(() => this.#counts.handshakesMax);
     parts.line.listen((message) => {
       this.#obeyed = this.#obeyed.then(() => this.#obey(message as ToThread));
     }, () => {});

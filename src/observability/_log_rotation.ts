@@ -1,4 +1,4 @@
-import type { Files, FileStat } from "../base/interfaces.ts";
+import type { Files, FileStat, OpenFile } from "../base/interfaces.ts";
 
 /** Options of rotation, read each time, so that a change counts at once. */
 export interface RotationSettings {
@@ -141,7 +141,7 @@ async function compress(files: Files, path: string): Promise<void> {
   const part = `${path}.gz.part`;
   const target = files.open(part, { mode: "append" });
   try {
-    if (!target.tryLock()) return;
+    if (isLockedByOther(target)) return;
     // Left by a process that ended.
     if (target.stat().sizeBytes > 0) files.truncate(part, 0);
     const pieces = ReadableStream.from(readSlowly(files, path))
@@ -156,6 +156,15 @@ async function compress(files: Files, path: string): Promise<void> {
     throw error;
   } finally {
     target.close();
+  }
+}
+
+function isLockedByOther(file: OpenFile): boolean {
+  try {
+    return !file.tryLock();
+  } catch {
+    // The file system has no locks.
+    return false;
   }
 }
 

@@ -14,6 +14,8 @@ import {
 } from "../base/limits.ts";
 import { ListenError } from "../base/listen_error.ts";
 import { addressText } from "./_address.ts";
+import { keepAccepting } from "./_keep_accepting.ts";
+import { RequestQueue } from "./_request_queue.ts";
 import { SocketStream } from "./_socket_stream.ts";
 import { acceptanceOf, WebSocketStream } from "./_websocket_stream.ts";
 
@@ -59,14 +61,17 @@ export abstract class SharedHttpServers implements HttpServers {
     // Most servers have no such port, and need not wait for it to load.
     const http = await import("node:http");
     const { requestMs, idleMs } = this.#patience;
+    const queue = new RequestQueue();
     const server = http.createServer({
       maxHeaderSize: HTTP_HEAD_BYTES_MAX,
       headersTimeout: requestMs,
       requestTimeout: requestMs,
       keepAliveTimeout: idleMs,
       connectionsCheckingInterval: Math.ceil(requestMs / 4),
-    }, async (message, response) => {
-      send(response, await answerOf(handler, message));
+    }, (message, response) => {
+      queue.add(message.socket, response, async () => {
+        await send(response, await answerOf(handler, message));
+      });
     });
     // Also for those who do not read what they have asked for.
     server.timeout = idleMs;
@@ -86,6 +91,7 @@ export abstract class SharedHttpServers implements HttpServers {
       response.once("finish", () => socket.end());
       send(response, answer);
     });
+    keepAccepting(server);
     await listening(server, place);
     const { address, port } = server.address() as AddressInfo;
     return {

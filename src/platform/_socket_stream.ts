@@ -14,6 +14,8 @@ import { addressText, isLoopbackHost, nextDescriptor } from "./_address.ts";
 const WRITE_BYTES_MAX = 256 * 1024;
 /** With more than this unread, the peer has to wait. */
 const UNREAD_BYTES_MAX = 128 * 1024;
+/** The good-bye of TLS waits so long for a peer that does not read. */
+const LINGER_MS = 5000;
 
 /** A read that waits for bytes. */
 interface PendingRead {
@@ -31,6 +33,8 @@ export class SocketStream implements Stream {
   readonly isTls: boolean;
   readonly certificate: CertificateNames | undefined;
   readonly isLoopback: boolean;
+  /** The error of a read if the peer closes the connection without having sent anything. */
+  silenceError: Error | undefined = undefined;
   readonly #socket: Socket;
   #chunks: Uint8Array[] = [];
   #unreadBytes = 0;
@@ -52,20 +56,44 @@ export class SocketStream implements Stream {
     this.remoteAddress = textOf(remoteAddress, remotePort);
     this.localAddress = textOf(localAddress, localPort);
     this.isLoopback = this.isUnix || isLoopbackHost(remoteAddress);
-    socket.on("data", (chunk: Buffer) => {
-      this.#chunks.push(chunk);
-      this.#unreadBytes += chunk.length;
-      this.#deliver();
-      if (this.#unreadBytes > UNREAD_BYTES_MAX) socket.pause();
-    });
+    socket.on("data", (chunk: Buffer) => this.#take(chunk));
     const end = (error?: Error) => {
       this.#isAtEnd = true;
-      this.#error ??= error;
+      this.#error ??= this.silenceError ?? error;
       this.#deliver();
     };
     socket.on("end", () => end());
     socket.on("close", () => end());
     socket.on("error", end);
+  }
+
+  #take(chunk: Uint8Array): void {
+    this.silenceError = undefined;
+    this.#chunks.push(chunk);
+    this.#unreadBytes += chunk.length;
+    this.#deliver();
+    if (this.#unreadBytes > UNREAD_BYTES_MAX) this.pause();
+  }
+
+  /** Stops reading from the kernel, so that the peer has to wait. */
+  protected pause(): void {
+    this.#socket.pause();
+  }
+
+  protected resume(): void {
+    this.#socket.resume();
+  }
+
+  /** Takes received bytes from a buffer that is reused after the call. */
+  protected takeCopy(buffer: Uint8Array, length: number): void {
+    const pending = this.#pending;
+    if (pending === undefined || pending.bytes.length < length) {
+      return this.#take(buffer.slice(0, length));
+    }
+    this.silenceError = undefined;
+    this.#pending = undefined;
+    pending.bytes.set(buffer.subarray(0, length));
+    pending.resolve(length);
   }
 
   read(bytes: Uint8Array): Promise<number> {
@@ -91,7 +119,7 @@ export class SocketStream implements Stream {
       return;
     }
     if (!this.#isAtEnd) {
-      if (this.#socket.isPaused()) this.#socket.resume();
+      if (this.#socket.isPaused()) this.resume();
       return;
     }
     this.#pending = undefined;
@@ -100,22 +128,33 @@ export class SocketStream implements Stream {
   }
 
   write(bytes: Uint8Array): Promise<number> {
-    // The socket keeps what it is given beyond the call.
-    const copy = bytes.slice(0, WRITE_BYTES_MAX);
+    const length = Math.min(bytes.length, WRITE_BYTES_MAX);
+    const piece = length < bytes.length ? bytes.subarray(0, length) : bytes;
     this.#isWriting = true;
     return new Promise((resolve, reject) => {
-      this.#socket.write(copy, (error?: Error | null) => {
+      this.transmit(piece, (error) => {
         this.#isWriting = false;
         if (error) reject(error);
-        else resolve(copy.length);
+        else resolve(length);
       });
     });
   }
 
+  /** Sends all of the bytes, which may change as soon as it returns. */
+  protected transmit(
+    bytes: Uint8Array,
+    done: (error?: Error | null) => void,
+  ): void {
+    this.#socket.write(bytes.slice(), done);
+  }
+
   close(): void {
+    const socket = this.#socket;
+    if (this.#isWriting || socket.destroyed) return void socket.destroy();
     // The bytes written have been taken: let them go out, and say good-bye.
-    if (this.#isWriting) this.#socket.destroy();
-    else this.#socket.destroySoon();
+    socket.destroySoon();
+    const timer = setTimeout(() => socket.destroy(), LINGER_MS);
+    socket.once("close", () => clearTimeout(timer));
   }
 }
 

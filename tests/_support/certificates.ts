@@ -58,10 +58,14 @@ function time(ms: number): number[] {
 }
 
 /** For a server on this machine, `localhost`, 127.0.0.1 and ::1, and others' URIs. */
-function extensions(isAuthority: boolean, uris: readonly string[]): number[] {
+function extensions(
+  isAuthority: boolean,
+  uris: readonly string[],
+  host: string | undefined,
+): number[] {
   const extension = (id: Bytes, isCritical: boolean, value: Bytes) =>
     sequence(objectId(id), isCritical ? YES : [], der(4, value));
-  const names = sequence(
+  const names = host !== undefined ? sequence(der(0x82, text(host))) : sequence(
     der(0x82, text("localhost")),
     der(0x87, [127, 0, 0, 1]),
     der(0x87, [...new Array(15).fill(0), 1]),
@@ -96,14 +100,18 @@ export class CertificateAuthority {
     this.certificate = certificate;
   }
 
-  static async create(name: string): Promise<CertificateAuthority> {
+  /** With a parent it is an intermediate authority. */
+  static async create(
+    name: string,
+    parent?: CertificateAuthority,
+  ): Promise<CertificateAuthority> {
     const keys = await newKeys();
     const own = await sign({
       serial: 1,
-      issuer: name,
+      issuer: parent ? parent.#name : name,
       subject: name,
       publicKey: keys.publicKey,
-      signingKey: keys.privateKey,
+      signingKey: (parent ? parent.#keys : keys).privateKey,
       isAuthority: true,
     });
     return new CertificateAuthority(name, keys, own);
@@ -113,6 +121,7 @@ export class CertificateAuthority {
   async issue(
     name: string,
     uris: readonly string[] = [],
+    form: Form = {},
   ): Promise<Certificate> {
     const keys = await newKeys();
     const certificate = await sign({
@@ -123,6 +132,7 @@ export class CertificateAuthority {
       signingKey: this.#keys.privateKey,
       isAuthority: false,
       uris,
+      ...form,
     });
     const key = await crypto.subtle.exportKey("pkcs8", keys.privateKey);
     return { certificate, key: pem("PRIVATE KEY", new Uint8Array(key)) };
@@ -150,7 +160,15 @@ async function newKeys(): Promise<CryptoKeyPair> {
   return await crypto.subtle.generateKey(CURVE, true, ["sign", "verify"]);
 }
 
-interface Statement {
+/** Departures from a usual certificate. */
+interface Form {
+  /** X.509 v1, which has no extensions. */
+  readonly isVersion1?: boolean;
+  /** The only host that it names, instead of this machine. */
+  readonly host?: string;
+}
+
+interface Statement extends Form {
   readonly serial: number;
   readonly issuer: string;
   readonly subject: string;
@@ -165,14 +183,16 @@ async function sign(statement: Statement): Promise<string> {
   const algorithm = sequence(objectId(OID_ECDSA_WITH_SHA256));
   const now = Date.now();
   const body = sequence(
-    der(0xa0, integer([2])),
+    statement.isVersion1 ? [] : der(0xa0, integer([2])),
     integer([serial]),
     algorithm,
     nameOf(issuer),
     sequence(time(now - DAY_MS), time(now + DAY_MS)),
     nameOf(subject),
     [...new Uint8Array(await crypto.subtle.exportKey("spki", publicKey))],
-    extensions(statement.isAuthority, statement.uris ?? []),
+    statement.isVersion1
+      ? []
+      : extensions(statement.isAuthority, statement.uris ?? [], statement.host),
   );
   const signature = new Uint8Array(
     await crypto.subtle.sign(SIGNING, signingKey, new Uint8Array(body)),

@@ -146,7 +146,7 @@ Deno.test("over TLS a replica that does not believe its master, or that the mast
       /Error accepting a client connection: .*certificate.* \(addr=127/;
     for (
       const [certificate, believed, words] of [
-        [ownCertificate, stranger, "SYNC: invalid peer certificate: Unknown"],
+        [ownCertificate, stranger, "SYNC: self-signed certificate in"],
         [strangersCertificate, authority, "maybe for the certificate that"],
       ] as const
     ) {

@@ -15,7 +15,10 @@ import type {
   PositionedFile,
   ReadableFile,
 } from "../../base/interfaces.ts";
+import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import { standardFile } from "../_standard_files.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
+import * as streams from "./standard_streams.ts";
 
 /** Runs a Deno file operation, turning what it throws into `FileError`. */
 function attempt<T>(path: string, operation: () => T): T {
@@ -214,7 +217,8 @@ export class DenoFiles implements Files {
 
   stat(path: string): FileStat | null {
     try {
-      return toFileStat(Deno.statSync(path));
+      return standardFile(path, streams)?.stat() ??
+        toFileStat(Deno.statSync(path));
     } catch (error) {
       if (error instanceof Deno.errors.NotFound) return null;
       throw toFileError(path, error);
@@ -222,7 +226,7 @@ export class DenoFiles implements Files {
   }
 
   open(path: string, options: OpenOptions): OpenFile {
-    return AppendFile.open(options, (flags) => {
+    return standardFile(path, streams) ?? AppendFile.open(options, (flags) => {
       const file = attempt(path, () => Deno.openSync(path, { ...flags }));
       return new DenoDescriptor(file, path);
     });
@@ -302,17 +306,21 @@ export class DenoFiles implements Files {
   }
 
   syncDirectory(path: string): void {
-    attempt(path, () => {
-      using directory = Deno.openSync(path, { read: true });
-      directory.syncSync();
-    });
+    try {
+      attempt(path, () => {
+        using directory = Deno.openSync(path, { read: true });
+        directory.syncSync();
+      });
+    } catch (error) {
+      ignoreUnsupportedSync(error);
+    }
   }
 
   syncDirectoryInBackground(path: string): Promise<void> {
     return attemptLater(path, async () => {
       using directory = await Deno.open(path, { read: true });
       await directory.sync();
-    });
+    }).catch(ignoreUnsupportedSync);
   }
 
   currentDirectory(): string {

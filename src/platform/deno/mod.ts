@@ -1,8 +1,10 @@
 /** Deno as the platform of a server. */
 
 import type { Platform } from "../../base/platform.ts";
+import { NodeHttpClient } from "../_http_client.ts";
 import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
+import { chainProblem } from "./_certificate_checks.ts";
 import { DenoFiles } from "./files.ts";
 import { DenoHttpClient } from "./http_client.ts";
 import { DenoHttpServers } from "./http_server.ts";
@@ -35,7 +37,11 @@ export const denoPlatform: Platform = {
   network: new DenoNetwork(),
   http: new DenoHttpServers(),
   process: new DenoProcess(),
-  openHttpClient: (trust) => new DenoHttpClient(trust),
+  // `fetch` always trusts the public roots.
+  openHttpClient: (trust) =>
+    trust.authorities.length > 0
+      ? new NodeHttpClient(trust, chainProblem)
+      : new DenoHttpClient(trust),
   openNotifySocket,
   startTablesThread: (beginning) =>
     startWorker(new URL("src/lsm_worker.ts", ROOT), beginning),

@@ -7,6 +7,7 @@
  * serve everywhere else.
  */
 
+import { Backoff } from "../../base/backoff.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import type {
   ConnectTarget,
@@ -17,8 +18,12 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { CertificateListener } from "./_certificate_listener.ts";
 import { addressText, isLoopbackHost, nextDescriptor } from "../_address.ts";
+import { Handshakes } from "../_handshakes.ts";
+import { connectSocket } from "../_socket_connect.ts";
+import { chainProblem } from "./_certificate_checks.ts";
+import { assertUsable, TlsListener } from "./_tls_listener.ts";
+import { tlsStreamOf } from "./_tls_stream.ts";
 
 export type { Listener, ListenTarget, Stream } from "../../base/interfaces.ts";
 
@@ -62,13 +67,11 @@ class ConnStream implements Stream {
   readonly localAddress: string;
   readonly isUnix: boolean;
   readonly isLoopback: boolean;
-  readonly isTls: boolean;
   readonly #conn: Deno.Conn;
 
   constructor(conn: Deno.Conn, unixPath: string) {
     this.#conn = conn;
     this.isUnix = conn.localAddr.transport === "unix";
-    this.isTls = "handshake" in conn;
     this.descriptor = nextDescriptor();
     this.remoteAddress = textOf(conn.remoteAddr, unixPath);
     this.localAddress = textOf(conn.localAddr, unixPath);
@@ -120,31 +123,6 @@ class ResourceStream extends ConnStream {
   }
 }
 
-/**
- * This side of TLS as a client. With TLS 1.3 it hears only after the handshake that
- * the other side does not want it.
- */
-class TlsClientStream extends ConnStream {
-  #isHeard = false;
-
-  override async read(bytes: Uint8Array): Promise<number> {
-    let length = 0;
-    try {
-      length = await super.read(bytes);
-    } catch (error) {
-      // Not everybody says good-bye.
-      if (!(error instanceof Deno.errors.UnexpectedEof)) throw error;
-    }
-    if (length === 0 && !this.#isHeard) {
-      throw new ConnectError(
-        "connection closed behind the TLS handshake, maybe for the certificate that was shown",
-      );
-    }
-    this.#isHeard = true;
-    return length;
-  }
-}
-
 function streamOf(conn: Deno.Conn, unixPath: string): Stream {
   const resource = runtimeCore === undefined
     ? undefined
@@ -170,7 +148,7 @@ class DenoListener implements ClosableListener {
   readonly #listener: Deno.Listener;
   isClosed = false;
 
-  constructor(target: ListenTarget, hooks: ListenerHooks) {
+  constructor(target: PlainTarget, hooks: ListenerHooks) {
     this.target = target;
     this.#listener = open(target);
     if (target.kind === "unix" && target.permissions !== 0) {
@@ -181,6 +159,7 @@ class DenoListener implements ClosableListener {
 
   async #accept(hooks: ListenerHooks): Promise<void> {
     const unixPath = this.target.kind === "unix" ? this.target.path : "";
+    const backoff = new Backoff(RETRY_MS, ACCEPT_RETRY_MS_MAX);
     while (!this.isClosed) {
       if (hooks.hasRoom?.() === false) {
         await delay(RETRY_MS);
@@ -192,12 +171,13 @@ class DenoListener implements ClosableListener {
       } catch (error) {
         if (this.isClosed || error instanceof Deno.errors.BadResource) return;
         // Out of descriptors, or a peer that left at once: go on.
-        await delay(RETRY_MS);
+        await delay(backoff.fail());
         continue;
       }
+      backoff.reset();
       let stream: Stream;
       try {
-        // TLS connections do not offer these.
+        // Unix sockets do not offer these.
         const tcp = conn as Partial<Deno.TcpConn>;
         tcp.setNoDelay?.(true);
         if (hooks.keepAlive()) tcp.setKeepAlive?.(true);
@@ -273,27 +253,26 @@ class LateListener implements Listener {
 }
 
 const RETRY_MS = 10;
+const ACCEPT_RETRY_MS_MAX = 160;
 const LATE_TRIES = 100;
 
 function delay(durationMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, durationMs));
 }
 
-function open(target: ListenTarget): Deno.Listener {
-  switch (target.kind) {
-    case "tcp":
-      return Deno.listen(addressOf(target));
-    case "unix":
-      return Deno.listen({ transport: "unix", path: target.path });
-    case "tls":
-      return Deno.listenTls({
-        ...addressOf(target),
-        cert: target.certificate,
-        key: target.key,
-      });
-  }
+function open(target: PlainTarget): Deno.Listener {
+  return target.kind === "tcp"
+    ? Deno.listen(addressOf(target))
+    : Deno.listen({ transport: "unix", path: target.path });
 }
 
+/** Throws what listening there would throw. */
+function tryOut(target: ListenTarget): void {
+  if (target.kind === "tls") assertUsable(target);
+  else open(target).close();
+}
+
+type PlainTarget = Exclude<ListenTarget, { kind: "tls" }>;
 type InternetTarget = Exclude<ListenTarget, { kind: "unix" }>;
 
 function addressOf(
@@ -322,36 +301,15 @@ function toListenError(error: unknown): ListenError {
   );
 }
 
-/** Without delay, and over TLS with the peer's certificate verified. */
-async function connect(target: ConnectTarget): Promise<Deno.Conn> {
-  switch (target.kind) {
-    case "tcp": {
-      const conn = await Deno.connect({
-        hostname: target.host,
-        port: target.port,
-      });
-      conn.setNoDelay(true);
-      return conn;
-    }
-    case "unix":
-      return await Deno.connect({ transport: "unix", path: target.path });
-    case "tls": {
-      const { host, port, authorities, own } = target;
-      const conn = await Deno.connectTls({
-        hostname: host,
-        port,
-        caCerts: [...authorities],
-        ...own !== undefined && { cert: own.certificate, key: own.key },
-      });
-      try {
-        await conn.handshake();
-      } catch (error) {
-        conn.close();
-        throw error;
-      }
-      return conn;
-    }
+async function connect(
+  target: Exclude<ConnectTarget, { kind: "tls" }>,
+): Promise<Deno.Conn> {
+  if (target.kind === "unix") {
+    return await Deno.connect({ transport: "unix", path: target.path });
   }
+  const conn = await Deno.connect({ hostname: target.host, port: target.port });
+  conn.setNoDelay(true);
+  return conn;
 }
 
 /** The runtime's words without the number of the error. */
@@ -364,6 +322,11 @@ function reasonOf(error: unknown): string {
 export class DenoNetwork implements MachineNetwork {
   /** Listeners by the port they may still hold. */
   readonly #held = new Map<ClosableListener, number>();
+  readonly #handshakes = new Handshakes();
+
+  limitHandshakes(limit: () => number): void {
+    this.#handshakes.limit = limit;
+  }
 
   listen(target: ListenTarget, hooks: ListenerHooks): Listener {
     try {
@@ -381,13 +344,20 @@ export class DenoNetwork implements MachineNetwork {
 
   probe(target: ListenTarget): void {
     try {
-      open(target).close();
+      tryOut(target);
     } catch (error) {
       throw toListenError(error);
     }
   }
 
   async connect(target: ConnectTarget, timeoutMs: number): Promise<Stream> {
+    if (target.kind === "tls") {
+      // `Deno.connectTls` always trusts the public roots, and cannot abort a handshake.
+      return await connectSocket(target, timeoutMs, {
+        checkChain: chainProblem,
+        streamOf: tlsStreamOf,
+      });
+    }
     const connecting = connect(target);
     let timer: ReturnType<typeof setTimeout> | undefined = undefined;
     const timeout = new Promise<never>((_, reject) => {
@@ -399,7 +369,6 @@ export class DenoNetwork implements MachineNetwork {
     });
     try {
       const conn = await Promise.race([connecting, timeout]);
-      if (target.kind === "tls") return new TlsClientStream(conn, "");
       return streamOf(conn, target.kind === "unix" ? target.path : "");
     } catch (error) {
       throw error instanceof ConnectError ? error : new ConnectError(
@@ -420,10 +389,9 @@ export class DenoNetwork implements MachineNetwork {
   }
 
   #listenerOf(target: ListenTarget, hooks: ListenerHooks): ClosableListener {
-    if (target.kind !== "tls" || target.clientCertificates === "no") {
-      return new DenoListener(target, hooks);
-    }
-    return new CertificateListener(target, hooks);
+    return target.kind === "tls"
+      ? new TlsListener(target, hooks, this.#handshakes)
+      : new DenoListener(target, hooks);
   }
 
   /**
@@ -439,7 +407,7 @@ export class DenoNetwork implements MachineNetwork {
     );
     if (holders.length === 0) return undefined;
     // Any other problem with the address shows now.
-    open({ ...target, port: 0 }).close();
+    tryOut({ ...target, port: 0 });
     return new LateListener(
       target,
       Promise.all(holders.map(([{ ended }]) => ended)),

@@ -17,7 +17,7 @@ const PROGRAMS: readonly (readonly [string, ...string[]])[] = [
   [
     "perl",
     "-e",
-    `open(F, ">>&=${GIVEN}") or exit 2; exit(flock(F, 6) ? 0 : ${IS_HELD})`,
+    `open(F, ">>&=${GIVEN}") or exit 2; exit(flock(F, 6) ? 0 : $!{EWOULDBLOCK} ? ${IS_HELD} : 2)`,
   ],
 ];
 
@@ -32,5 +32,9 @@ export function tryLock(descriptor: number, path: string): boolean {
     if (status === 0) return true;
     if (status === IS_HELD) return false;
   }
-  throw new FileError("ENOLCK", path, "No program that locks files (flock)");
+  throw new FileError(
+    "EUNKNOWN",
+    path,
+    "No locks available: the file system has none, or the program flock is missing",
+  );
 }

@@ -12,12 +12,15 @@ import type {
   PositionedFile,
   ReadableFile,
 } from "../../base/interfaces.ts";
+import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import { standardFile } from "../_standard_files.ts";
 import {
   AppendFile,
   type Descriptor,
   type DescriptorFlags,
 } from "../append_file.ts";
 import { tryLock } from "./file_lock.ts";
+import * as streams from "./standard_streams.ts";
 
 /** Runs a file operation, turning what it throws into `FileError`. */
 function attempt<T>(path: string, operation: () => T): T {
@@ -199,14 +202,14 @@ export class NodeFiles implements Files {
   }
 
   stat(path: string): FileStat | null {
-    return attempt(path, () => {
+    return standardFile(path, streams)?.stat() ?? attempt(path, () => {
       const info = fs.statSync(this.#at(path), { throwIfNoEntry: false });
       return info === undefined ? null : toFileStat(info);
     });
   }
 
   open(path: string, options: OpenOptions): OpenFile {
-    return AppendFile.open(
+    return standardFile(path, streams) ?? AppendFile.open(
       options,
       (flags) => new NodeFile(this.#at(path), toOpenFlags(flags), flags.mode),
     );
@@ -287,6 +290,8 @@ export class NodeFiles implements Files {
     const directory = new NodeFile(this.#at(path), "r");
     try {
       directory.sync();
+    } catch (error) {
+      ignoreUnsupportedSync(error);
     } finally {
       directory.close();
     }
@@ -295,7 +300,7 @@ export class NodeFiles implements Files {
   async syncDirectoryInBackground(path: string): Promise<void> {
     const directory = new NodeFile(this.#at(path), "r");
     try {
-      await directory.syncInBackground();
+      await directory.syncInBackground().catch(ignoreUnsupportedSync);
     } finally {
       directory.close();
     }

@@ -3,8 +3,6 @@
 import { chmodSync } from "node:fs";
 import net, { type Server, type Socket } from "node:net";
 import process from "node:process";
-import type { TLSSocket } from "node:tls";
-import { ConnectError } from "../../base/connect_error.ts";
 import type {
   ConnectTarget,
   Listener,
@@ -13,37 +11,30 @@ import type {
   MachineNetwork,
   Stream,
 } from "../../base/interfaces.ts";
-import { TLS_HANDSHAKE_MS_MAX } from "../../base/limits.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { addressText } from "../_address.ts";
+import { Handshakes } from "../_handshakes.ts";
+import { connectSocket } from "../_socket_connect.ts";
 import { SocketStream } from "../_socket_stream.ts";
+import { createTlsServer, materialOf } from "../_tls_server.ts";
 import { listenOn, problemOf, toListenError } from "./sockets.ts";
 
 /** Loaded when first needed: few servers use it, and every start would wait for it. */
 const tls = () => process.getBuiltinModule("node:tls");
 
-type TlsTarget = ListenTarget & { readonly kind: "tls" };
-
-/** The system's words for what goes wrong when connecting. */
-const TEXTS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "Connection refused",
-  ECONNRESET: "Connection reset by peer",
-  EHOSTUNREACH: "No route to host",
-  ENETUNREACH: "Network is unreachable",
-  ENOENT: "No such file or directory",
-  ETIMEDOUT: "Connection timed out",
-};
-
 class NodeListener implements Listener {
-  #target: ListenTarget;
+  readonly target: ListenTarget;
   readonly whenListening: Promise<void>;
   readonly #hooks: ListenerHooks;
   readonly #server: Server;
 
-  constructor(target: ListenTarget, hooks: ListenerHooks) {
-    this.#target = target;
+  constructor(
+    target: ListenTarget,
+    hooks: ListenerHooks,
+    handshakes: Handshakes,
+  ) {
+    this.target = target;
     this.#hooks = hooks;
-    this.#server = this.#makeServer(target);
+    this.#server = this.#makeServer(target, handshakes);
     // A peer that has nothing more to say may still wait for replies.
     this.#server.on("error", () => {});
     const listening = target.kind === "unix"
@@ -54,30 +45,18 @@ class NodeListener implements Listener {
     );
   }
 
-  get target(): ListenTarget {
-    return this.#target;
-  }
-
-  #makeServer(target: ListenTarget): Server {
-    const options = { allowHalfOpen: true, noDelay: true };
-    if (target.kind !== "tls") {
-      const path = target.kind === "unix" ? target.path : "";
-      return net.createServer(options, (socket) => this.#take(socket, path));
+  #makeServer(target: ListenTarget, handshakes: Handshakes): Server {
+    if (target.kind === "tls") {
+      return createTlsServer(target, {
+        hooks: this.#hooks,
+        handshakes,
+        streamOf: (socket) => new SocketStream(socket, ""),
+        clientCertificates: () => target.clientCertificates,
+      });
     }
-    const server = tls().createServer({
-      ...options,
-      ...materialOf(target),
-      handshakeTimeout: TLS_HANDSHAKE_MS_MAX,
-      requestCert: target.clientCertificates !== "no",
-      // Refused below, where it is known who it is, and why.
-      rejectUnauthorized: false,
-    }, (socket) => this.#takeTls(socket));
-    // Failed handshakes and lost connections end with the client.
-    server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
-      this.#hooks.onRefused(error.message, peerOf(socket));
-      socket.destroy();
-    });
-    return server;
+    const options = { allowHalfOpen: true, noDelay: true };
+    const path = target.kind === "unix" ? target.path : "";
+    return net.createServer(options, (socket) => this.#take(socket, path));
   }
 
   #listenUnix(path: string, permissions: number): Promise<void> {
@@ -96,20 +75,6 @@ class NodeListener implements Listener {
     this.#hooks.onStream(new SocketStream(socket, unixPath));
   }
 
-  #takeTls(socket: TLSSocket): void {
-    const { clientCertificates } = this.#target as TlsTarget;
-    const isShown = Object.keys(socket.getPeerCertificate()).length > 0;
-    // A certificate may be left out, but a bad one is no certificate.
-    const isWelcome = socket.authorized || clientCertificates === "no" ||
-      (clientCertificates === "optional" && !isShown);
-    if (isWelcome) return this.#take(socket, "");
-    const reason = isShown
-      ? `its certificate is not valid here: ${socket.authorizationError}`
-      : "it shows no certificate";
-    this.#hooks.onRefused(reason, peerOf(socket));
-    socket.destroy();
-  }
-
   close(): Promise<void> {
     // Its own end would wait for the last client; the socket is gone at once.
     this.#server.close();
@@ -117,19 +82,17 @@ class NodeListener implements Listener {
   }
 }
 
-function materialOf({ certificate, key, authorities }: TlsTarget) {
-  return { cert: certificate, key, ca: [...authorities] };
-}
-
-function peerOf({ remoteAddress, remotePort }: Socket): string {
-  return addressText(remoteAddress ?? "?", remotePort ?? 0);
-}
-
 /** The sockets of the machine. */
 export class NodeNetwork implements MachineNetwork {
+  readonly #handshakes = new Handshakes();
+
+  limitHandshakes(limit: () => number): void {
+    this.#handshakes.limit = limit;
+  }
+
   listen(target: ListenTarget, hooks: ListenerHooks): Listener {
     try {
-      return new NodeListener(target, hooks);
+      return new NodeListener(target, hooks, this.#handshakes);
     } catch (error) {
       throw error instanceof ListenError ? error : toListenError(error);
     }
@@ -147,75 +110,6 @@ export class NodeNetwork implements MachineNetwork {
   }
 
   connect(target: ConnectTarget, timeoutMs: number): Promise<Stream> {
-    return new Promise((resolve, reject) => {
-      const socket = open(target);
-      const timer = setTimeout(() => {
-        fail(Object.assign(new Error(), { code: "ETIMEDOUT" }));
-      }, timeoutMs);
-      const fail = (error: Error) => {
-        clearTimeout(timer);
-        socket.destroy();
-        reject(toConnectError(error));
-      };
-      socket.once("error", fail);
-      socket.once(target.kind === "tls" ? "secureConnect" : "connect", () => {
-        clearTimeout(timer);
-        socket.off("error", fail);
-        const path = target.kind === "unix" ? target.path : "";
-        resolve(
-          target.kind === "tls"
-            ? new TlsClientStream(socket, path)
-            : new SocketStream(socket, path),
-        );
-      });
-    });
+    return connectSocket(target, timeoutMs);
   }
-}
-
-/**
- * This side of TLS as a client. With TLS 1.3 it hears only after the handshake that
- * the other side does not want it.
- */
-class TlsClientStream extends SocketStream {
-  #isHeard = false;
-
-  override async read(bytes: Uint8Array): Promise<number> {
-    const length = await super.read(bytes);
-    if (length === 0 && !this.#isHeard) {
-      throw new ConnectError(
-        "connection closed behind the TLS handshake, maybe for the certificate that was shown",
-      );
-    }
-    this.#isHeard = true;
-    return length;
-  }
-}
-
-function open(target: ConnectTarget): Socket {
-  const options = { allowHalfOpen: true, noDelay: true };
-  switch (target.kind) {
-    case "tcp":
-      return net.connect({ ...options, host: target.host, port: target.port });
-    case "unix":
-      return net.connect({ ...options, path: target.path });
-    case "tls": {
-      const { host, port, authorities, own } = target;
-      return tls().connect({
-        ...options,
-        host,
-        port,
-        ...!net.isIP(host) && { servername: host },
-        ca: [...tls().rootCertificates, ...authorities],
-        ...own !== undefined && { cert: own.certificate, key: own.key },
-      });
-    }
-  }
-}
-
-function toConnectError(error: Error): ConnectError {
-  const { code = "" } = error as { code?: string };
-  return new ConnectError(
-    TEXTS[code] ?? error.message,
-    code === "ECONNREFUSED",
-  );
 }

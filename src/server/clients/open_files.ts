@@ -51,6 +51,19 @@ export function clientSocketsMax(limit: number, values: ConfigValues): number {
 }
 
 /**
+ * Unfinished TLS handshakes that the server's thread may have: its share of the
+ * descriptors that clients leave free.
+ */
+export function handshakesMax(
+  limit: number,
+  values: ConfigValues,
+  clientCount: number,
+): number {
+  const shares = values.ioThreads > 1 ? values.ioThreads + 1 : 1;
+  return Math.ceil((clientSocketsMax(limit, values) - clientCount) / shares);
+}
+
+/**
  * As Redis: fewer clients where the process may not open enough files. False if
  * there is no room for any, and the log says so.
  */

@@ -51,6 +51,10 @@ export function tlsTarget(
     host,
     port,
     authorities: readAuthorities(files, values),
+    hostNameCheck: {
+      option: "tls-verify-hostname",
+      isOn: values.tlsVerifyHostname,
+    },
     ...certificate && key && {
       own: {
         certificate: readPem(files, certificate),

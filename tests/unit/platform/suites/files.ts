@@ -28,6 +28,18 @@ type TestInDirectory = (
 
 /** @param make makes the files of the platform */
 export function filesSuite(test: Test, make: () => Files): void {
+  test("a file system without fsync for directories is no error, a missing directory is", async () => {
+    const files = make();
+    // Linux answers EINVAL there.
+    const path = files.stat("/proc") === null ? "." : "/proc";
+    files.syncDirectory(path);
+    await files.syncDirectoryInBackground(path);
+    assert.throws(() => files.syncDirectory("missing"), { code: "ENOENT" });
+    await assert.rejects(files.syncDirectoryInBackground("missing"), {
+      code: "ENOENT",
+    });
+  });
+
   const testInDirectory: TestInDirectory = (name, run) =>
     test(name, () => inDirectory((directory) => run(make(), directory)));
   readingAndWriting(testInDirectory);

@@ -1,11 +1,13 @@
 /** HTTP servers and WebSockets, whatever platform they are of. */
 
 import { strict as assert } from "node:assert";
+import { connect } from "node:net";
 import type {
   HttpServer,
   HttpServers,
   Stream,
 } from "../../../../src/base/interfaces.ts";
+import { HTTP_PIPELINE_MAX } from "../../../../src/base/limits.ts";
 import { ListenError } from "../../../../src/base/listen_error.ts";
 import type { Test } from "./support.ts";
 
@@ -23,6 +25,42 @@ export function httpServerSuite(test: Test, make: () => HttpServers): void {
     const bad = await fetch(`http://${server.address}/bad`);
     assert.equal(bad.status, 500);
     assert.doesNotMatch(await bad.text(), /secret/);
+    await server.close();
+  });
+
+  test("pipelined requests are answered in order, one at a time, and a flood of them is not", async () => {
+    let running = 0;
+    let handled = 0;
+    const server = await make().listen(ANYWHERE, async ({ url }) => {
+      handled++;
+      const others = running++;
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      running--;
+      return new Response(`<${url.split("/").at(-1)},${others}>`);
+    });
+    const pipeline = (count: number) =>
+      new Promise<string>((resolve) => {
+        const socket = connect(
+          Number(server.address.split(":")[1]),
+          "127.0.0.1",
+        );
+        let text = "";
+        socket.on("data", (bytes) => text += bytes).on("error", () => {});
+        socket.on("close", () => resolve(text));
+        socket.write(
+          Array.from({ length: count }, (_, i) =>
+            `GET /${i} HTTP/1.1\r\nHost: x\r\n${
+              i === count - 1 ? "Connection: close\r\n" : ""
+            }\r\n`).join(""),
+        );
+      });
+    assert.deepEqual(
+      (await pipeline(HTTP_PIPELINE_MAX)).match(/<.*?>/g),
+      Array.from({ length: HTTP_PIPELINE_MAX }, (_, i) => `<${i},0>`),
+    );
+    handled = 0;
+    await pipeline(10_000);
+    assert.ok(handled <= HTTP_PIPELINE_MAX, `${handled} were handled`);
     await server.close();
   });
 

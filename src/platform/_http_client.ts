@@ -1,15 +1,17 @@
 /** HTTP as `node:http` and `node:https` speak it, which send a request once. */
 
+import { Buffer } from "node:buffer";
 import type { Agent as HttpAgent, IncomingMessage } from "node:http";
 import type { Agent as HttpsAgent } from "node:https";
 import process from "node:process";
-import { ConnectError } from "../../base/connect_error.ts";
+import { ConnectError } from "../base/connect_error.ts";
 import type {
   HttpClient,
   HttpRequest,
   HttpResponse,
   HttpTrust,
-} from "../../base/interfaces.ts";
+} from "../base/interfaces.ts";
+import { type ChainCheck, trustOptions } from "./_socket_connect.ts";
 
 // Loaded when first needed: only nodes of a cluster make requests.
 const http = () => process.getBuiltinModule("node:http");
@@ -20,13 +22,11 @@ export class NodeHttpClient implements HttpClient {
   readonly #plain: HttpAgent;
   readonly #secure: HttpsAgent;
 
-  constructor({ authorities, own }: HttpTrust = { authorities: [] }) {
-    const { rootCertificates } = process.getBuiltinModule("node:tls");
+  constructor(trust: HttpTrust, checkChain?: ChainCheck) {
     this.#plain = new (http().Agent)({ keepAlive: true });
     this.#secure = new (https().Agent)({
       keepAlive: true,
-      ca: [...rootCertificates, ...authorities],
-      ...own !== undefined && { cert: own.certificate, key: own.key },
+      ...trustOptions(trust, checkChain),
     });
   }
 

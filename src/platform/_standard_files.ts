@@ -1,0 +1,51 @@
+/**
+ * `/dev/stdout` and `/dev/stderr` as files. Opening them by name fails in Deno's sandbox,
+ * and wherever the stream is a socket, as under systemd: they are written directly.
+ */
+
+import { FileError } from "../base/file_error.ts";
+import type { FileStat, OpenFile } from "../base/interfaces.ts";
+
+/** The standard streams of a runtime. */
+export interface StandardStreams {
+  writeStandardOutput(bytes: Uint8Array): void;
+  writeStandardError(bytes: Uint8Array): void;
+}
+
+const OUTPUT = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"];
+const ERROR = ["/dev/stderr", "/dev/fd/2", "/proc/self/fd/2"];
+
+/** A device, even if it is redirected to a file: that one is not ours to rotate. */
+const STAT: FileStat = {
+  isFile: false,
+  isDirectory: false,
+  sizeBytes: 0,
+  device: 0,
+  inode: 0,
+};
+
+/** The standard stream that a path names; undefined for any other path. */
+export function standardFile(
+  path: string,
+  streams: StandardStreams,
+): OpenFile | undefined {
+  const isOutput = OUTPUT.includes(path);
+  if (!isOutput && !ERROR.includes(path)) return undefined;
+  const write = (bytes: Uint8Array): void => {
+    try {
+      if (isOutput) streams.writeStandardOutput(bytes);
+      else streams.writeStandardError(bytes);
+    } catch {
+      throw new FileError("EIO", path);
+    }
+  };
+  return {
+    write,
+    writeInBackground: (bytes) => Promise.resolve(bytes).then(write),
+    tryLock: () => true,
+    sync: () => {},
+    syncInBackground: () => Promise.resolve(),
+    stat: () => STAT,
+    close: () => {},
+  };
+}

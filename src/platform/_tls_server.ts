@@ -1,0 +1,92 @@
+/** Incoming TLS connections through `node:tls`, which Deno has as well. */
+
+import type { Socket } from "node:net";
+import process from "node:process";
+import type { SecureContextOptions, Server, TLSSocket } from "node:tls";
+import type {
+  ListenerHooks,
+  ListenTarget,
+  Stream,
+} from "../base/interfaces.ts";
+import { type Handshakes, peerOf } from "./_handshakes.ts";
+
+export type TlsTarget = ListenTarget & { readonly kind: "tls" };
+
+/** Dependencies of a TLS server. */
+export interface TlsServerParts {
+  readonly hooks: ListenerHooks;
+  readonly handshakes: Handshakes;
+  streamOf(socket: TLSSocket): Stream;
+  /** The current value of `tls-auth-clients`. */
+  clientCertificates(): TlsTarget["clientCertificates"];
+  /** Returns why the runtime cannot verify this certificate (DER), if it cannot. */
+  unverifiable?(certificate: Uint8Array): string | undefined;
+}
+
+/** Makes a server that does not listen yet. */
+export function createTlsServer(
+  target: TlsTarget,
+  parts: TlsServerParts,
+): Server {
+  const { hooks, handshakes } = parts;
+  // Loaded on first use: few servers need it, and every start would wait for it.
+  const server = process.getBuiltinModule("node:tls").createServer({
+    ...materialOf(target),
+    requestCert: target.clientCertificates !== "no",
+    // Refused below, where the peer and the reason are known.
+    rejectUnauthorized: false,
+    noDelay: true,
+    // A peer that has nothing more to send may still wait for replies.
+    allowHalfOpen: true,
+  }, (socket: TLSSocket) => {
+    if (!handshakes.finish(socket)) return void socket.destroy();
+    const reason = refusalOf(socket, parts);
+    if (reason !== undefined) {
+      hooks.onRefused(reason, peerOf(socket));
+      return void socket.destroy();
+    }
+    if (hooks.keepAlive()) socket.setKeepAlive(true);
+    hooks.onStream(parts.streamOf(socket));
+  });
+  server.on("connection", (socket: Socket) => {
+    handshakes.begin(
+      socket,
+      (reason) => hooks.onRefused(reason, peerOf(socket)),
+    );
+  });
+  server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
+    // Not logged: a probe that only connects, and a handshake that was dropped above.
+    if ((error as { code?: string }).code !== "ECONNRESET") {
+      hooks.onRefused(error.message, peerOf(socket));
+    }
+    socket.destroy();
+  });
+  return server;
+}
+
+/** The certificates and the key of a listener, as `node:tls` takes them. */
+export function materialOf(
+  { certificate, key, authorities, clientCertificates }: TlsTarget,
+): SecureContextOptions {
+  // Deno parses the authorities for every connection, and sends them to the client.
+  const ca = clientCertificates === "no" ? [] : [...authorities];
+  return { cert: certificate, key, ca };
+}
+
+/** Returns why a client is refused for its certificate, if it is. */
+function refusalOf(
+  socket: TLSSocket,
+  { clientCertificates, unverifiable }: TlsServerParts,
+): string | undefined {
+  const wanted = clientCertificates();
+  if (wanted === "no") return undefined;
+  const { raw } = socket.getPeerCertificate();
+  // A certificate may be left out with `optional`, but an invalid one is refused.
+  if (raw === undefined) {
+    return wanted === "yes" ? "it shows no certificate" : undefined;
+  }
+  return unverifiable?.(raw) ??
+    (socket.authorized
+      ? undefined
+      : `its certificate is not valid here: ${socket.authorizationError}`);
+}

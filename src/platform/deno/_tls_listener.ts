@@ -1,0 +1,113 @@
+/**
+ * TLS listeners, through Deno's `node:tls`. `Deno.listenTls` is not used: it cannot ask
+ * for client certificates, refuses X.509 v1, and keeps the descriptor of a closed
+ * connection for as long as the peer neither finishes its handshake nor reads.
+ */
+
+import process from "node:process";
+import type { Server } from "node:tls";
+import type {
+  Listener,
+  ListenerHooks,
+  ListenTarget,
+} from "../../base/interfaces.ts";
+import { ListenError } from "../../base/listen_error.ts";
+import type { Handshakes } from "../_handshakes.ts";
+import { keepAccepting } from "../_keep_accepting.ts";
+import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
+import { versionProblem } from "./_certificate_checks.ts";
+import { tlsStreamOf } from "./_tls_stream.ts";
+
+/** A listening socket for TLS. */
+export class TlsListener implements Listener {
+  #target: TlsTarget;
+  readonly whenListening: Promise<void>;
+  /** Resolves when it has been closed and has let go of its address. */
+  readonly ended: Promise<void>;
+  isClosed = false;
+  readonly #server: Server;
+  #onEnd: () => void = () => {};
+
+  /** Throws if the address is not free, or the certificate and key no pair. */
+  constructor(
+    target: TlsTarget,
+    hooks: ListenerHooks,
+    handshakes: Handshakes,
+  ) {
+    this.#target = target;
+    assertUsable(target);
+    this.#server = createTlsServer(target, {
+      hooks,
+      handshakes,
+      streamOf: tlsStreamOf,
+      clientCertificates: () => this.#target.clientCertificates,
+      unverifiable: versionProblem,
+    });
+    keepAccepting(this.#server);
+    this.#server.on("error", (error: Error) => {
+      if (!this.#server.listening && !this.isClosed) {
+        hooks.onFailure(new ListenError(error.message, false));
+      }
+    });
+    this.ended = new Promise((resolve) => this.#onEnd = resolve);
+    this.whenListening = new Promise((resolve) => {
+      for (const event of ["listening", "error", "close"]) {
+        this.#server.once(event, () => resolve());
+      }
+    });
+    this.#server.listen({
+      host: target.host,
+      port: target.port,
+      ...target.backlog > 0 && { backlog: target.backlog },
+      ...target.isShared && { reusePort: true },
+    });
+  }
+
+  get target(): ListenTarget {
+    return this.#target;
+  }
+
+  adopt(target: ListenTarget): boolean {
+    const { host, port, backlog } = this.#target;
+    if (
+      target.kind !== "tls" || target.host !== host || target.port !== port ||
+      target.backlog !== backlog
+    ) return false;
+    assertUsable({ ...target, port: 0 });
+    this.#server.setSecureContext(materialOf(target));
+    // The server reads it for each connection.
+    const requestCert = target.clientCertificates !== "no";
+    Object.assign(this.#server, { requestCert });
+    this.#target = target;
+    return true;
+  }
+
+  close(): Promise<void> {
+    this.isClosed = true;
+    this.#server.close();
+    // Its end would wait for the last client; the socket is gone before.
+    setTimeout(this.#onEnd, 0);
+    return this.ended;
+  }
+}
+
+/**
+ * Throws if the address is not free, or the certificate and key are no pair: Node's
+ * server would report neither before a client connects.
+ */
+export function assertUsable(
+  { host, port, certificate, key, isShared = false }: TlsTarget,
+): void {
+  const address = { hostname: host, port, reusePort: isShared };
+  try {
+    Deno.listenTls({ ...address, cert: certificate, key }).close();
+  } catch (error) {
+    // `node:tls` serves an X.509 v1 certificate, but does not compare it with the key.
+    if (!/UnsupportedCertVersion/.test((error as Error).message)) throw error;
+    const crypto = process.getBuiltinModule("node:crypto");
+    const own = new crypto.X509Certificate(certificate);
+    if (!own.checkPrivateKey(crypto.createPrivateKey(key))) {
+      throw new Error("the private key does not match the certificate");
+    }
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * TLS sockets of Deno's `node:tls` as byte streams, without Node's `Readable` and
+ * `Writable`, which add half to the cost of a small request. Like the plain sockets of
+ * `network.ts`, they use inner calls of the runtime only where it still offers them.
+ */
+
+import type { Socket } from "node:net";
+import { SocketStream } from "../_socket_stream.ts";
+
+/** A write as the handle takes it. */
+interface WriteRequest {
+  readonly handle: TlsHandle;
+  /** Called later, with a negative status if the write has failed. */
+  oncomplete(status: number): void;
+}
+
+/** The native side of a TLS socket. */
+interface TlsHandle {
+  /** Pausing the socket does not stop this one, whose bytes would pile up in memory. */
+  readonly _nativeTcpHandle?: { readStart(): void; readStop(): void };
+  /** Decrypts into this buffer from now on, instead of a new one for each read. */
+  useUserBuffer(buffer: Uint8Array): void;
+  /** Copies the bytes at once; returns a status. */
+  writeBuffer(request: WriteRequest, bytes: Uint8Array): number;
+}
+
+/** The properties behind the `onread` option, which servers cannot set. */
+interface ReadKeys {
+  readonly buffer: symbol;
+  readonly callback: symbol;
+}
+
+/** All sockets of a thread decrypt into it; the bytes are copied out at once. */
+const sharedBuffer = new Uint8Array(64 * 1024);
+
+class HandleStream extends SocketStream {
+  readonly #socket: Socket;
+  readonly #request: WriteRequest;
+  #onWritten: ((error?: Error) => void) | undefined = undefined;
+
+  constructor(socket: Socket, handle: TlsHandle, keys: ReadKeys) {
+    super(socket, "");
+    this.#socket = socket;
+    this.#request = { handle, oncomplete: (status) => this.#finish(status) };
+    Object.assign(socket, {
+      [keys.buffer]: sharedBuffer,
+      [keys.callback]: (length: number) => this.takeCopy(sharedBuffer, length),
+    });
+    handle.useUserBuffer(sharedBuffer);
+    socket.once("close", () => this.#finish(-1));
+  }
+
+  protected override pause(): void {
+    super.pause();
+    if (!this.#socket.destroyed) {
+      this.#request.handle._nativeTcpHandle?.readStop();
+    }
+  }
+
+  protected override resume(): void {
+    if (!this.#socket.destroyed) {
+      this.#request.handle._nativeTcpHandle?.readStart();
+    }
+    super.resume();
+  }
+
+  protected override transmit(
+    bytes: Uint8Array,
+    done: (error?: Error) => void,
+  ): void {
+    this.#onWritten = done;
+    const request = this.#request;
+    const status = this.#socket.destroyed
+      ? -1
+      : request.handle.writeBuffer(request, bytes);
+    if (status !== 0) this.#finish(status);
+  }
+
+  #finish(status: number): void {
+    const done = this.#onWritten;
+    this.#onWritten = undefined;
+    done?.(status < 0 ? new Error("Broken pipe") : undefined);
+  }
+}
+
+/** The stream of a TLS socket whose handshake has finished. */
+export function tlsStreamOf(socket: Socket): SocketStream {
+  const { _handle: handle } = socket as { _handle?: Partial<TlsHandle> };
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const [buffer, callback] = ["kBuffer", "kBufferCb"].map((name) =>
+    symbols.find(({ description }) => description === name)
+  );
+  return buffer && callback && handle?.useUserBuffer && handle.writeBuffer
+    ? new HandleStream(socket, handle as TlsHandle, { buffer, callback })
+    : new SocketStream(socket, "");
+}
