@@ -33,6 +33,7 @@ import { LsmEngine } from "./server/durability/lsm_engine.ts";
 import { importAtStart } from "./server/durability/lsm_import.ts";
 import {
   clientSocketsMax,
+  handshakesMax,
   limitClients,
   openTablesMax,
 } from "./server/clients/open_files.ts";
@@ -219,6 +220,10 @@ async function networkForClients(
   const { config, log, clock, replies } = server;
   const count = config.values.ioThreads;
   const start = platform.startIoThread;
+  const filesMax = platform.openFilesMax();
+  platform.network.limitHandshakes(() =>
+    handshakesMax(filesMax, config.values, server.clients.count)
+  );
   if (count === 1) return platform.network;
   if (start === undefined) {
     log.clients.warning(
@@ -231,7 +236,7 @@ async function networkForClients(
   const { IoThreads } = await import("./io_threads/mod.ts");
   const threads = await IoThreads.start({
     count,
-    socketsMax: clientSocketsMax(platform.openFilesMax(), config.values),
+    socketsMax: clientSocketsMax(filesMax, config.values),
     clock,
     network: platform.network,
     start,

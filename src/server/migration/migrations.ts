@@ -179,6 +179,9 @@ export class Migrations implements MigrationControl {
     } catch (error) {
       if (error instanceof TlsFileError) log.migration.warning(error.message);
       else if (!(error instanceof ConnectError)) throw error;
+      else if (values.tlsCluster && !error.isRefused) {
+        log.migration.warning(`MIGRATE to ${host}:${port}: ${error.message}`);
+      }
       // Redis finds out only when it writes.
       return error instanceof ConnectError && error.isRefused
         ? lostWhile("writing")
