@@ -28,6 +28,7 @@ import {
   type SyncAnswer,
 } from "./master_session.ts";
 import type { Log } from "./parts.ts";
+import { ReconnectBackoff } from "./reconnect_backoff.ts";
 import { Transfer } from "./transfer.ts";
 
 /** States, as ROLE names them. */
@@ -78,6 +79,8 @@ export interface Takeover {
 export interface MasterLinkOptions {
   readonly takeover?: Takeover;
   readonly direction?: Direction;
+  /** Shared by links that are made for one attempt each. */
+  readonly backoff?: ReconnectBackoff;
 }
 
 /** Dependencies of {@linkcode MasterLink}. */
@@ -106,6 +109,16 @@ interface Continuation {
   readonly source: StreamSource;
   /** Present name of the history, if the master has told it. */
   readonly id: string | undefined;
+}
+
+/** An attempt that the master has accepted, as the back-off judges it. */
+interface Course {
+  readonly isFullSync: boolean;
+  readonly firstOffset: number | undefined;
+  /** When the link came up, on the monotonic clock. */
+  upMs?: number;
+  /** The connection has ended or timed out. */
+  isBroken?: boolean;
 }
 
 /** After so many second connections that were of no use, one has to do. */
@@ -143,6 +156,10 @@ export class MasterLink {
   #held: HeldStream | undefined = undefined;
   /** Each attempt has a number: an older one that comes to something is nobody's. */
   #attempt = 0;
+  #course: Course | undefined = undefined;
+  readonly #backoff: ReconnectBackoff;
+  /** Begins the next attempt when the back-off allows it. */
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #heardMs = 0;
   /** Since when it has been down, on the monotonic clock. */
   #downMs: number | undefined;
@@ -152,12 +169,15 @@ export class MasterLink {
   constructor(
     parts: MasterLinkParts,
     address: MasterAddress,
-    { takeover, direction }: MasterLinkOptions = {},
+    { takeover, direction, backoff = new ReconnectBackoff() }:
+      MasterLinkOptions = {},
   ) {
     this.#parts = parts;
     this.address = address;
     this.#takeover = takeover;
     this.#direction = direction;
+    this.#backoff = backoff;
+    backoff.useMaster(address.host, address.port);
     this.#downMs = parts.clock.monotonicMs();
   }
 
@@ -201,9 +221,19 @@ export class MasterLink {
 
   // --------------------------------------------------------------- its course
 
-  /** Begins to connect. */
+  /** Begins to connect: at once, unless links to this master have kept failing. */
   open(): void {
+    const waitMs = Math.ceil(-this.#sinceMs(this.#backoff.dueMs));
+    if (waitMs <= 0) return this.#connect();
+    this.#parts.log.notice(
+      `The link to the master keeps failing; next attempt in ${waitMs} ms`,
+    );
+    this.#timer ??= setTimeout(() => this.#connect(), waitMs);
+  }
+
+  #connect(): void {
     const { log } = this.#parts;
+    this.#stopTimer();
     const attempt = ++this.#attempt;
     log.notice("MASTER <-> REPLICA sync started");
     this.#enter("connecting");
@@ -211,6 +241,11 @@ export class MasterLink {
       if (!(error instanceof LinkLost)) throw error;
       if (this.#isCurrent(attempt)) this.#fail(error);
     });
+  }
+
+  #stopTimer(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
   }
 
   #isCurrent(attempt: number): boolean {
@@ -231,6 +266,7 @@ export class MasterLink {
         if (this.#channel === undefined) this.#noteHeard();
       },
       onLost: (error) => {
+        this.#noteBroken(attempt);
         // Clients that ask after the end must not hear that the link is up. What
         // has arrived before is executed first.
         const isUp = this.#isCurrent(attempt) && this.#state === "connected";
@@ -262,8 +298,12 @@ export class MasterLink {
       this.#drop();
       return;
     }
+    const isFullSync = answer.kind !== "continue";
+    const course: Course = { isFullSync, firstOffset: position?.offset };
+    this.#course = course;
     const { source, id } = await this.#catchUp(session, answer, attempt);
     if (!this.#isCurrent(attempt)) return;
+    course.upMs = this.#parts.clock.monotonicMs();
     copy.begin(stream, id);
     this.#failedChannels = 0;
     this.#enter("connected");
@@ -274,6 +314,12 @@ export class MasterLink {
 
   #noteHeard(): void {
     this.#heardMs = this.#parts.clock.monotonicMs();
+  }
+
+  #noteBroken(attempt: number): void {
+    if (this.#isCurrent(attempt) && this.#course !== undefined) {
+      this.#course.isBroken = true;
+    }
   }
 
   /** Has the data where the stream goes on. */
@@ -334,7 +380,12 @@ export class MasterLink {
     }
     const channel = new MasterSession(stream, log, {
       onHeard: () => this.#noteHeard(),
-      onLost: () => {},
+      onLost: () => {
+        // The master closes it behind a whole snapshot.
+        if (this.#state === "sync" && !this.#transfer?.isOver) {
+          this.#noteBroken(attempt);
+        }
+      },
     });
     this.#channel = channel;
     return await beginChannelSync(session, channel, introduction(), {
@@ -368,21 +419,21 @@ export class MasterLink {
       return;
     }
     log.warning(isWhole ? message : `${FAILED_STEPS[state]}: ${message}`);
-    this.#drop();
+    this.#giveUp();
     if (this.#direction !== undefined) return this.#direction.onEnd();
     // A master that does not even answer is left to the cron.
     if (state === "sync") this.#reopen(" after failure");
   }
 
   /**
-   * Closes a link that is connected, and makes another at once: the master's
-   * backlog goes on.
+   * Closes a link that is connected, and makes another: at once, unless that has
+   * happened shortly before. The master's backlog goes on.
    */
   reconnect(): void {
     const { log } = this.#parts;
     log.notice("Connection with master lost.");
     log.notice("Caching the disconnected master state.");
-    this.#drop();
+    this.#giveUp();
     this.#reopen("");
   }
 
@@ -393,9 +444,30 @@ export class MasterLink {
     this.open();
   }
 
+  /** Drops the connection, and counts that as a failure. */
+  #giveUp(): void {
+    const { clock, copy } = this.#parts;
+    if (this.#course !== undefined) {
+      const { isFullSync, firstOffset, upMs, isBroken = false } = this.#course;
+      const { offset = firstOffset } = copy.position ?? {};
+      this.#backoff.noteEnd({
+        // A snapshot that has arrived whole and cannot be loaded is this side's failure.
+        isBroken: isBroken && !this.#transfer?.isOver,
+        isFullSync,
+        wasAdvancing: isFullSync
+          ? this.#transfer !== undefined
+          : offset !== firstOffset,
+        upMs: upMs === undefined ? 0 : this.#sinceMs(upMs),
+      }, clock.monotonicMs());
+    }
+    this.#drop();
+  }
+
   /** Gives up the connection there is. */
   #drop(): void {
     const state = this.#state;
+    this.#stopTimer();
+    this.#course = undefined;
     this.#attempt++;
     this.#session?.close();
     this.#session = undefined;
@@ -432,7 +504,7 @@ export class MasterLink {
     if (state === "sync") this.#session!.beat();
     if (state === "connected") this.acknowledge();
     if (state === "connect") {
-      if (this.#direction !== undefined) return;
+      if (this.#direction !== undefined || this.#timer !== undefined) return;
       const { host, port } = this.address;
       log.notice(`Connecting to MASTER ${host}:${port}`);
       this.open();
@@ -441,9 +513,10 @@ export class MasterLink {
       !this.#transfer?.isOver && this.#sinceMs(this.#heardMs) > timeoutMs()
     ) {
       log.warning(TIMEOUTS[state]!);
+      this.#noteBroken(this.#attempt);
       if (state === "connected") this.reconnect();
       else {
-        this.#drop();
+        this.#giveUp();
         this.#reopen(" after failure");
       }
     }

@@ -25,4 +25,5 @@ export { Replicas } from "./replicas.ts";
 export type { MasterSettings } from "./replicas.ts";
 export { ReplicationStream } from "./stream.ts";
 export type { StreamParts } from "./stream.ts";
+export { ReconnectBackoff } from "./reconnect_backoff.ts";
 export { Transfer } from "./transfer.ts";

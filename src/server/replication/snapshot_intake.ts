@@ -169,18 +169,23 @@ export class SnapshotIntake {
   ): Promise<number> {
     const { files, config: { values }, engine } = this.#parts;
     const received = await this.#download(transfer).catch((error) => {
-      if (!(error instanceof FileError)) throw error;
-      throw new LinkLost(
-        `Write error writing to the DB dump file needed for MASTER <-> REPLICA synchronization: ${error.message}`,
-        true,
+      throw lostBy(
+        error,
+        "Write error writing to the DB dump file needed for MASTER <-> REPLICA synchronization",
       );
     });
     // The LSM store is what the next start begins with.
     const isTemporary = engine !== undefined;
     const path = isTemporary ? received : values.dbfilename;
-    if (!isTemporary) files.rename(received, path);
+    if (!isTemporary) this.#install(received, path);
+    let source: RdbSource;
+    try {
+      source = fileSource(files, path);
+    } catch (error) {
+      if (isTemporary) this.#remove(path);
+      throw lostBy(error, `Failed trying to open the received DB ${path}`);
+    }
     onReplace();
-    const source = fileSource(files, path);
     try {
       return await this.#load(
         {
@@ -206,6 +211,28 @@ export class SnapshotIntake {
     }
   }
 
+  /** Makes a received file the one that the next start loads. */
+  #install(received: string, path: string): void {
+    const { files } = this.#parts;
+    try {
+      files.rename(received, path);
+    } catch (error) {
+      this.#remove(received);
+      throw lostBy(
+        error,
+        `Failed trying to rename the temp DB into ${path} in MASTER <-> REPLICA synchronization`,
+      );
+    }
+    try {
+      files.syncDirectory(".");
+    } catch (error) {
+      throw lostBy(
+        error,
+        `Failed trying to sync DB directory of ${path} in MASTER <-> REPLICA synchronization`,
+      );
+    }
+  }
+
   /** Resolves to the name of a file that is on the disk as a whole. */
   async #download(transfer: Transfer): Promise<string> {
     const { files, lifecycle } = this.#parts;
@@ -214,7 +241,11 @@ export class SnapshotIntake {
       `received-${++this.#files}`,
     );
     const file = files.open(path, { mode: "truncate" });
-    file.tryLock();
+    try {
+      file.tryLock();
+    } catch {
+      // Where files cannot be locked, nobody takes it for abandoned.
+    }
     let isWhole = false;
     try {
       for (;;) {
@@ -246,4 +277,11 @@ export class SnapshotIntake {
   giveUp(): void {
     this.#abort.abort();
   }
+}
+
+/** A failed file operation ends the sync; any other error stays what it is. */
+function lostBy(error: unknown, step: string): unknown {
+  return error instanceof FileError
+    ? new LinkLost(`${step}: ${error.message}`, true)
+    : error;
 }

@@ -2,14 +2,18 @@
 import { strict as assert } from "node:assert";
 import { fromBytes, toBytes } from "../../../src/base/byte_string.ts";
 import type { Stream } from "../../../src/base/interfaces.ts";
-import { type Copy, MasterLink } from "../../../src/replication/mod.ts";
+import {
+  type Copy,
+  MasterLink,
+  ReconnectBackoff,
+} from "../../../src/replication/mod.ts";
 import { MemoryNetwork } from "../commands/memory_network.ts";
 
 const ID = "a".repeat(40);
 const PORT = 7000;
 
 /** A replica that has 10 bytes of a history, and what its master is asked. */
-function startReplica() {
+function startReplica(backoff?: ReconnectBackoff) {
   const network = new MemoryNetwork();
   const masters: Stream[] = [];
   network.servers.set(PORT, (stream) => masters.push(stream));
@@ -48,6 +52,7 @@ function startReplica() {
     { host: "h", port: PORT },
     {
       takeover: { onAnswer: (isAccepted) => void answers.push(isAccepted) },
+      backoff,
     },
   );
   return { link, masters, answers };
@@ -105,4 +110,27 @@ Deno.test("a target that is lost before it has answered is asked to take over ag
   await until(() => link.state === "connected");
   assert.deepEqual(answers, [true]);
   link.close();
+});
+
+Deno.test("a link that the replica drops again and again is made after ever longer pauses", async () => {
+  const backoff = new ReconnectBackoff();
+  const { link, masters } = startReplica(backoff);
+  link.open();
+  for (const pauseMs of [0, 100, 200]) {
+    await serve(await nextMaster(masters), "+CONTINUE\r\n");
+    await until(() => link.state === "connected");
+    link.reconnect();
+    link.cron();
+    assert.equal(backoff.dueMs, pauseMs);
+    assert.equal(link.state, pauseMs === 0 ? "connecting" : "connect");
+  }
+  link.close();
+  const next = startReplica(backoff).link;
+  next.open();
+  assert.equal(
+    next.state,
+    "connect",
+    "a new link to the same master waits, too",
+  );
+  next.close();
 });
