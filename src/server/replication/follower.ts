@@ -24,6 +24,7 @@ import {
   MasterLink,
   type MasterLinkOptions,
   type Position,
+  ReconnectBackoff,
   type Replicas,
   type ReplicationStream,
   type Takeover,
@@ -83,6 +84,8 @@ export class Follower implements Copy {
   readonly #replicas: Replicas;
   readonly #masterStream: MasterStream;
   readonly #intake: SnapshotIntake;
+  /** In a cluster each attempt is a link of its own. */
+  readonly #directedBackoff = new ReconnectBackoff();
   /** The master has been told that a Redis reads the stream behind this server. */
   #hasToldOfRedis = false;
   /** When one last asked for it; Unix time. */
@@ -217,7 +220,7 @@ export class Follower implements Copy {
   followDirected(address: MasterAddress, direction: Direction): void {
     assert(this.#link !== undefined, "a master is directed to follow");
     this.#link.close();
-    this.#become(address, { direction });
+    this.#become(address, { direction, backoff: this.#directedBackoff });
     this.#whenSettled(this.#link, (link) => link.open());
   }
 
