@@ -17,6 +17,14 @@ export interface Closable {
 /** Signals that end the server in an orderly way. */
 type EndSignal = "SIGTERM" | "SIGINT";
 
+/**
+ * One Ctrl-C may arrive several times: from the terminal, and from each parent that
+ * forwards signals, such as `deno task` and `npx`. The shutdown waits so long for these
+ * copies; a SIGINT after that is a second Ctrl-C.
+ */
+const SIGINT_COPIES_MS = 200;
+const SIGINT_COPIES_STEPS = 4;
+
 /** Saver of the data before the process ends. */
 export interface Saver {
   /** Gives up what is being saved in the background. */
@@ -70,6 +78,8 @@ export class ServerLifecycle implements Lifecycle {
   /** The signal that asked for the end, which the cron is to begin. */
   #signal: EndSignal | undefined = undefined;
   #isFollowing = false;
+  /** Further SIGINTs are copies of the one that asked for the end. */
+  #isAwaitingCopies = false;
   #awaited: AwaitedEnd | undefined = undefined;
   #isSavingLater = false;
   /** Called when the end that is waited for does not come. */
@@ -216,17 +226,30 @@ export class ServerLifecycle implements Lifecycle {
       return this.#end();
     }
     if (this.#signal !== undefined && signal === "SIGINT") {
+      if (this.#isAwaitingCopies) return;
       log.warning("You insist... exiting now.");
       this.saver.giveUp();
       exit(EXIT_ENVIRONMENT);
     }
     log.warning(`Received ${signal} scheduling shutdown...`);
     this.#signal = signal;
+    if (signal === "SIGINT") this.#awaitCopies();
+  }
+
+  /** Waits in steps: a copy that arrives during a long command is still heard in time. */
+  async #awaitCopies(): Promise<void> {
+    this.#isAwaitingCopies = true;
+    const stepMs = SIGINT_COPIES_MS / SIGINT_COPIES_STEPS;
+    for (let step = 0; step < SIGINT_COPIES_STEPS; step++) {
+      await new Promise((resolve) => setTimeout(resolve, stepMs));
+    }
+    this.#isAwaitingCopies = false;
   }
 
   /** Whether a signal has asked for the end, which has not begun. */
   get isAskedToEnd(): boolean {
-    return this.#signal !== undefined && !this.#isFollowing;
+    return this.#signal !== undefined && !this.#isFollowing &&
+      !this.#isAwaitingCopies;
   }
 
   /** Ends the server as the options say for the signal that came. */

@@ -148,8 +148,11 @@ Deno.test("a second SIGINT ends a server that does not get to its end", async ()
   await client.call("DEBUG", "PAUSE-CRON", "1");
   server.signal("SIGINT");
   while (!server.logs.includes("SIGINT scheduling")) await sleep(5);
-  server.signal("SIGINT");
-  assert.equal((await server.waitForExit()).code, 1);
+  // One that follows at once is a copy of the first.
+  const insisting = setInterval(() => server.signal("SIGINT"), 100);
+  const { code } = await server.waitForExit();
+  clearInterval(insisting);
+  assert.equal(code, 1);
   assert.match(server.logs, /# You insist\.\.\. exiting now\./);
 });
 
