@@ -31,6 +31,7 @@ import {
   writeStandardOutput,
 } from "./platform/deno/standard_streams.ts";
 
+const SIGINT_COPIES_MS = 500;
 const CONNECT_MS_MAX = 5000;
 const encoder = new TextEncoder();
 
@@ -60,10 +61,11 @@ async function main(): Promise<void> {
     exitProcess(args.length === 0 ? EXIT_ENVIRONMENT : EXIT_OK);
   }
   const files = new DenoFiles();
+  const clock = new SystemClock();
   const network = new DenoNetwork();
   const parts = {
     files,
-    clock: new SystemClock(),
+    clock,
     programs: new DenoPrograms(),
     serverPath: programPath(new URL("../bin/aikv-server", import.meta.url)),
     ownPath: programPath(new URL("../bin/aikv-cluster", import.meta.url)),
@@ -75,7 +77,14 @@ async function main(): Promise<void> {
     sleep: (durationMs: number) =>
       new Promise<void>((resolve) => setTimeout(resolve, durationMs)),
     onInterrupt: (listener: () => void) => {
-      onSignal("SIGINT", listener);
+      // The terminal and `deno task` each deliver one Ctrl-C; a second one skips saving.
+      let lastMs = -Infinity;
+      onSignal("SIGINT", () => {
+        const nowMs = clock.monotonicMs();
+        if (nowMs - lastMs < SIGINT_COPIES_MS) return;
+        lastMs = nowMs;
+        listener();
+      });
       onSignal("SIGTERM", listener);
       // As other servers, it outlives its terminal.
       onSignal("SIGHUP", () => {});
