@@ -3,6 +3,7 @@
  * and wherever the stream is a socket, as under systemd: they are written directly.
  */
 
+import { readlinkSync } from "node:fs";
 import { FileError } from "../base/file_error.ts";
 import type { FileStat, OpenFile } from "../base/interfaces.ts";
 
@@ -48,4 +49,13 @@ export function standardFile(
     stat: () => STAT,
     close: () => {},
   };
+}
+
+/** Where a symbolic link leads, as images have from a log's name to a standard stream; else the path. */
+export function followLink(path: string): string {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return path;
+  }
 }

@@ -45,8 +45,11 @@ Deno.test("one Ctrl-C that the terminal and its parents each deliver saves the d
   assert.match(server.logs, /DB saved on disk/);
 });
 
-Deno.test("logfile /dev/stdout and /dev/stderr are the standard streams", async () => {
-  for (const path of ["/dev/stdout", "/dev/stderr"]) {
+Deno.test("logfile /dev/stdout and /dev/stderr are the standard streams, also behind a link", async () => {
+  await using directory = await scratch();
+  const link = `${directory.path}/server.log`;
+  await Deno.symlink("/dev/stderr", link);
+  for (const path of ["/dev/stdout", link]) {
     await using server = await startServer({ options: ["--logfile", path] });
     await until(() => server.logs.includes("Ready to accept connections"));
   }

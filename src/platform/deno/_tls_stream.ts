@@ -1,6 +1,6 @@
 /**
  * TLS sockets of Deno's `node:tls` as byte streams, without Node's `Readable` and
- * `Writable`, which add half to the cost of a small request. Like the plain sockets of
+ * `Writable`, which add much to the cost of a small request. Like the plain sockets of
  * `network.ts`, they use inner calls of the runtime only where it still offers them.
  */
 

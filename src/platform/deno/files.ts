@@ -16,7 +16,7 @@ import type {
   ReadableFile,
 } from "../../base/interfaces.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
-import { standardFile } from "../_standard_files.ts";
+import { followLink, standardFile } from "../_standard_files.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
 import * as streams from "./standard_streams.ts";
 
@@ -226,10 +226,12 @@ export class DenoFiles implements Files {
   }
 
   open(path: string, options: OpenOptions): OpenFile {
-    return standardFile(path, streams) ?? AppendFile.open(options, (flags) => {
-      const file = attempt(path, () => Deno.openSync(path, { ...flags }));
-      return new DenoDescriptor(file, path);
-    });
+    const target = options.isShared ? followLink(path) : path;
+    return standardFile(target, streams) ??
+      AppendFile.open(options, (flags) => {
+        const file = attempt(path, () => Deno.openSync(path, { ...flags }));
+        return new DenoDescriptor(file, path);
+      });
   }
 
   openToRead(path: string): ReadableFile {

@@ -13,7 +13,7 @@ import type {
   ReadableFile,
 } from "../../base/interfaces.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
-import { standardFile } from "../_standard_files.ts";
+import { followLink, standardFile } from "../_standard_files.ts";
 import {
   AppendFile,
   type Descriptor,
@@ -209,7 +209,8 @@ export class NodeFiles implements Files {
   }
 
   open(path: string, options: OpenOptions): OpenFile {
-    return standardFile(path, streams) ?? AppendFile.open(
+    const target = options.isShared ? followLink(this.#at(path)) : path;
+    return standardFile(target, streams) ?? AppendFile.open(
       options,
       (flags) => new NodeFile(this.#at(path), toOpenFlags(flags), flags.mode),
     );
