@@ -66,6 +66,8 @@ export class ClusterPort {
   readonly port: number;
   readonly #parts: ClusterPortParts;
   readonly #sockets: SocketSet;
+  /** Refused certificates of other nodes that the log has named. */
+  readonly #reported = new Set<string>();
 
   constructor(parts: ClusterPortParts, settings: ClusterPortSettings) {
     this.#parts = parts;
@@ -95,6 +97,13 @@ export class ClusterPort {
     });
   }
 
+  /** Links are retried every second, so each problem is logged once. */
+  #reportCertificate(problem: string): void {
+    if (!problem.includes("certificate") || this.#reported.has(problem)) return;
+    this.#reported.add(problem);
+    this.#parts.log.cluster.warning(`No TLS link to the node at ${problem}`);
+  }
+
   /** Connects to a node's cluster port. Rejects with `ConnectError`. */
   connect({ host, port }: NodeAddress, timeoutMs: number): Promise<Stream> {
     const { config: { values }, files, network } = this.#parts;
@@ -103,7 +112,10 @@ export class ClusterPort {
     }
     try {
       const target = tlsTarget(files, values, host, port);
-      return network.connect(target, timeoutMs);
+      return network.connect(target, timeoutMs).catch((error) => {
+        this.#reportCertificate(`${host}:${port}: ${error.message}`);
+        throw error;
+      });
     } catch (error) {
       if (!(error instanceof TlsFileError)) throw error;
       return Promise.reject(new ConnectError(error.message));
