@@ -40,7 +40,7 @@ export function certificateNames(der: Uint8Array): CertificateNames {
   }
 }
 
-/** What the issuer of a certificate has signed, and the signature. */
+/** The part of a certificate that its issuer has signed, and the signature. */
 export interface SignedParts {
   readonly isVersion1: boolean;
   readonly statement: Uint8Array;

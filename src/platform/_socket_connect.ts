@@ -30,7 +30,7 @@ export type ChainCheck = (
   authorities: readonly string[],
 ) => string | undefined;
 
-/** What a runtime does differently for TLS. */
+/** The parts of TLS that differ between runtimes. */
 export interface TlsRuntime {
   readonly checkChain?: ChainCheck;
   streamOf?(socket: Socket): SocketStream;
