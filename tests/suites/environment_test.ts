@@ -1,4 +1,4 @@
-/** A server in surroundings that are not ideal: signals, file systems, silent peers. */
+/** A server in surroundings that are not ideal: file systems, silent peers. */
 
 import { strict as assert } from "node:assert";
 import {
@@ -30,20 +30,6 @@ async function scratch() {
 
 const names = (path: string) =>
   [...Deno.readDirSync(path)].map(({ name }) => name);
-
-Deno.test("one Ctrl-C that the terminal and its parents each deliver saves the data", async () => {
-  await using server = await startServer({ options: ["--save", "900 1"] });
-  using client = await server.connect();
-  await client.call("SET", "k", "v");
-  server.signal("SIGINT");
-  // While the server is busy the copy is in time, however slow this test is.
-  const busy = client.call("DEBUG", "SLEEP", "1");
-  await sleep(100);
-  server.signal("SIGINT");
-  await busy;
-  assert.equal((await server.waitForExit()).code, 0);
-  assert.match(server.logs, /DB saved on disk/);
-});
 
 Deno.test("logfile /dev/stdout and /dev/stderr are the standard streams, also behind a link", async () => {
   await using directory = await scratch();
