@@ -17,6 +17,26 @@ export function busPortOf(
   return clusterPort || (tlsCluster ? tlsPort : port) + BUS_PORT_DISTANCE;
 }
 
+/** Options that decide whether a node has direct ports, and which. */
+interface DirectPortOptions {
+  readonly clusterEnabled: boolean;
+  readonly clusterForward: boolean;
+  readonly clusterDirectPortOffset: number;
+}
+
+/**
+ * The port for cluster-aware clients that belongs to a forwarding node's `port` or
+ * `tls-port`; 0 if there is none.
+ */
+export function directPortOf(port: number, options: DirectPortOptions): number {
+  const { clusterEnabled, clusterForward, clusterDirectPortOffset: offset } =
+    options;
+  if (!clusterEnabled || !clusterForward || offset === 0 || port === 0) {
+    return 0;
+  }
+  return port + offset <= PORT_MAX ? port + offset : port - offset;
+}
+
 /** `ip` of `ip:port` or `[ip6]:port`. */
 export function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(":")).replace(/^\[(.*)\]$/, "$1");

@@ -169,6 +169,10 @@ export class Client implements Subscriber {
   name = "";
   /** It speaks TLS, and so will wherever it is sent to. */
   isTls = false;
+  /** It has connected to a direct port (`cluster-direct-port-offset`). */
+  isDirect = false;
+  /** It has opened as `redis-cli --cluster` does: keyless commands are not forwarded. */
+  isClusterTool = false;
   /** Set when it connects, before it may send anything. */
   user!: User;
   isAuthenticated = false;

@@ -228,6 +228,13 @@ export const CLUSTER_OPTIONS = [
     "Answer for the keys of other shards, too: their nodes are asked.",
     { since: "aikv" },
   ),
+  number(
+    "cluster-direct-port-offset",
+    0n,
+    [0n, 32767n],
+    "With `cluster-forward`, also listen this far above `port` and `tls-port` (below, if that exceeds 65535), and advertise those ports to cluster-aware clients: there a node answers for its own shard. 0 opens none.",
+    { since: "aikv" },
+  ),
   string(
     "cluster-secret",
     null,

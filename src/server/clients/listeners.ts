@@ -1,5 +1,6 @@
 /** Opens and reopens the sockets the configuration asks for. */
 
+import { directPortOf } from "../../base/address.ts";
 import type {
   Files,
   Listener,
@@ -91,6 +92,10 @@ export class Listeners {
     };
     config.onChange("port", port("tcp"));
     config.onChange("tls-port", port("tls"));
+    config.onChange(
+      ["cluster-forward", "cluster-direct-port-offset"],
+      () => port("tcp")() ?? port("tls")(),
+    );
     config.onChange("bind", () => {
       const isBound = this.#reopen("tcp") && this.#reopen("tls");
       return isBound ? null : "Failed to bind to specified addresses.";
@@ -152,12 +157,13 @@ export class Listeners {
     const { values } = this.#parts.config;
     const port = kind === "tcp" ? values.port : values.tlsPort;
     if (port === 0) return [];
-    const common = { port, backlog: values.tcpBacklog };
-    const hosts = hostsOf(values.bind);
-    if (kind === "tcp") return hosts.map((host) => ({ kind, host, ...common }));
+    const ports = [port, directPortOf(port, values)].filter((one) => one !== 0);
+    const addresses = hostsOf(values.bind).flatMap((host) =>
+      ports.map((port) => ({ host, port, backlog: values.tcpBacklog }))
+    );
+    if (kind === "tcp") return addresses.map((one) => ({ kind, ...one }));
     const material = tlsMaterial(this.#parts);
-    return material &&
-      hosts.map((host) => ({ kind, host, ...common, ...material }));
+    return material && addresses.map((one) => ({ kind, ...one, ...material }));
   }
 
   // ---------------------------------------------------------- Unix socket

@@ -1,5 +1,6 @@
 /** All connections: taking them, or saying why not, and closing them. */
 
+import { directPortOf } from "../../base/address.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
 import { UNAUTHENTICATED_OUTPUT_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../commands/client.ts";
@@ -120,6 +121,12 @@ export class Registry implements ClientRegistry {
       this.#nextId++,
     );
     connection.client.isTls = stream.isTls === true;
+    const directPort = directPortOf(
+      stream.isTls ? values.tlsPort : values.port,
+      values,
+    );
+    connection.client.isDirect = directPort !== 0 &&
+      stream.localAddress.endsWith(`:${directPort}`);
     connection.client.ioThread = stream.ioThread ?? 0;
     access.logOut(connection.client);
     if (stream.certificate !== undefined) {

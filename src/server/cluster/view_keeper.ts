@@ -1,5 +1,6 @@
 /** Keeps a node's view of its cluster up to date with the store. */
 
+import { directPortOf } from "../../base/address.ts";
 import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { parseRecord } from "../../cluster/shard/record.ts";
@@ -261,7 +262,8 @@ export class ViewKeeper {
     const met = this.#remembered.get(this.#parts.identity.ids.node);
     const ip = known.ip || met?.ip || "";
     const { busPort, config: { values }, run } = this.#parts;
-    const { port, tlsPort } = values;
+    const [port, tlsPort] = [values.port, values.tlsPort]
+      .map((port) => directPortOf(port, values) || port);
     return {
       ip: values.clusterAnnounceIp ?? ip,
       port: values.clusterAnnouncePort || port,

@@ -363,10 +363,10 @@ export class SimulatedServer implements Clock {
   // ------------------------------------------------------------------ clients
 
   /** A new client, over a link without faults unless the test makes some. */
-  connect(): Promise<SimulatedClient> {
+  connect(port: number = this.port): Promise<SimulatedClient> {
     const { time, network, operator } = this.#world;
     const own = network.of(operator, new Actor());
-    return SimulatedClient.connect(time, own, this.host, this.port);
+    return SimulatedClient.connect(time, own, this.host, port);
   }
 
   /** Runs a command by the server's own client of the tests; throws its error. */
