@@ -241,6 +241,23 @@ export class Tracking implements TrackingControl, TouchedListener {
     }
   }
 
+  /**
+   * For keys that a client reads from another node, whose changes are not seen here.
+   * Returns a function that invalidates those that the client may cache.
+   */
+  invalidator(client: Client, keys: readonly string[]): () => void {
+    const tracking = client.tracking!;
+    const prefixes = tracking.isBroadcast ? [...tracking.prefixes] : [""];
+    const cached = this.#isNotWanted(tracking)
+      ? []
+      : keys.filter((key) => prefixes.some((one) => key.startsWith(one)));
+    return () => {
+      if (client.tracking === undefined) return;
+      // One message per key, as in Redis: redis-py fails on a list of MGET's keys.
+      for (const key of cached) this.#send(client, keyArray([key]));
+    };
+  }
+
   #note(client: Client, index: number): void {
     const { core } = this.#parts;
     const key = core.text(core.x.argPtr(index), core.x.argLength(index));

@@ -68,6 +68,7 @@ interface OwnParts extends UnfinishedParts {
     & UnfinishedParts["dispatcher"]
     & ForwardingParts["dispatcher"];
   readonly stats: ForwardingParts["stats"];
+  readonly tracking: ForwardingParts["tracking"];
   afterWaitingEvents(callback: () => void): void;
   readonly core: Core;
   readonly config: Config;

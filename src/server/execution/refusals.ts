@@ -584,7 +584,8 @@ function both(check: Check): { client: Check; woken: Check } {
 
 const MIGRATES_ALONE =
   "ERR MIGRATE is not possible within a transaction or script";
-const READ_ONLY = "READONLY You can't write against a read only replica.";
+export const READ_ONLY =
+  "READONLY You can't write against a read only replica.";
 const MASTER_DOWN =
   "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
 const NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
