@@ -25,7 +25,8 @@ import {
 } from "../../cluster/topology/route.ts";
 import { SLOT_COUNT } from "../../cluster/topology/slots.ts";
 import type { ClusterView, ShardView } from "../../cluster/topology/view.ts";
-import type { ScriptRights } from "../execution/refusals.ts";
+import { READ_ONLY, type ScriptRights } from "../execution/refusals.ts";
+import { scriptScopeRefusal } from "../forwarding/script_scope.ts";
 import { SlotHolds } from "./slot_holds.ts";
 
 const WRITE = FLAG_BITS.write;
@@ -132,6 +133,12 @@ export class Routing {
    */
   crossesSlots({ origin }: Client): boolean {
     return origin !== undefined || this.#parts.config.values.clusterForward;
+  }
+
+  /** Whether a client expects keyless commands to cover all shards. */
+  #seesOneServer(client: Client): boolean {
+    return this.crossesSlots(client) && !client.isDirect &&
+      !client.isClusterTool;
   }
 
   approachOf(client: Client): Approach {
@@ -351,8 +358,11 @@ export class Routing {
     script: ScriptRights,
   ): string | undefined {
     if (this.#places[entry.id] === NO_KEYS) {
-      return this.holds.isAny && this.holds.holds(entry, NO_SLOT, 0)
-        ? MOVING
+      if (this.holds.isAny && this.holds.holds(entry, NO_SLOT, 0)) {
+        return MOVING;
+      }
+      return this.#seesOneServer(client)
+        ? scriptScopeRefusal(this.#parts.core, this.#view, entry)
         : undefined;
     }
     let slot = this.#rowSlotOf(entry);
@@ -362,7 +372,11 @@ export class Routing {
       if (keys.length === 0) return undefined;
       const { flagBits } = entry;
       const way = this.#route(client, entry, flagBits, keys, script.db);
-      if (way.kind !== "here") return scriptRefusal(way, entry.fullName);
+      if (way.kind !== "here") {
+        const isReadOnly = (flagBits & WRITE) !== 0 && !this.#view.isMaster &&
+          this.#parts.config.values.replicaReadOnly;
+        return isReadOnly ? READ_ONLY : scriptRefusal(way, entry.fullName);
+      }
       slot = way.slot;
       // Only keys that the script has not declared: it would have had to wait.
       if (this.holds.holds(entry, slot, entry.flagBits)) return MOVING;
@@ -394,6 +408,8 @@ function placesOf(
   { firstKey, flagBits, fullName, spec }: CommandEntry,
 ): number {
   if (fullName === "exec") return QUEUED;
+  // As in Redis 8.8, a client may leave shard channels at any node.
+  if (fullName === "sunsubscribe") return NO_KEYS;
   if ((flagBits & MOVABLE) !== 0) return OTHER_PLACES;
   if (firstKey > 0) return ONE_ROW;
   return spec.getKeys === undefined ? NO_KEYS : OTHER_PLACES;

@@ -32,6 +32,7 @@ import type { Core } from "../../core/mod.ts";
 import { NEVER_QUEUED } from "../execution/never_queued.ts";
 import { ELSEWHERE } from "../execution/refusals.ts";
 import { ClientCommands } from "./client_commands.ts";
+import { ClusterTools } from "./cluster_tools.ts";
 import {
   frameArguments,
   frameBytes,
@@ -39,6 +40,7 @@ import {
   SavedRequest,
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
+import { invalidatorOf } from "./remote_reads.ts";
 import {
   dropTransaction,
   execRefusal,
@@ -85,6 +87,7 @@ export class Forwarding {
   readonly #sessions: Sessions;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
+  readonly #tools = new ClusterTools();
   /** The plan for the command that `refusal` was asked about last. */
   #plan: Plan = { kind: "here" };
 
@@ -133,6 +136,7 @@ export class Forwarding {
     if (isLeft(client)) return refusal;
     const map = this.#map!;
     if (refusal?.startsWith(DOWN)) return refusal;
+    if (client.isDirect) return this.#directRefusal(client, entry, refusal);
     if (client.inMulti && !NEVER_QUEUED.has(entry.fullName)) {
       const { core } = this.#parts;
       return queueRefusal(core, this.#stateOf(client), entry, map);
@@ -151,18 +155,34 @@ export class Forwarding {
     this.#plan = plan(new FrameRequest(this.#parts.core, entry), map);
     switch (this.#plan.kind) {
       case "here":
+        this.#tools.observe(client, entry.fullName);
         return refusal;
       case "refused":
         return this.#plan.text;
       case "whole":
-        return placeRefusal(client, refusal);
+      case "parts":
+        return ELSEWHERE;
     }
-    return this.#isAlone(map) ? undefined : ELSEWHERE;
+    return client.isClusterTool || this.#isAlone(map) ? undefined : ELSEWHERE;
+  }
+
+  /**
+   * On a direct port clients find the shards themselves. Only a command that no single
+   * node could serve, such as MGET over several shards, is split for them.
+   */
+  #directRefusal(
+    client: Client,
+    entry: CommandEntry,
+    refusal: string | undefined,
+  ): string | undefined {
+    if (refusal === undefined || client.inMulti) return refusal;
+    this.#plan = plan(new FrameRequest(this.#parts.core, entry), this.#map!);
+    return this.#plan.kind === "parts" ? ELSEWHERE : refusal;
   }
 
   /** The commonest case, decided quickly: keys of one slot, which another shard has. */
   #isPlainlyElsewhere(client: Client, entry: CommandEntry): boolean {
-    const isPlain = !client.inMulti && client.tracking === undefined &&
+    const isPlain = !client.inMulti && !client.isDirect &&
       !isLeft(client) && entry.fullName !== "watch" &&
       POLICIES[entry.fullName]?.kind !== "here";
     if (!isPlain) return false;
@@ -227,7 +247,7 @@ export class Forwarding {
     state.transaction ??= new TransactionPlan();
     const problem = state.transaction.bind(slot, request.text(key), map);
     if (problem !== undefined || refusal === undefined) return problem;
-    return placeRefusal(client, refusal);
+    return ELSEWHERE;
   }
 
   // ------------------------------------------------------------------ running
@@ -285,6 +305,11 @@ export class Forwarding {
         },
       };
     }
+    const invalidate = invalidatorOf(this.#parts, client, entry);
+    const onReply = !mayWait ? invalidate : () => {
+      invalidate?.();
+      state.endWait();
+    };
     const { waitsUntilMs = Infinity } = client;
     pipeline.add({
       bytes,
@@ -295,7 +320,7 @@ export class Forwarding {
       others,
       replyCount: 1,
       isRepeatable: (entry.flagBits & READONLY) !== 0 && !mayWait,
-      taker: state.taker(isHeard, mayWait ? () => state.endWait() : undefined),
+      taker: state.taker(isHeard, onReply),
       ...POLICIES[entry.fullName]?.kind === "groups" && {
         whenApart: () => this.#runApart(state, entry, bytes),
       },
@@ -331,10 +356,12 @@ export class Forwarding {
       return;
     }
     const isHeard = dispatcher.noteForwarded(client, entry);
+    const invalidate = invalidatorOf(this.#parts, client, entry);
     client.blocked = AT_WORK;
     this.#divide(state, entry, { plan: found, command }).then((reply) => {
       if (client.isClosed) return;
       if (isHeard) state.write(reply, true);
+      invalidate?.();
       client.port.flush();
       state.endWait();
     }, (error) => {
@@ -394,12 +421,3 @@ function isLeft(
 
 /** Errors of a cluster that is down begin so. */
 const DOWN = "CLUSTERDOWN ";
-
-/** For a command that another shard has to run, or that this one cannot at the moment. */
-function placeRefusal(
-  { tracking }: Client,
-  refusal: string | undefined,
-): string | undefined {
-  // Only the node that has a key can tell when it changes.
-  return tracking === undefined ? ELSEWHERE : refusal;
-}

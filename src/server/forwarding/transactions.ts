@@ -12,10 +12,10 @@ import type { Core } from "../../core/mod.ts";
 import { ELSEWHERE } from "../execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { frameBytes, FrameRequest, wordBytes } from "./frame_request.ts";
+import { invalidatorOf, type RemoteReadParts } from "./remote_reads.ts";
 
 /** Parts of the server that transactions use. */
-export interface TransactionParts {
-  readonly core: Core;
+export interface TransactionParts extends RemoteReadParts {
   readonly dispatcher: {
     discardTransaction(client: Client): void;
     /** Another node runs the command in the current frame; whether its reply is wanted. */
@@ -97,6 +97,7 @@ export function runTransaction(
   const isRepeatable = (client.queueFlags & CHANGES) === 0;
   const isHeard = parts.dispatcher.noteForwarded(client, entry);
   const commands = queuedCommands(parts, client);
+  const invalidate = invalidatorOf(parts, client, entry);
   const db = client.queueDb;
   parts.dispatcher.discardTransaction(client);
   pipeline.add({
@@ -113,6 +114,7 @@ export function runTransaction(
     taker: state.taker(isHeard, ([kind, sign]) => {
       const isRun = kind === ARRAY && sign !== MINUS;
       if (isRun && db !== undefined) client.db = db;
+      invalidate?.();
     }),
   });
   // Its next commands depend on the database that it has selected.

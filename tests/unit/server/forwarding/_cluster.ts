@@ -1,7 +1,9 @@
 /** Clusters of simulated servers that forward commands to each other. */
 
 import { marksOf } from "../../../../src/cluster/forwarding/scan_cursor.ts";
+import { ReplyError } from "../../../_support/mod.ts";
 import type {
+  SimulatedClient,
   SimulatedServer,
   World,
 } from "../../../_support/simulation/mod.ts";
@@ -11,6 +13,20 @@ import { nodeIdOf, startCluster, untilAgreed } from "../cluster/_nodes.ts";
 const SLOT_COUNT = 16384;
 /** Keys that move at once. */
 const BATCH = 3;
+
+/** Runs commands in one pipeline; errors are texts. */
+export async function pipeline(
+  client: SimulatedClient,
+  ...commands: readonly string[]
+): Promise<unknown[]> {
+  for (const line of commands) client.post(...line.split(" "));
+  const replies: unknown[] = [];
+  for (const _ of commands) {
+    const reply = await client.reply();
+    replies.push(reply instanceof ReplyError ? `-${reply.message}` : reply);
+  }
+  return replies;
+}
 
 /** See the top of the file. */
 export class ForwardingCluster {

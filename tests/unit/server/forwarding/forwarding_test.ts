@@ -6,21 +6,7 @@ import {
   type SimulatedServer,
 } from "../../../_support/simulation/mod.ts";
 import { slotOfKey } from "../../../_support/slots.ts";
-import { ForwardingCluster } from "./_cluster.ts";
-
-/** Runs commands in one pipeline; errors are texts. */
-async function pipeline(
-  client: SimulatedClient,
-  ...commands: readonly string[]
-): Promise<unknown[]> {
-  for (const line of commands) client.post(...line.split(" "));
-  const replies: unknown[] = [];
-  for (const _ of commands) {
-    const reply = await client.reply();
-    replies.push(reply instanceof ReplyError ? `-${reply.message}` : reply);
-  }
-  return replies;
-}
+import { ForwardingCluster, pipeline } from "./_cluster.ts";
 
 /** Keys that a server has itself, whatever others have. */
 function keyCount(server: SimulatedServer): number {
@@ -399,18 +385,6 @@ Deno.test("messages reach the subscribers of all nodes, also from a transaction 
       }
       assert.deepEqual(heard.toSorted(), ["1", "2", "3"]);
     }
-  });
-});
-
-Deno.test("a client that caches keys is sent to the node that can tell it of them", async () => {
-  await simulate(async (world) => {
-    const cluster = await ForwardingCluster.start(world, 2);
-    const client = await cluster.servers[0].connect();
-    await client.call("HELLO", 3);
-    await client.call("CLIENT", "TRACKING", "ON");
-    const [reply] = await pipeline(client, `GET ${cluster.key(1)}`);
-    assert.match(String(reply), /^-MOVED \d+ 10\.0\.0\.\d:6379$/);
-    assert.deepEqual(await pipeline(client, `GET ${cluster.key(0)}`), [null]);
   });
 });
 
