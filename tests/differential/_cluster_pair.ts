@@ -1,18 +1,24 @@
 /** A cluster of Redis's and one of AiKv's that are asked the same. */
 
-import { TestCluster } from "../_support/cluster.ts";
+import { strict as assert } from "node:assert";
+import { nodeIdOf, TestCluster } from "../_support/cluster.ts";
 import {
   bytesToLatin1,
+  encodeCommand,
   printableBytes,
   redisBinary,
   type RespClient,
+  sleep,
 } from "../_support/mod.ts";
 import { inCommonWords } from "./_newer.ts";
 
 /** Masters on each side. */
 export const NODE_COUNT = 3;
+/** The replica of the last master, in a pair that has one. */
+export const REPLICA = NODE_COUNT;
 /** Connections to each. */
 export const CONNECTION_COUNT = 3;
+const WAIT_MS_MAX = 30_000;
 
 /** A number that is not a part of another one, or of a digest. */
 function wholeNumber(value: number): RegExp {
@@ -27,6 +33,8 @@ export interface ClusterStep {
   readonly node: number;
   readonly connection: number;
   readonly command: readonly string[];
+  /** Compares all that the connection has received: messages, and several replies. */
+  readonly isSubscriber?: boolean;
 }
 
 /** One side: its nodes, and open connections to them. */
@@ -46,11 +54,18 @@ export class ClusterPair implements AsyncDisposable {
     this.#aikv = aikv;
   }
 
-  static async start(protocol: 2 | 3): Promise<ClusterPair> {
+  static async start(
+    protocol: 2 | 3,
+    hasReplica = false,
+  ): Promise<ClusterPair> {
+    const options = hasReplica
+      ? ["--repl-diskless-sync-delay", "0", "--cluster-ping-interval", "100"]
+      : [];
     const [redis, aikv] = await Promise.all([
-      TestCluster.create(NODE_COUNT, { binary: redisBinary() }),
+      TestCluster.create(NODE_COUNT, { binary: redisBinary(), options }),
       TestCluster.create(NODE_COUNT),
     ]);
+    if (hasReplica) await Promise.all([redis, aikv].map(addReplica));
     return new ClusterPair(
       await sideOf(redis, protocol),
       await sideOf(aikv, protocol),
@@ -67,12 +82,65 @@ export class ClusterPair implements AsyncDisposable {
       : `expected ${expected}\n     got ${got}`;
   }
 
+  /** Resolves when the replicas have all writes. */
+  async replicate(): Promise<void> {
+    await untilReplicated(this.#redis.cluster);
+    await untilReplicated(this.#aikv.cluster);
+  }
+
+  /** Repeats a step until both answer with `pattern`; fails if one does not. */
+  async until(step: ClusterStep, pattern: RegExp): Promise<void> {
+    const deadlineMs = performance.now() + WAIT_MS_MAX;
+    for (const side of [this.#redis, this.#aikv]) {
+      for (;; await sleep(20)) {
+        const answer = await answerOf(side, step);
+        if (pattern.test(answer)) break;
+        assert(performance.now() < deadlineMs, `not ${pattern}: ${answer}`);
+      }
+    }
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const { clients, cluster } of [this.#redis, this.#aikv]) {
       for (const client of clients.flat()) client.close();
       await cluster[Symbol.asyncDispose]();
     }
   }
+}
+
+async function addReplica(cluster: TestCluster): Promise<void> {
+  const master = cluster.nodes[NODE_COUNT - 1];
+  using ofMaster = await master.connect();
+  using client = await (await cluster.add()).connect();
+  await client.call("CLUSTER", "MEET", "127.0.0.1", master.port);
+  await cluster.settle();
+  await client.call("CLUSTER", "REPLICATE", await nodeIdOf(ofMaster));
+  await untilReplicated(cluster);
+}
+
+async function untilReplicated({ nodes }: TestCluster): Promise<void> {
+  using client = await nodes[NODE_COUNT - 1].connect();
+  const deadlineMs = performance.now() + WAIT_MS_MAX;
+  do {
+    assert(performance.now() < deadlineMs, "the replica does not catch up");
+    // WAIT is about the writes of its own connection.
+    await client.call("SET", "{x}replicated", 1);
+    await client.call("DEL", "{x}replicated");
+  } while (await client.call("WAIT", 1, 100) === 0);
+}
+
+/** All that a connection receives until a PING behind the command is answered. */
+async function receivedBy(
+  client: RespClient,
+  command: readonly string[],
+): Promise<Uint8Array> {
+  await client.write(encodeCommand(command));
+  await client.write(encodeCommand(["PING", "the end"]));
+  const { bytes } = await client.readRaw({
+    quietMs: WAIT_MS_MAX,
+    until: (bytes) => bytesToLatin1(bytes).includes("the end\r\n"),
+  });
+  return bytes;
 }
 
 async function sideOf(cluster: TestCluster, protocol: 2 | 3): Promise<Side> {
@@ -101,7 +169,10 @@ async function answerOf(side: Side, step: ClusterStep): Promise<string> {
         what === "id" ? ids[index] : String(nodes[index].port),
     )
   );
-  const { raw } = await clients[step.node][step.connection].send(...command);
+  const client = clients[step.node][step.connection];
+  const raw = step.isSubscriber
+    ? await receivedBy(client, command)
+    : (await client.send(...command)).raw;
   let text = bytesToLatin1(raw);
   for (const [index, id] of ids.entries()) {
     const { port } = nodes[index];
@@ -118,8 +189,12 @@ function inOrder([name, what]: readonly string[], text: string): string {
   if (name.toUpperCase() !== "CLUSTER") return text;
   switch (what?.toUpperCase()) {
     case "NODES":
+    case "REPLICAS":
       return text.split("\n").map((line) =>
-        line.replace(/ - \d+ \d+ /, " - … … ").replace(/^txt:|^[$=]\d+\r?$/, "")
+        line.replace(/ (-|\$id\d) \d+ \d+ /, " $1 … … ").replace(
+          /^txt:|^[$=]\d+\r?$/,
+          "",
+        )
       ).sort().join("\n");
     case "INFO":
       return text.replace(/^[$=]\d+\r\n(?:txt:)?/, "")

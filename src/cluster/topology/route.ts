@@ -66,10 +66,10 @@ export function route(
 ): Route {
   const { keys } = query;
   const { slot } = keys[0];
-  const owner = view.ownerOf(slot);
-  if (owner === undefined) return { kind: "not served" };
   const others = keys.filter((key) => key.slot !== slot);
   if (others.length > 0 && !query.crossesSlots) return { kind: "cross slot" };
+  const owner = view.ownerOf(slot);
+  if (owner === undefined) return { kind: "not served" };
   const hasChannels = keys.some(({ isChannel }) => isChannel);
   if (!view.isOk) {
     if (hasChannels ? !rights.channels : !rights.reads) return { kind: "down" };

@@ -64,7 +64,7 @@ export function nodeText(
     ...isMaster && shard.slots.length > 0
       ? [rangesText(shard.slots).replaceAll(",", " ")]
       : [],
-    ...isMe ? openSlots(shard) : [],
+    ...isMe && isMaster ? openSlots(shard) : [],
   ];
   return words.join(" ");
 }

@@ -13,7 +13,12 @@ import {
   string,
   token,
 } from "../spec.ts";
-import { changeHandler, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import {
+  changeHandler,
+  inCluster,
+  INVALID_SLOT,
+  slotAt,
+} from "./_in_cluster.ts";
 
 /** `CLUSTER ADDSLOTS` */
 export const clusterAddslots: CommandSpec = {
@@ -110,7 +115,12 @@ export const clusterSetslot: CommandSpec = {
     integer("timeout", { token: "TIMEOUT", since: "8.0.0", optional: true }),
   ],
   clusterRequest: readSetslot,
-  handler: changeHandler,
+  handler: inCluster((call, { view }) => {
+    // A replica reports its role before any mistake in the arguments.
+    if (!view.isMaster && typeof readSetslot(call) === "string") {
+      call.reply.error("ERR Please use SETSLOT only with masters.");
+    } else changeHandler(call);
+  }),
 };
 
 function readSlots(

@@ -210,6 +210,8 @@ const HELP = [
   "SLOTS",
   "    Return information about slots range mappings. Each range is made of:",
   "    start, end, master and replicas IP addresses, ports and ids",
+  "SLOT-STATS",
+  "    Return an array of slot usage statistics for slots assigned to the current node.",
   "SHARDS",
   "    Return information about slot range mappings and the nodes associated with them.",
   "ADDSLOTS <slot> [<slot> ...]",
@@ -245,4 +247,7 @@ const HELP = [
   "LINKS",
   "    Return information about all network links between this node and its peers.",
   "    Output format is an array where each array element is a map containing attributes of a link",
+  "MIGRATION IMPORT <start-slot end-slot [start-slot end-slot ...]> |",
+  "          STATUS [ID <task-id> | ALL] | CANCEL [ID <task-id> | ALL]",
+  "    Start, monitor and cancel slot migration.",
 ];
