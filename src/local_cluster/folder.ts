@@ -49,6 +49,8 @@ const FORMAT = 1;
 const NEW_LINE = 10;
 /** Only the user may read it: it may hold passwords. */
 const PRIVATE = 0o600;
+/** Of a new folder. One that is in use keeps the ports that its clients know. */
+export const DIRECT_PORT_OFFSET = 5000;
 const FIRST_CONFIGURATION =
   `# Settings of one node of a cluster. "aikv-cluster start --OPTION VALUE" changes an
 # option for all nodes, and an edit or CONFIG REWRITE for this one.
@@ -56,6 +58,7 @@ port 6379
 logfile server.log
 appendonly yes
 cluster-forward yes
+cluster-direct-port-offset ${DIRECT_PORT_OFFSET}
 `;
 
 /** See the top of the file. */

@@ -6,10 +6,12 @@
  */
 
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../base/exit_code.ts";
+import { notReadyLine, readyLines } from "./announcements.ts";
 import { ClusterFolder, type LocalNode } from "./folder.ts";
 import { NodeClient, NodeError } from "./node_client.ts";
 import type { Request, StartOptions } from "./options.ts";
-import { Service, type ServiceParts, welcome } from "./service.ts";
+import { awaitReplication } from "./replication.ts";
+import { Service, type ServiceParts } from "./service.ts";
 import { statusText } from "./status.ts";
 import { awaitNodes } from "./waiting.ts";
 
@@ -88,10 +90,11 @@ async function start(
 
 /** Has more nodes in a cluster that runs; the process that looks after it does the rest. */
 async function extend(
-  { cores, print, printError, sleep }: LocalClusterParts,
+  parts: LocalClusterParts,
   folder: ClusterFolder,
   options: StartOptions,
 ): Promise<number> {
+  const { cores, print, printError, sleep } = parts;
   const { nodes = 0, directives } = options;
   if (nodes <= folder.facts.nodes || directives.length > 0) {
     printError(
@@ -109,7 +112,11 @@ async function extend(
       return EXIT_ENVIRONMENT;
     }
   }
-  return EXIT_OK;
+  const waiting = { ...parts, log: print };
+  const problem = await awaitReplication(waiting, folder.nodes, () => false);
+  if (problem === undefined) return EXIT_OK;
+  printError(notReadyLine(problem));
+  return EXIT_ENVIRONMENT;
 }
 
 /** Ends nodes that have outlived the process that looked after them. */
@@ -142,7 +149,9 @@ async function startInBackground(
     const { nodes } = folder;
     const waiting = { ...parts, log: print };
     await awaitNodes(waiting, nodes, "cluster_state:ok", () => false);
-    print(welcome(nodes));
+    const problem = await awaitReplication(waiting, nodes, () => false);
+    if (problem !== undefined) return notReadyLine(problem);
+    for (const line of readyLines(nodes)) print(line);
   };
   const end = program.end.then(({ errorText }) => errorText.trim());
   const failure = await Promise.race([end, serve()]);

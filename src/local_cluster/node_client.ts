@@ -71,7 +71,7 @@ export class NodeClient {
         await client.call("AUTH", ...user, masterauth);
       }
       const info = await client.call("INFO", "server");
-      const path = /^config_file:(.*?)\r?$/m.exec(info)?.[1] ?? "";
+      const path = infoField(info, "config_file");
       if (isSame(files, path, node.configurationPath)) return client;
       throw new NodeError(
         node,
@@ -119,6 +119,11 @@ export class NodeClient {
   [Symbol.dispose](): void {
     this.close();
   }
+}
+
+/** A field of the reply to INFO; empty if it is not there. */
+export function infoField(info: string, name: string): string {
+  return new RegExp(`^${name}:(.*?)\\r?$`, "m").exec(info)?.[1] ?? "";
 }
 
 function textOf(reply: RespReply): string {

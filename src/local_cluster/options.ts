@@ -45,7 +45,8 @@ Runs a cluster of several nodes on this machine, for its cores and its memory.
   --nodes N         number of nodes; default: one for each core
   --replicas R      replicas of each master, which are among them; default 0
   --port FIRST      port of the first node, from which the others count up;
-                    default 6379
+                    default 6379. Cluster-aware clients are sent on to ports
+                    5000 higher (--cluster-direct-port-offset)
   --forward no      lets a node answer for its own keys only, as Redis does
   --daemonize yes   returns when the cluster serves, and leaves it running
   --dir FOLDER      folder for data, logs and settings; default aikv-cluster

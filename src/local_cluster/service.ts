@@ -1,9 +1,11 @@
 /** A cluster at work: its nodes are started, made one, looked after, and ended. */
 
+import { notReadyLine, readyLines } from "./announcements.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import { form, masterCount } from "./forming.ts";
 import { type KeeperParts, NodeKeeper } from "./keeper.ts";
 import { NodeError } from "./node_client.ts";
+import { awaitReplication, findReplicationProblem } from "./replication.ts";
 import { moveShare } from "./sharing.ts";
 import { awaitNodes, type WaitingParts } from "./waiting.ts";
 
@@ -24,6 +26,8 @@ export class Service {
   #noteEnd = () => {};
   /** All nodes have served: what fails now may get better. */
   #isProven = false;
+  /** Replication was reported as broken, and "Ready" is still to be logged. */
+  #isDegraded = false;
   #isEnding = false;
   #failure: string | undefined = undefined;
 
@@ -91,6 +95,10 @@ export class Service {
     while (!this.#isEnding) {
       const nodes = this.#look();
       if (nodes.length > this.#keepers.length) await this.#begin(nodes);
+      else if (this.#isDegraded) {
+        const problem = await findReplicationProblem(this.#parts, nodes);
+        if (problem === undefined) this.#announce(nodes, undefined);
+      }
       await this.#parts.sleep(LOOK_MS);
     }
     await this.#whenEnded;
@@ -126,10 +134,21 @@ export class Service {
     }
     if (!await serve("cluster_state:ok")) return;
     this.#isProven = true;
-    parts.log(welcome(nodes));
+    const problem = await awaitReplication(parts, nodes, () => this.#isEnding);
+    if (this.#isEnding) return;
+    this.#announce(nodes, problem);
     if (joined === nodes.length) return;
     if (joined > 0) await this.#share(nodes.slice(joined), replicas);
     if (!this.#isEnding) this.#folder.noteJoined(nodes.length);
+  }
+
+  /** Logs that the cluster is ready, or the problem of its replication. */
+  #announce(nodes: readonly LocalNode[], problem: string | undefined): void {
+    this.#isDegraded = problem !== undefined;
+    const lines = problem === undefined
+      ? readyLines(nodes)
+      : [notReadyLine(problem)];
+    for (const line of lines) this.#parts.log(line);
   }
 
   /** Gives new masters their share of the slots. */
@@ -161,12 +180,4 @@ export class Service {
       }
     }
   }
-}
-
-/** Says how to connect. */
-export function welcome([first]: readonly LocalNode[]): string {
-  const { port, clusterForward } = first.settings;
-  return clusterForward
-    ? `Ready. Any client can use any node: redis-cli -p ${port}`
-    : `Ready. Clients have to know Redis Cluster: redis-cli -c -p ${port}`;
 }

@@ -1,7 +1,13 @@
 /** Table of the nodes of a cluster on this machine. */
 
 import type { ClusterFolder, LocalNode } from "./folder.ts";
-import { type ClientParts, NodeClient, NodeError } from "./node_client.ts";
+import {
+  type ClientParts,
+  infoField,
+  NodeClient,
+  NodeError,
+} from "./node_client.ts";
+import { replicationProblem } from "./replication.ts";
 
 /** Facts that a node tells of itself. */
 interface NodeReport {
@@ -12,12 +18,13 @@ interface NodeReport {
   readonly processId: string;
   readonly keys: number;
   readonly memory: string;
-  readonly isServing: boolean;
+  /** Empty if the node serves and its shard is replicated. */
+  readonly problems: readonly string[];
 }
 
 const HEADINGS = ["node", "port", "pid", "role", "slots", "keys", "memory"];
 
-/** The table, and whether all nodes run and see all slots served. */
+/** The table, and whether all nodes run, see all slots served and are replicated. */
 export async function statusText(
   parts: ClientParts,
   { nodes }: ClusterFolder,
@@ -29,18 +36,19 @@ export async function statusText(
     const { name, settings } = nodes[index];
     const start = [name, String(settings.port)];
     if (typeof report === "string") return [...start, report];
-    const { processId, master, slots, keys, memory, isServing } = report;
+    const { processId, master, slots, keys, memory, problems } = report;
     const role = master === "-" ? "master" : `replica of ${nameOf(master)}`;
-    const state = isServing ? [] : ["cluster_state:fail"];
     return [
       ...start,
       ...[processId, role, slots, keys.toLocaleString("en-US"), memory],
-      ...state,
+      ...problems,
     ];
   });
   return {
     text: tableOf([HEADINGS, ...rows]),
-    isWell: reports.every((one) => typeof one !== "string" && one.isServing),
+    isWell: reports.every((one) =>
+      typeof one !== "string" && one.problems.length === 0
+    ),
   };
 }
 
@@ -57,8 +65,8 @@ async function ask(
     const [id, , , master, , , , , ...slots] = /^.*\bmyself\b.*$/m.exec(
       nodes,
     )![0].split(" ");
-    const field = (name: string) =>
-      new RegExp(`^${name}:(.*?)\\r?$`, "m").exec(info)?.[1] ?? "";
+    const field = (name: string) => infoField(info, name);
+    const replication = replicationProblem(node, info);
     return {
       id,
       master,
@@ -67,7 +75,10 @@ async function ask(
       keys: [...info.matchAll(/^db\d+:keys=(\d+)/gm)]
         .reduce((sum, [, keys]) => sum + Number(keys), 0),
       memory: field("used_memory_human"),
-      isServing: cluster.includes("cluster_state:ok"),
+      problems: [
+        ...cluster.includes("cluster_state:ok") ? [] : ["cluster_state:fail"],
+        ...replication === undefined ? [] : [replication.text],
+      ],
     };
   } catch (error) {
     if (error instanceof NodeError) return error.problem;

@@ -11,9 +11,9 @@ export interface WaitingParts extends ClientParts {
   log(text: string): void;
 }
 
-const POLL_MS = 50;
+export const POLL_MS = 50;
 /** After so long somebody wants to know what is being waited for. */
-const PATIENCE_MS = 10_000;
+export const PATIENCE_MS = 10_000;
 
 /**
  * Resolves to true when CLUSTER INFO has `sign` at every node, and to false as soon as

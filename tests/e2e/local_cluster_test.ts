@@ -1,74 +1,21 @@
 /** A cluster of this machine, by `bin/aikv-cluster`: started, used, hurt, stopped, started again. */
 
 import { strict as assert } from "node:assert";
-import { repositoryRoot, RespClient, sleep } from "../_support/mod.ts";
+import { RespClient, sleep } from "../_support/mod.ts";
 import { etcdTest } from "../unit/cluster/_etcd.ts";
+import {
+  Clients,
+  command,
+  DIRECT_PORT_OFFSET,
+  findFreePorts,
+  KEYS,
+  PASSWORD,
+  run,
+  withCluster,
+} from "./_local_cluster.ts";
 
 const NODES = 3;
-/** Nodes that a test may add. */
-const NODES_MAX = 4;
-const PASSWORD = "geheim ß";
-const KEYS = Array.from({ length: 50 }, (_, index) => `key:${index}`);
 const RETURN_MS_MAX = 30_000;
-
-/**
- * The first of some ports in a row that are free, as are those of the nodes for each
- * other. The system gives none of these to connections.
- */
-function findFreePorts(count: number): number {
-  for (;;) {
-    const first = 10_000 + Math.floor(Math.random() * 12_000);
-    const ports = Array.from({ length: count }, (_, index) => first + index);
-    const listeners: Deno.Listener[] = [];
-    try {
-      for (const port of ports.flatMap((port) => [port, port + 10_000])) {
-        listeners.push(Deno.listen({ hostname: "127.0.0.1", port }));
-      }
-      return first;
-    } catch (error) {
-      if (!(error instanceof Deno.errors.AddrInUse)) throw error;
-    } finally {
-      for (const listener of listeners) listener.close();
-    }
-  }
-}
-
-function command(...args: readonly string[]): Deno.Command {
-  return new Deno.Command(`${repositoryRoot}bin/aikv-cluster`, {
-    args: [...args],
-    stdin: "null",
-    stdout: "piped",
-    stderr: "piped",
-  });
-}
-
-/** Runs the program to its end; its exit code and all that it printed. */
-async function run(...args: readonly string[]) {
-  const { code, stdout, stderr } = await command(...args).output();
-  const decoder = new TextDecoder();
-  return { code, text: decoder.decode(stdout) + decoder.decode(stderr) };
-}
-
-/** Clients that know nothing of clusters. */
-class Clients {
-  /** @param port of the first node */
-  constructor(readonly port: number) {}
-
-  async connect(port: number): Promise<RespClient> {
-    const client = await RespClient.connect({ port });
-    await client.call("AUTH", PASSWORD);
-    return client;
-  }
-
-  async call(...args: readonly string[]): Promise<unknown> {
-    using client = await this.connect(this.port);
-    return await client.call(...args);
-  }
-
-  async assertKeys(): Promise<void> {
-    for (const key of KEYS) assert.equal(await this.call("GET", key), key);
-  }
-}
 
 /** Does something again until it does not fail any more. */
 async function eventually(act: () => Promise<void>): Promise<void> {
@@ -182,27 +129,6 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
   }
 });
 
-/** Starts a cluster in the background, and stops it when the test is over. */
-async function withCluster(
-  options: readonly string[],
-  test: (clients: Clients, folder: readonly string[]) => Promise<void>,
-): Promise<void> {
-  const directory = await Deno.makeTempDir({ prefix: "aikv-local-" });
-  const folder = ["--dir", directory];
-  const clients = new Clients(findFreePorts(NODES_MAX));
-  const { code, text } = await run(
-    ...["start", ...folder, ...options, "--port", String(clients.port)],
-    ...["--requirepass", PASSWORD, "--daemonize", "yes"],
-  );
-  try {
-    assert.equal(code, 0, text);
-    await test(clients, folder);
-  } finally {
-    await run("stop", ...folder);
-    await Deno.remove(directory, { recursive: true });
-  }
-}
-
 /** Counts up keys of all shards until told to stop; resolves to how often each reply came. */
 function countUp(clients: Clients): () => Promise<ReadonlyMap<string, number>> {
   const acknowledged = new Map<string, number>();
@@ -269,7 +195,8 @@ Deno.test("nodes meet at the ports for each other that they are given", async ()
   await withCluster(options, async (clients) => {
     const nodes = String(await clients.call("CLUSTER", "NODES"));
     for (const index of [0, 1]) {
-      const address = `:${clients.port + index}@${busPort + index} `;
+      const port = clients.port + DIRECT_PORT_OFFSET + index;
+      const address = `:${port}@${busPort + index} `;
       assert(nodes.includes(address), nodes);
     }
   });
@@ -288,7 +215,7 @@ etcdTest(
       );
       assert.equal(code, 0, text);
       await clients.assertKeys();
-      const node = `127.0.0.1:${clients.port + 1}`;
+      const node = `127.0.0.1:${clients.port + DIRECT_PORT_OFFSET + 1}`;
       const nodes = String(await clients.call("CLUSTER", "NODES"));
       assert(nodes.includes(node), "addresses are known");
     });
