@@ -257,15 +257,12 @@ async function compareData(
 ): Promise<void> {
   const digests = async (server: SimulatedServer) => {
     const client = await server.connect();
+    // A connection that opens so is told each node's own keys.
+    if (server !== alone) await client.call("CLUSTER", "NODES");
     const found: string[] = [];
     for (const db of ["0", "1"]) {
       await client.call("SELECT", db);
-      // Each server's own keys: scripts without keys are run where the client is.
-      const keys = await client.call(
-        "EVAL",
-        "return redis.call('KEYS', '*')",
-        "0",
-      );
+      const keys = await client.call("KEYS", "*");
       for (const key of (keys as string[]).toSorted()) {
         found.push(
           `${db} ${key} ${await client.call("DEBUG", "DIGEST-VALUE", key)}`,
