@@ -13,7 +13,12 @@ import {
   string,
   token,
 } from "../spec.ts";
-import { changeHandler, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import {
+  changeHandler,
+  inCluster,
+  INVALID_SLOT,
+  slotAt,
+} from "./_in_cluster.ts";
 
 /** `CLUSTER ADDSLOTS` */
 export const clusterAddslots: CommandSpec = {
@@ -111,8 +116,15 @@ export const clusterSetslot: CommandSpec = {
   ],
   clusterRequest: readSetslot,
   // Valkey replicates the command; it is about Valkey's cluster, and changes no keys.
-  handler: (call) => call.isReplay ? call.reply.ok() : changeHandler(call),
+  handler: (call) => call.isReplay ? call.reply.ok() : setslotHandler(call),
 };
+
+const setslotHandler = inCluster((call, { view }) => {
+  // A replica reports its role before any mistake in the arguments.
+  if (!view.isMaster && typeof readSetslot(call) === "string") {
+    call.reply.error("ERR Please use SETSLOT only with masters.");
+  } else changeHandler(call);
+});
 
 function readSlots(
   call: Call,
