@@ -162,6 +162,23 @@ export class Core {
     return this.x.laneAbort();
   }
 
+  /** `laneTurn`, through which no failed fetch escapes. */
+  laneTurn(
+    output: number,
+    protocol: number,
+    parser: number,
+    ptr: number,
+    length: number,
+    db: number,
+    mode: number,
+  ): number {
+    try {
+      return this.x.laneTurn(output, protocol, parser, ptr, length, db, mode);
+    } catch (error) {
+      return this.abortKernel(error);
+    }
+  }
+
   /** `laneNext`, through which no failed fetch escapes. */
   laneNext(): number {
     try {

@@ -260,20 +260,15 @@ export class Connection implements ClientPort, InputTaker, PushTarget {
     this.#turnBytes = length;
     parts.turns.begin(client, length + client.argumentBytes);
     const x = this.#core.x;
-    let next: number;
-    try {
-      next = x.laneTurn(
-        client.replyMode === "on" ? this.output : 0,
-        client.protocol,
-        this.parser,
-        query.ptr,
-        this.#postponed === undefined ? length : 0,
-        client.db,
-        parts.lane.modeFor(client, length),
-      );
-    } catch (error) {
-      next = this.#core.abortKernel(error);
-    }
+    let next = this.#core.laneTurn(
+      client.replyMode === "on" ? this.output : 0,
+      client.protocol,
+      this.parser,
+      query.ptr,
+      this.#postponed === undefined ? length : 0,
+      client.db,
+      parts.lane.modeFor(client, length),
+    );
     const isShort = next === NEED_MORE && this.#postponed === undefined &&
       length <= SHORT_TURN_BYTES_MAX;
     if (!isShort) {
