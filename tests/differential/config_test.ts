@@ -154,7 +154,10 @@ redisTest("every option of Redis is known, with Redis's default", async () => {
       differences.push(`${option} is ${got.get(option)}, not ${value}`);
     }
   }
-  assert.deepEqual(differences, []);
+  // AiKv does not skip a write that fails on replay unless it is told to.
+  assert.deepEqual(differences, [
+    "propagation-error-behavior is stop, not ignore",
+  ]);
 });
 
 interface BadStart {
