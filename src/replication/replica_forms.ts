@@ -95,9 +95,10 @@ export class ReplicaForms {
   }
 
   /** Index of the newest form that it has not just failed to load. */
-  #latestFor({ name, clientId }: ReplicaLink): number {
+  #latestFor({ name, clientId, traits }: ReplicaLink): number {
     const trial = this.#trials.get(name);
     const hasFailed = trial !== undefined && trial.clientId !== clientId &&
+      trial.clientId !== traits.snapshotClientId &&
       this.#nowMs() - trial.sinceMs < FAILURE_MS;
     return hasFailed ? trial.form - 1 : FORMS.length - 1;
   }
@@ -140,6 +141,8 @@ export class ReplicaForms {
   isInDoubt(link: ReplicaLink): boolean {
     // No server, but a tool that reads the stream.
     if (link.isTool || this.#declaredBy(link) !== undefined) return false;
+    // The form of its snapshot is yet to be chosen.
+    if (link.state === "wait_bgsave" && link.form === undefined) return false;
     const needed = FORMS.indexOf(this.#neededForm());
     const isInDoubt = FORMS.indexOf(link.form ?? FORMS[0]) < needed &&
       this.#provenOf(link) < needed &&

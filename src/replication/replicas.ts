@@ -152,6 +152,7 @@ export class Replicas {
     const backlog = stream.backlog!;
     link.reserve(backlog, offset);
     link.state = snapshot === undefined ? "online" : "bg_transfer";
+    link.form = snapshot?.form;
     // The stream stays for the first connection now.
     snapshot?.release();
     this.#add(link);

@@ -196,3 +196,33 @@ latestTest(
     }
   },
 );
+
+for (const channel of ["yes", "no"]) {
+  latestTest(
+    "redis",
+    `a Redis catches up while arrays are written without a pause (repl-rdb-channel ${channel})`,
+    async () => {
+      await using replica = await startLatest("redis", [
+        ...["--repl-rdb-channel", channel, "--key-load-delay", "200000"],
+      ]);
+      await using aikv = await startServer({
+        options: ["--repl-diskless-sync-delay", "1"],
+      });
+      await replicate(aikv, replica);
+      using writer = await aikv.connect();
+      using reader = await replica.connect();
+      const syncs = async () => Number(await infoField(writer, "sync_full"));
+      const before = await syncs();
+      // They go on while it waits for the snapshot, loads it, and follows.
+      for (let index = 0, seen = 0; seen < 10; index++) {
+        await writer.call("ARSET", "array", index, "x");
+        assert(await syncs() <= before + 1, "it costs one full sync");
+        if (await writer.call("WAIT", 1, 20) === 1) seen++;
+      }
+      assert.equal(
+        await reader.call("ARLEN", "array"),
+        await writer.call("ARLEN", "array"),
+      );
+    },
+  );
+}
