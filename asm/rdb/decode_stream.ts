@@ -77,7 +77,7 @@ import {
 const ID_BYTES: u32 = 16;
 const FREE_ALL: u32 = 0xffffffff;
 
-/** The ID of the last entry of the listpacks read so far, and whether there is one. */
+/** The ID of the last live entry of the listpacks read so far, and whether there is one. */
 let lastMs: u64 = 0;
 let lastSeq: u64 = 0;
 let hasLast: bool = false;
@@ -118,7 +118,10 @@ function mayBeFields(fields: i64): bool {
   return fields >= 0 && fields <= 0xffffffff;
 }
 
-/** Examines one entry; IDs must go up. */
+/**
+ * Examines one entry. Its ID must be above those of the live entries before it: XSETID
+ * can set a stream back below a deleted one.
+ */
 function examineEntry(ms: u64, seq: u64, masterFields: i64): void {
   const start = place;
   const flags = takeInteger();
@@ -141,11 +144,14 @@ function examineEntry(ms: u64, seq: u64, masterFields: i64): void {
   if (
     hasLast && (entryMs < lastMs || entryMs == lastMs && entrySeq <= lastSeq)
   ) isSound = false;
+  if (flags & <i64>ENTRY_DELETED) {
+    deletedSeen++;
+    return;
+  }
   lastMs = entryMs;
   lastSeq = entrySeq;
   hasLast = true;
-  if (flags & <i64>ENTRY_DELETED) deletedSeen++;
-  else liveSeen++;
+  liveSeen++;
 }
 
 let liveSeen: i64 = 0;
