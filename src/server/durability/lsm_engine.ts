@@ -44,6 +44,8 @@ import { Prefetch } from "./prefetch.ts";
 const SLACK_BYTES = 1024 * 1024;
 /** Keys in a row that must stay before a checkpoint is due. */
 const DIRTY_PICKS_MAX = 64;
+/** Share by which reads may exceed the memory for data while a checkpoint is due. */
+const OVERSHOOT_SHARE = 1 / 64;
 /** Pause after a checkpoint that failed, before the engine starts another. */
 const CHECKPOINT_RETRY_MS = 1000;
 /** Shares of `maxmemory` that the log, or deleted keys, may take up before a checkpoint. */
@@ -287,12 +289,27 @@ export class LsmEngine implements StorageEngine {
         if (x.memoryUsed() <= memoryMax - SLACK_BYTES) return "ok";
       } else if (++dirtyPicks === DIRTY_PICKS_MAX) {
         const isRoomComing = this.#needCheckpoint();
+        this.#evictAtRandom(memoryMax * (1 + OVERSHOOT_SHARE));
         if (x.memoryUsed() <= memoryMax) return "ok";
         return isRoomComing ? "stalled" : "fail";
       }
       if ((picks & 15) === 0 && isTimeUp()) {
         return x.memoryUsed() <= memoryMax ? "ok" : "running";
       }
+    }
+  }
+
+  /**
+   * Reads do not wait for a checkpoint, and fetch more keys meanwhile. While the policy
+   * picks only keys that must stay, any others make room for those.
+   */
+  #evictAtRandom(bytesMax: number): void {
+    const { core: { x }, turns: { nowMs } } = this.#parts;
+    for (let misses = 0; misses < DIRTY_PICKS_MAX; misses++) {
+      if (x.memoryUsed() <= bytesMax) return;
+      if (x.coldEvict(RANDOM, 0, 1, nowMs) !== EVICTED) continue;
+      this.#evicted++;
+      misses = 0;
     }
   }
 

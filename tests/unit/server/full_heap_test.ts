@@ -296,3 +296,26 @@ Deno.test("an LSM replica with a small heap takes a burst that is larger", async
     assert.equal(await late.call("DBSIZE"), 150);
   });
 });
+
+Deno.test("reads do not fill the heap while the oldest keys wait for a checkpoint", async () => {
+  await simulate(async (world) => {
+    const node = await startSmall(world, "node", 96, LSM);
+    const client = await node.connect();
+    const write = (prefix, count) =>
+      pipeline(
+        client,
+        times(count, (i) => ["SETRANGE", `${prefix}${i}`, 99_999, "x"]),
+      );
+    await write("cold", 1500);
+    assert.equal(await saveInBackground(world, node, "BGREWRITEAOF"), "ok");
+    await client.call("LSM", "EVICT");
+    await write("dirty", 500);
+    await client.call("CONFIG", "SET", "rdb-key-save-delay", 10_000);
+    const lengths = await pipeline(
+      client,
+      times(1500, (i) => ["STRLEN", `cold${i}`]),
+    );
+    assert.deepEqual(new Set(lengths.map(String)), new Set(["100000"]));
+    assert.doesNotMatch(node.log.join("\n"), /out of memory/);
+  });
+});
