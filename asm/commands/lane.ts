@@ -79,6 +79,7 @@ import {
   KERNEL_ZSCORE,
 } from "./kernels";
 import {
+  hasFetchedTooMuch,
   laneCommandSet,
   laneDbSet,
   laneHashForget,
@@ -411,7 +412,7 @@ export function laneRun(kernel: u32): bool {
       return false;
     }
   }
-  if (isReading(kernel)) return runReading(kernel);
+  if (isReading(kernel)) return !hasFetchedTooMuch() && runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
   const hasRun = runWriting(kernel);

@@ -171,6 +171,13 @@ export function hasMemory(): bool {
   return !memoryNearLimit() && (memoryMax == 0 || usedBytes() <= memoryMax);
 }
 
+/** Whether keys fetched from the LSM store exceed the limit by 1/32: a handler has to evict. */
+// @ts-ignore: decorator
+@inline
+export function hasFetchedTooMuch(): bool {
+  return coldOn && usedBytes() > memoryMax + (memoryMax >> 5);
+}
+
 /** Whether no argument, nor all together, are longer than a kernel takes. */
 export function areShort(): bool {
   let bytes: u32 = 0;

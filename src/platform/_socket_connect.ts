@@ -106,7 +106,7 @@ export function trustOptions(
       if (reason !== undefined) return new Error(reason);
       if (hostNameCheck?.isOn === false) return undefined;
       if (tls().checkServerIdentity(host, peer) === undefined) return undefined;
-      const names = peer.subjectaltname ?? `CN=${peer.subject?.CN}`;
+      const names = peer.subjectaltname || `CN=${peer.subject?.CN}`;
       const advice = hostNameCheck === undefined
         ? ""
         : `. Unlike Redis, AiKv verifies host names; '${hostNameCheck.option} no' turns that off`;

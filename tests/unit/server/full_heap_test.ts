@@ -319,3 +319,23 @@ Deno.test("reads do not fill the heap while the oldest keys wait for a checkpoin
     assert.doesNotMatch(node.log.join("\n"), /out of memory/);
   });
 });
+
+Deno.test("a pipeline of reads from the LSM store stays near maxmemory", async () => {
+  await simulate(async (world) => {
+    const node = await world.start(
+      "node",
+      "storage-engine lsm\nmaxmemory 32mb",
+    );
+    assert.equal(await fill(node, MIB, 100), 100);
+    assert.equal(await saveInBackground(world, node, "BGREWRITEAOF"), "ok");
+    await restart(node);
+    const client = await node.connect();
+    const lengths = await pipeline(
+      client,
+      times(100, (i) => ["STRLEN", `k${i}`]),
+    );
+    assert.deepEqual(new Set(lengths), new Set([MIB]));
+    const peak = Number(await node.info("used_memory_peak"));
+    assert(peak < 32 * MIB, `${peak} bytes`);
+  });
+});
