@@ -61,7 +61,11 @@ Deno.test("however little memory is left, elements move whole or not at all", as
         blocks.push(block);
       }
     }
-    x.memoryLimitPages(pages + random.integer(0, 12));
+    // Writes stay out of the headroom, which comes on top of the pages for data.
+    const dataBytes = (pages + random.integer(0, 12)) * PAGE_BYTES;
+    for (let limit = pages; x.memoryDataMax() < dataBytes; limit++) {
+      x.memoryLimitPages(limit);
+    }
     // There may be too little for the reply, or the error, alone.
     run(command);
     for (const block of blocks) x.free(block);
