@@ -7,6 +7,7 @@ import type {
   HttpResponse,
   HttpTrust,
 } from "../../base/interfaces.ts";
+import { withoutProxy } from "./_no_proxy.ts";
 
 /** The runtime's words for a request that came no further than connecting. */
 const NOT_CONNECTED = /client error \(Connect\)(?:: )?/;
@@ -23,13 +24,15 @@ export class DenoHttpClient implements HttpClient {
       // HTTP/2 would send all requests by one connection, also after it went dead.
       http2: false,
     };
-    this.#client = own === undefined
-      ? Deno.createHttpClient(options)
-      : Deno.createHttpClient({
-        ...options,
-        cert: own.certificate,
-        key: own.key,
-      });
+    this.#client = withoutProxy(() =>
+      own === undefined
+        ? Deno.createHttpClient(options)
+        : Deno.createHttpClient({
+          ...options,
+          cert: own.certificate,
+          key: own.key,
+        })
+    );
   }
 
   async post(request: HttpRequest): Promise<HttpResponse> {
