@@ -1,7 +1,9 @@
 import { strict as assert } from "node:assert";
 import { EtcdClient } from "../../../src/cluster/store/etcd/client.ts";
+import { EtcdStore } from "../../../src/cluster/store/etcd/etcd_store.ts";
 import { DenoHttpClient } from "../../../src/platform/deno/http_client.ts";
 import { DenoProcess } from "../../../src/platform/deno/process.ts";
+import { recorder, until } from "./store_suite.ts";
 
 const ANSWER_MS_MAX = 300;
 
@@ -51,3 +53,21 @@ Deno.test("a stream can be ended, also after garbage was collected", () =>
     end.abort();
     await assert.rejects(next, { name: "EtcdError" });
   }));
+
+Deno.test("a watch whose missed changes do not fit one message is told to read again", async () => {
+  const megabyte = new Uint8Array(1024 * 1024).fill(32);
+  const server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => new Response(ReadableStream.from(new Array(65).fill(megabyte))),
+  );
+  const endpoints = [`http://127.0.0.1:${server.addr.port}`];
+  const store = new EtcdStore(new DenoHttpClient(), { endpoints }, "test");
+  const watcher = recorder();
+  try {
+    store.watch("", 1, watcher);
+    await until(() => watcher.forgottenCount === 1, "word to read again");
+  } finally {
+    await store.close();
+    await server.shutdown();
+  }
+});

@@ -1,6 +1,9 @@
 import { strict as assert } from "node:assert";
 import type { Store } from "../../../src/cluster/store/store.ts";
+import { EtcdClient } from "../../../src/cluster/store/etcd/client.ts";
+import { EtcdStore } from "../../../src/cluster/store/etcd/etcd_store.ts";
 import { encode } from "../../../src/cluster/store/etcd/keys.ts";
+import { DenoHttpClient } from "../../../src/platform/deno/http_client.ts";
 import { CertificateAuthority } from "../../_support/certificates.ts";
 import { redisTest } from "../../_support/mod.ts";
 import { etcdTest, Proxy, TestEtcd } from "./_etcd.ts";
@@ -311,7 +314,7 @@ etcdTest(
 );
 
 redisTest(
-  "etcd is spoken to by TLS, with certificates of both sides",
+  "etcd is spoken to by TLS, and a certificate with a CN is named as the reason why a user is refused",
   async () => {
     const authority = await CertificateAuthority.create("AiKv test authority");
     const [server, client] = await Promise.all([
@@ -336,6 +339,26 @@ redisTest(
       store.watch("", revision, watcher);
       await put(store, { a: "2" });
       await until(() => watcher.commits.length === 1, "the change");
+
+      const user = { name: "root", password: "secret" };
+      const operator = new EtcdClient(new DenoHttpClient(trust), etcd);
+      await operator.ask("/v3/auth/user/add", user);
+      await operator.ask("/v3/auth/user/grant", { user: "root", role: "root" });
+      await operator.ask("/v3/auth/enable", {});
+      operator.close();
+      await assert.rejects(
+        etcd.open({ user }).read(""),
+        /refuses client certificates with a Common Name/,
+      );
+      const nameless = { ...trust, own: await authority.issue("") };
+      const settings = { endpoints: etcd.endpoints, user };
+      const other = new EtcdStore(
+        new DenoHttpClient(nameless),
+        settings,
+        "test",
+      );
+      assert.deepEqual(valuesOf(await other.read("")), { a: "2" });
+      await other.close();
     } finally {
       await etcd.stop();
       await Deno.remove(directory, { recursive: true });

@@ -6,7 +6,7 @@
 import { ConnectError } from "../../../base/connect_error.ts";
 import type { HttpClient, HttpResponse } from "../../../base/interfaces.ts";
 import { ETCD_ANSWER_BYTES_MAX } from "../../../base/limits.ts";
-import { errorOf, EtcdError } from "./error.ts";
+import { AnswerTooLongError, errorOf, EtcdError } from "./error.ts";
 import { firstAnswer } from "./first_answer.ts";
 
 /** A message of etcd's. Its gateway leaves out what is zero, and writes long numbers as strings. */
@@ -281,9 +281,7 @@ async function* messagesOf(
       .split("\n");
     pieces.push(first);
     length += first.length;
-    if (length > ETCD_ANSWER_BYTES_MAX) {
-      throw new EtcdError("unanswered", "etcd's answer is too long");
-    }
+    if (length > ETCD_ANSWER_BYTES_MAX) throw new AnswerTooLongError();
     for (const next of others) {
       if (length > 0) yield messageOf(pieces.join(""));
       pieces = [next];
@@ -299,6 +297,12 @@ function messageOf(line: string): EtcdMessage {
     if (typeof message === "object" && message !== null) return message;
   } catch {
     // Not JSON.
+  }
+  if (line.startsWith("CommonName of client")) {
+    throw new EtcdError(
+      "refused",
+      "etcd has authentication enabled, and its JSON gateway then refuses client certificates with a Common Name (CN): give cluster-store a cert whose subject has no CN, and user:password",
+    );
   }
   // Maybe of a proxy, which may have passed on the request.
   throw new EtcdError(

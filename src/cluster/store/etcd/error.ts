@@ -18,6 +18,13 @@ export class EtcdError extends Error {
   }
 }
 
+/** An answer above the limit on its length: asking for the same again is in vain. */
+export class AnswerTooLongError extends EtcdError {
+  constructor() {
+    super("unanswered", "etcd's answer is too long");
+  }
+}
+
 /**
  * gRPC's codes with which etcd refuses before it changes anything: wrong argument,
  * not found, no permission, too much, precondition, out of range, unimplemented, not
@@ -29,7 +36,7 @@ const REFUSALS: readonly unknown[] = [3, 5, 7, 8, 9, 11, 12, 16];
  * Said when the limit on etcd's data is reached: of a transaction that was refused for
  * it, and of the one that was executed and reached it.
  */
-const UNSETTLED = /database space exceeded/;
+export const OVER_QUOTA = /database space exceeded/;
 
 /** Said by a member that passes nothing on. */
 const UNREACHED = /^etcdserver: (?:no leader|rpc not supported for learner)$/;
@@ -43,6 +50,6 @@ export function errorOf(answer: Readonly<Record<string, unknown>>): EtcdError {
   const message = String(details.message ?? error ?? "unknown error");
   const code = details.code ?? details.grpc_code;
   if (UNREACHED.test(message)) return new EtcdError("unreached", message);
-  const isRefused = REFUSALS.includes(code) && !UNSETTLED.test(message);
+  const isRefused = REFUSALS.includes(code) && !OVER_QUOTA.test(message);
   return new EtcdError(isRefused ? "refused" : "unanswered", message);
 }

@@ -1,7 +1,7 @@
 /** A watch on keys in etcd, which is opened anew wherever it broke off. */
 
 import type { EtcdClient, EtcdMessage } from "./client.ts";
-import { EtcdError } from "./error.ts";
+import { AnswerTooLongError, EtcdError } from "./error.ts";
 import type { EtcdKeys } from "./keys.ts";
 import type { Change, Watch, Watcher } from "../store.ts";
 
@@ -52,6 +52,11 @@ export class EtcdWatch implements Watch {
       try {
         await this.#follow();
       } catch (error) {
+        if (error instanceof AnswerTooLongError && !this.#isClosed) {
+          // etcd sends up to 1,000 missed revisions as one message.
+          this.close();
+          this.#watcher.onForgotten();
+        }
         if (!(error instanceof EtcdError)) throw error;
       }
       if (this.#isClosed) return;
