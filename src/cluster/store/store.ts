@@ -99,8 +99,23 @@ export interface Lease {
   release(): Promise<void>;
 }
 
+/** Old revisions of a store that keeps them. Both methods reject with {@linkcode StoreError}. */
+export interface StoreHistory {
+  /** Whether others have keys in it, or may have: they lose their history, too. */
+  isShared(): Promise<boolean>;
+  /** Drops the history before a revision. */
+  compact(revision: number): Promise<void>;
+}
+
 /** See the top of the file. */
 export interface Store {
+  /** Present if the store does not drop old revisions by itself. */
+  readonly history?: StoreHistory;
+  /**
+   * Why it would not take a change, if so; changes nothing. Rejects with
+   * {@linkcode StoreError} if there is no answer.
+   */
+  probeWrite?(): Promise<string | undefined>;
   /** Entries whose keys begin with `prefix`, no older than the call. Rejects with {@linkcode StoreError}. */
   read(prefix: string): Promise<Reading>;
   /** Tries once. */
@@ -141,6 +156,11 @@ export function assertTransaction(transaction: Transaction): void {
 }
 
 const IDENTITY_KEY = "store-id";
+
+/** The store's revision, by a small reading. Rejects with {@linkcode StoreError}. */
+export async function probeRead(store: Store): Promise<number> {
+  return (await store.read(IDENTITY_KEY)).revision;
+}
 
 /**
  * Random name of the store, given to it by whoever asks first. Two nodes with the

@@ -139,6 +139,29 @@ export class TestEtcd {
     return JSON.parse(answer);
   }
 
+  /** Makes the first member raise its alarm, with keys outside of every store's prefix. */
+  async exceedQuota(): Promise<void> {
+    const put = { key: btoa("filler"), value: btoa("x".repeat(500_000)) };
+    await assert.rejects(async () => {
+      for (let count = 0; count < 100; count++) await this.ask("kv/put", put);
+    }, /database space exceeded/);
+  }
+
+  /** Does what an operator is told to do about that. */
+  async freeSpace(): Promise<void> {
+    const { header } = await this.ask("kv/range", { key: btoa("none") }) as {
+      header: { revision: string; member_id: string };
+    };
+    const { revision, member_id: memberID } = header;
+    await this.ask("kv/compaction", { revision, physical: true });
+    await this.ask("maintenance/defragment", {});
+    await this.ask("maintenance/alarm", {
+      action: "DEACTIVATE",
+      alarm: "NOSPACE",
+      memberID,
+    });
+  }
+
   /** The member that leads. */
   async findLeader(): Promise<number> {
     for (const [index, endpoint] of this.endpoints.entries()) {

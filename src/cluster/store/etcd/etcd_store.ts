@@ -2,7 +2,8 @@
 
 import type { HttpClient } from "../../../base/interfaces.ts";
 import { EtcdClient, type EtcdMessage, type EtcdSettings } from "./client.ts";
-import { EtcdError } from "./error.ts";
+import { EtcdError, OVER_QUOTA } from "./error.ts";
+import { EtcdHistory } from "./history.ts";
 import { encode, EtcdKeys, numberOf } from "./keys.ts";
 import { EtcdWatch } from "./watch.ts";
 import { KeptLeases } from "../kept_lease.ts";
@@ -20,8 +21,12 @@ import {
   type Watcher,
 } from "../store.ts";
 
+const QUOTA_ADVICE =
+  "etcd is over its quota: run etcdctl compact REVISION, etcdctl defrag --cluster and etcdctl alarm disarm";
+
 /** See the top of the file. */
 export class EtcdStore implements Store {
+  readonly history: EtcdHistory;
   readonly #client: EtcdClient;
   readonly #keys: EtcdKeys;
   readonly #watches = new Set<Watch>();
@@ -39,6 +44,7 @@ export class EtcdStore implements Store {
   constructor(http: HttpClient, settings: EtcdSettings, prefix: string) {
     this.#client = new EtcdClient(http, settings);
     this.#keys = new EtcdKeys(`${prefix}/`);
+    this.history = new EtcdHistory(this.#ask.bind(this), this.#keys);
   }
 
   async read(prefix: string): Promise<Reading> {
@@ -69,6 +75,23 @@ export class EtcdStore implements Store {
         error.kind === "unanswered";
       const { message: reason } = toStoreError(error);
       return { kind: isUnknown ? "unknown" : "refused", reason };
+    }
+  }
+
+  /** etcd checks quota and permissions before the conditions, which here never hold. */
+  async probeWrite(): Promise<string | undefined> {
+    const key = "probe";
+    try {
+      await this.#client.ask("/v3/kv/txn", {
+        compare: [0, 1].map((revision) => this.#compare({ key, revision })),
+        success: [this.#operation({ key, value: "" })],
+      });
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      if (OVER_QUOTA.test(error.message)) return QUOTA_ADVICE;
+      if (error.kind === "refused") return error.message;
+      throw toStoreError(error);
     }
   }
 
