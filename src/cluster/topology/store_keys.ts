@@ -12,6 +12,11 @@ export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;
 export const aliveKey = (node: string) => `${ALIVE_PREFIX}${node}`;
 
 export const CLUSTER_PREFIX = "cluster/";
+/** Before the id of a cluster: the base of a document that is stored as a delta. */
+export const BASE_PREFIX = "cluster-base/";
 export const SHARD_PREFIX = "shard/";
 export const NODE_PREFIX = "node/";
 export const ALIVE_PREFIX = "alive/";
+
+/** Value of the `alive/` key of a node that reads documents of format 2. */
+export const READS_DELTAS = "format 2";
