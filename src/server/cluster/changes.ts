@@ -39,6 +39,7 @@ export interface ChangeParts {
   readonly membership: Membership;
   readonly mirror: StoreMirror;
   readonly random: Random;
+  readonly health: { readonly storeState: string };
   /** Facts that changes depend on, besides the document. */
   standing(): Standing;
   /** Has the node look at what others have changed. */
@@ -77,6 +78,18 @@ const STILL_NEEDED: Answer = {
     "ERR This node has left the cluster, but others still need its data: try again when one of them has taken its place",
 };
 
+const UNWRITABLE: Answer = {
+  error: "ERR The cluster's store takes no changes at the moment: see the log",
+};
+
+const UNCONFIRMED: Answer = {
+  error:
+    "ERR The cluster's store has not confirmed the change, which may have been made or may still be",
+};
+
+/** A client waits so long for the store to confirm a change. */
+const CONFIRM_MS_MAX = 30_000;
+
 /** See the top of the file. */
 export class ClusterChanges {
   readonly #parts: ChangeParts;
@@ -105,7 +118,15 @@ export class ClusterChanges {
     }
   }
 
-  async #apply(
+  #apply(requests: readonly DocumentRequest[]): Promise<readonly Answer[]> {
+    return inTime(this.#change(requests), requests.map(() => UNCONFIRMED));
+  }
+
+  get #isUnwritable(): boolean {
+    return this.#parts.health.storeState === "unwritable";
+  }
+
+  async #change(
     requests: readonly DocumentRequest[],
   ): Promise<readonly Answer[]> {
     const { membership, mirror } = this.#parts;
@@ -117,10 +138,10 @@ export class ClusterChanges {
       if (!isFresh && answers.some((answer) => "error" in answer)) {
         // It may be possible by now.
         await mirror.refresh();
-      } else if (
-        document === stored?.document || document === undefined ||
-        await this.#swap(stored!, document)
-      ) return answers;
+      } else if (document === stored?.document || document === undefined) {
+        return answers;
+      } else if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
+      else if (await this.#swap(stored!, document)) return answers;
       isFresh = true;
     }
   }
@@ -169,7 +190,11 @@ export class ClusterChanges {
    * CLUSTER MEET: joins the cluster of another node. Both publish the address by which
    * they have met, unless they have one.
    */
-  async meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
+  meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
+    return inTime(this.#meet(me, other), UNCONFIRMED);
+  }
+
+  async #meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
     const { membership, mirror } = this.#parts;
     try {
       for (;;) {
@@ -183,6 +208,7 @@ export class ClusterChanges {
         if (typeof joint === "string") return { error: joint };
         const addresses = [me, other].flatMap((one) => this.#addressOf(one));
         const swaps = [...joint, ...addresses];
+        if (swaps.length > 0 && this.#isUnwritable) return UNWRITABLE;
         if (swaps.length === 0 || await mirror.swap(swaps)) return OK;
       }
     } catch (error) {
@@ -242,6 +268,7 @@ export class ClusterChanges {
       if (stored === undefined) return NOT_STORED;
       const { isMaster, hasKeys } = this.#parts.standing();
       if (isMaster(ids.node) && hasKeys()) return HAS_KEYS;
+      if (this.#isUnwritable) return UNWRITABLE;
       const { key, revision, document } = stored;
       const rest = withoutNode(document, ids.node);
       const value = rest.shards.size === 0 ? null : changedText(rest);
@@ -260,6 +287,17 @@ export class ClusterChanges {
       return OK;
     }
   }
+}
+
+/** The result of a change, or `late` if it takes too long; the change goes on then. */
+function inTime<Result>(
+  change: Promise<Result>,
+  late: Result,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => resolve(late), CONFIRM_MS_MAX);
+    change.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }
 
 /** The document as the store is to have it next. */

@@ -61,13 +61,12 @@ Deno.test("a node that starts while the store is out of reach knows its cluster"
     await assert.rejects(first.call("SET", "foo", 1), /MOVED 12182 10/);
     // It cannot know that nobody else leads its shard.
     await assert.rejects(first.call("SET", "b", 1), /CLUSTERDOWN/);
-    const client = await first.connect();
-    client.post("DBSIZE");
+    await assert.rejects(first.call("DBSIZE"), /CLUSTERDOWN/);
     await world.run(10_000);
     world.network.heal();
-    assert.equal(await client.reply(), 0);
-    assert.equal(await first.call("SET", "b", 1), "OK");
     await untilAgreed(world, [first, second]);
+    assert.equal(await first.call("DBSIZE"), 0);
+    assert.equal(await first.call("SET", "b", 1), "OK");
     const told = first.log.filter((line) =>
       /store (cannot|answers)/.test(line)
     );

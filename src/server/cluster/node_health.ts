@@ -1,0 +1,142 @@
+/**
+ * Health of the cluster's store and of this node's shard, for the log, INFO, probes and
+ * metrics. The store is probed at intervals, since an idle shard has no need to ask it.
+ */
+
+import {
+  probeRead,
+  type Store,
+  StoreError,
+} from "../../cluster/store/store.ts";
+import type { ClusterView } from "../../cluster/topology/view.ts";
+import type {
+  ClusterHealth,
+  StoreState,
+} from "../../commands/services/cluster.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Logs } from "../../observability/log.ts";
+
+/** Dependencies of {@linkcode NodeHealth}. */
+export interface NodeHealthParts {
+  readonly config: Config;
+  readonly log: Logs;
+  readonly store: Store;
+  readonly replication: { readonly master?: { readonly state: string } };
+  view(): ClusterView;
+}
+
+const PROBE_MS = 2000;
+/** A write probe goes through etcd's log: while all is well, only every so many probes has one. */
+const PROBES_PER_WRITE = 5;
+/** A leader that is able to remove a member has so long for it, and so many times T at least. */
+const REMOVAL_MS_MAX = 30_000;
+const REMOVAL_TIMEOUTS = 5;
+
+const CONSEQUENCE =
+  "Until that is over no master can be replaced, no slot can move, and a shard that loses a node is down";
+
+/** See the top of the file. */
+export class NodeHealth implements ClusterHealth {
+  storeState: StoreState = "available";
+  /** Commands that the shard would hold up are refused. */
+  isOutage = false;
+  readonly #parts: NodeHealthParts;
+  #isOutageLogged = false;
+  #isWriteInDoubt = false;
+  #probeCount = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #isClosed = false;
+
+  constructor(parts: NodeHealthParts) {
+    this.#parts = parts;
+    this.#probeLater();
+  }
+
+  get isShardDown(): boolean {
+    if (this.isOutage) return true;
+    if (this.storeState === "available") return false;
+    // Without the store nobody is elected, and the view still shows the master as online.
+    const { replication: { master }, view } = this.#parts;
+    return !view().isMaster && master?.state !== "connected";
+  }
+
+  /** How long a leader may wait for a member; 0 if it could not remove one anyway. */
+  get stallMsMax(): number {
+    if (this.storeState !== "available" || this.#isAtMinimum) return 0;
+    const { clusterFailoverTimeout } = this.#parts.config.values;
+    return Math.max(REMOVAL_MS_MAX, REMOVAL_TIMEOUTS * clusterFailoverTimeout);
+  }
+
+  get #isAtMinimum(): boolean {
+    const { config: { values }, view } = this.#parts;
+    return view().myShard.inSync.length <= values.clusterMinInSync;
+  }
+
+  /** Commands are refused from here on. Why a shard has no leader is for its members to say. */
+  beginOutage(isLeader: boolean): void {
+    this.isOutage = true;
+    this.#isOutageLogged = isLeader;
+    if (!isLeader) return;
+    this.#parts.log.cluster.warning(
+      `This master cannot acknowledge commands, and refuses them with CLUSTERDOWN: ${this.#outageReason}. Connections that wait for the reply to an executed command are closed`,
+    );
+  }
+
+  get #outageReason(): string {
+    if (this.storeState !== "available") {
+      return `the in-sync set or the master has to change, but the cluster's store is ${this.storeState}`;
+    }
+    return this.#isAtMinimum
+      ? "fewer nodes answer than cluster-min-in-sync requires"
+      : "a node in sync does not answer, and has not been removed from the in-sync set";
+  }
+
+  endOutage(): void {
+    this.isOutage = false;
+    if (!this.#isOutageLogged) return;
+    this.#parts.log.cluster.notice("This node serves clients again");
+  }
+
+  #probeLater(): void {
+    this.#timer = setTimeout(async () => {
+      const [state, reason] = await this.#probe();
+      if (this.#isClosed) return;
+      this.#noteStore(state, reason);
+      this.#probeLater();
+    }, PROBE_MS);
+  }
+
+  /** To be called while clients wait for the shard: the next probe tries a write. */
+  doubtStore(): void {
+    this.#isWriteInDoubt = true;
+  }
+
+  async #probe(): Promise<readonly [StoreState, string?]> {
+    const { store } = this.#parts;
+    const triesWrite = this.#probeCount++ % PROBES_PER_WRITE === 0 ||
+      this.#isWriteInDoubt || this.storeState !== "available";
+    this.#isWriteInDoubt = false;
+    try {
+      await probeRead(store);
+      const problem = triesWrite ? await store.probeWrite?.() : undefined;
+      return problem === undefined ? ["available"] : ["unwritable", problem];
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return ["unreachable", error.message];
+    }
+  }
+
+  #noteStore(state: StoreState, reason: string | undefined): void {
+    if (state === this.storeState) return;
+    this.storeState = state;
+    const log = this.#parts.log.cluster;
+    const text = `The cluster's store is ${state}`;
+    if (state === "available") log.notice(`${text} again`);
+    else log.warning(`${text}: ${reason}. ${CONSEQUENCE}`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+}
