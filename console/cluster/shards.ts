@@ -121,13 +121,21 @@ function firstSlot({ ranges }: Shard): number {
 }
 
 /** Troubles of a cluster in words, the worst first. */
-export function clusterTroubles({ info, shards }: Cluster): string[] {
+export function clusterTroubles(
+  { info, shards }: Cluster,
+  storeState = "available",
+): string[] {
   const served = numberOf(info, "cluster_slots_ok");
   const troubles = served === SLOTS ? [] : [
     `${
       SLOTS - served
     } of ${SLOTS} slots have no node that serves them: their keys cannot be reached.`,
   ];
+  if (storeState !== "available") {
+    troubles.push(
+      `The cluster's store is ${storeState}: no master can be replaced, and a shard that loses a node is down. The server's log says why.`,
+    );
+  }
   for (const { slotCount, nodes } of shards) {
     for (const { address, health } of nodes) {
       if (health === "fail") troubles.push(`${address} is down.`);

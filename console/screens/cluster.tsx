@@ -17,6 +17,7 @@ async function read(session: Session) {
   );
   return {
     replication: replicationOf(info),
+    storeState: info.get("cluster_store_state"),
     cluster: info.get("cluster_enabled") === "1"
       ? await readCluster(session)
       : undefined,
@@ -50,7 +51,7 @@ export function Cluster({ session }: { session: Session }) {
             )
             : (
               <>
-                <Shards cluster={value.cluster} />
+                <Shards cluster={value.cluster} storeState={value.storeState} />
                 <Moves cluster={value.cluster} />
               </>
             )}

@@ -43,3 +43,39 @@ tests:
             exp_annotations:
               summary: a cannot write its data
               description: The log of the server says why; often the disk is full.
+  - interval: 30s
+    input_series:
+      - series: aikv_cluster_store_reachable{instance="a"}
+        values: 0x10
+      - series: aikv_cluster_store_writable{instance="a"}
+        values: 0x10
+      - series: aikv_cluster_shard_down{instance="a"}
+        values: 0x10
+      - series: aikv_cluster_store_reachable{instance="b"}
+        values: 1x10
+      - series: aikv_cluster_store_writable{instance="b"}
+        values: 0x10
+      - series: aikv_cluster_shard_down{instance="b"}
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: AikvShardDown
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b }
+            exp_annotations:
+              summary: The shard of b cannot serve clients
+              description: A node in sync is gone, and the shard cannot go on without it. The log says why.
+      - eval_time: 2m
+        alertname: AikvClusterStoreUnreachable
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: a does not reach the cluster's store
+              description: No master can be replaced, and a shard that loses a node is down.
+      - eval_time: 2m
+        alertname: AikvClusterStoreUnwritable
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b }
+            exp_annotations:
+              summary: The cluster's store takes no changes from b
+              description: "Usually etcd is over its quota: compact it, defragment it and disarm its alarm."

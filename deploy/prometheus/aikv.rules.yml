@@ -81,3 +81,24 @@ groups:
         annotations:
           summary: "{{ $value }} slots have no master, says {{ $labels.instance }}"
           description: "A master has gone, and no replica has taken its place."
+      - alert: AikvShardDown
+        expr: aikv_cluster_shard_down == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "The shard of {{ $labels.instance }} cannot serve clients"
+          description: "A node in sync is gone, and the shard cannot go on without it. The log says why."
+      - alert: AikvClusterStoreUnreachable
+        expr: aikv_cluster_store_reachable == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} does not reach the cluster's store"
+          description: "No master can be replaced, and a shard that loses a node is down."
+      - alert: AikvClusterStoreUnwritable
+        expr: aikv_cluster_store_writable == 0 and aikv_cluster_store_reachable == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The cluster's store takes no changes from {{ $labels.instance }}"
+          description: "Usually etcd is over its quota: compact it, defragment it and disarm its alarm."

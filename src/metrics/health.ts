@@ -13,5 +13,6 @@ export function unreadiness(
     return "the link to the master is down";
   }
   if (cluster !== undefined && !cluster.view.isOk) return "the cluster is down";
+  if (cluster?.health.isShardDown) return "this node's shard is down";
   return undefined;
 }

@@ -129,8 +129,23 @@ function addLsmFigure(
 
 function addClusterMetrics(
   text: MetricsText,
-  { view, moves, linkBytes }: ClusterControl,
+  { view, health, moves, linkBytes }: ClusterControl,
 ): void {
+  text.gauge(
+    "aikv_cluster_store_reachable",
+    "1: the cluster's store answers this node.",
+    Number(health.storeState !== "unreachable"),
+  );
+  text.gauge(
+    "aikv_cluster_store_writable",
+    "1: it takes changes, too; an etcd over its quota does not.",
+    Number(health.storeState === "available"),
+  );
+  text.gauge(
+    "aikv_cluster_shard_down",
+    "1: this node's shard cannot serve clients.",
+    Number(health.isShardDown),
+  );
   text.gauge(
     "aikv_cluster_shard_slots",
     "Slots of this node's shard.",

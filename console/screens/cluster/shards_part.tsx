@@ -13,9 +13,11 @@ import { formatCount } from "../../keys/format.ts";
 /** More ranges than that are only counted. */
 const RANGES_MAX = 3;
 
-export function Shards({ cluster }: { cluster: Cluster }) {
+export function Shards(
+  { cluster, storeState }: { cluster: Cluster; storeState: string | undefined },
+) {
   const { shards, me } = cluster;
-  const troubles = clusterTroubles(cluster);
+  const troubles = clusterTroubles(cluster, storeState);
   return (
     <section class="wide">
       <h2>Cluster</h2>

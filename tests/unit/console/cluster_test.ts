@@ -75,6 +75,10 @@ Deno.test("the troubles of a cluster are told: nodes that are down, shards witho
     clusterSession([shard([1, 16384], "online", "online")], 16384),
   );
   assert.deepEqual(clusterTroubles(healthy), []);
+  assert.match(
+    clusterTroubles(healthy, "unwritable").join(),
+    /^The cluster's store is unwritable: /,
+  );
   assert.equal(healthy.me, "online-1");
   const cluster = await readCluster(clusterSession([
     shard([8, 8191], "online", "silent"),

@@ -17,7 +17,11 @@ Deno.test("a server is ready unless clients should be sent elsewhere", () => {
   const cases: readonly [Record<string, unknown>, string | undefined][] = [
     [{}, undefined],
     [{ replication: { master: { state: "connected" } } }, undefined],
-    [{ cluster: { view: { isOk: true } } }, undefined],
+    [{ cluster: { view: { isOk: true }, health: {} } }, undefined],
+    [
+      { cluster: { view: { isOk: true }, health: { isShardDown: true } } },
+      "this node's shard is down",
+    ],
     [{ persistence: { isLoading: true } }, "loading data"],
     [
       { replication: { master: { state: "connecting" } } },
