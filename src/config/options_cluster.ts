@@ -56,6 +56,13 @@ export const CLUSTER_OPTIONS = [
       validate: checkStore,
     },
   ),
+  oneOf(
+    "cluster-store-compaction",
+    "auto",
+    ["auto", "yes", "no"],
+    "Whether AiKv compacts the history of an etcd, which affects all of its keys. `auto`: only while it holds none outside this cluster's prefix; `yes`: also then, keeping five minutes; `no`: somebody else does.",
+    { since: "aikv" },
+  ),
   string(
     "cluster-config-file",
     "nodes.conf",

@@ -37,4 +37,6 @@ export interface TimedConfirmations extends Confirmations {
    * clock; Infinity: none do for that.
    */
   limit(untilMs: number): void;
+  /** Closes the connections that wait for more than a position, or for a later time. */
+  discard(safeOffset: number): void;
 }

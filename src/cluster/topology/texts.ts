@@ -93,19 +93,22 @@ export interface InfoFigures {
   /** Slot migrations from or to this node that have not ended. */
   activeMigrations(): number;
   trim(): TrimFigures;
+  /** Whether this node's shard does not serve, although the view says that it does. */
+  isShardDown?(): boolean;
 }
 
 /** The lines of CLUSTER INFO. There is no gossip, so its messages are not counted. */
 export function infoLines(view: ClusterView, figures: InfoFigures): string[] {
   const slots = { online: 0, suspected: 0, failed: 0 };
-  for (const { master, slotCount } of view.shards) {
-    slots[master.health] += slotCount;
+  const down = figures.isShardDown?.() ? view.myShard : undefined;
+  for (const shard of view.shards) {
+    slots[shard === down ? "failed" : shard.master.health] += shard.slotCount;
   }
   const assigned = slots.online + slots.suspected + slots.failed;
 
   const masters = view.shards.filter(({ slotCount }) => slotCount > 0);
   return [
-    `cluster_state:${view.isOk ? "ok" : "fail"}`,
+    `cluster_state:${view.isOk && down === undefined ? "ok" : "fail"}`,
     `cluster_slots_assigned:${assigned}`,
     `cluster_slots_ok:${slots.online}`,
     `cluster_slots_pfail:${slots.suspected}`,

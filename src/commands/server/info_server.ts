@@ -174,5 +174,6 @@ export function clusterLines({ cluster }: Services): string[] {
     `cluster_shard_nodes:${replicas.length + 1}`,
     // Those that could lead without any loss.
     `cluster_shard_nodes_in_sync:${inSync.length}`,
+    `cluster_store_state:${cluster.health.storeState}`,
   ];
 }

@@ -95,9 +95,20 @@ export interface MoveControl {
   ): void;
 }
 
+/** Whether the cluster's store answers this node, and takes changes. */
+export type StoreState = "available" | "unreachable" | "unwritable";
+
+/** Faults that a node's view does not show, since that comes from the store. */
+export interface ClusterHealth {
+  readonly storeState: StoreState;
+  /** This master refuses commands, or this replica has lost its master and the store. */
+  readonly isShardDown: boolean;
+}
+
 /** See the top of the file. */
 export interface ClusterControl {
   readonly view: ClusterView;
+  readonly health: ClusterHealth;
   readonly keys: SlotKeys;
   readonly moves: MoveControl;
   readonly usage: {

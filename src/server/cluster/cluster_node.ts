@@ -8,6 +8,7 @@ import type { Clock, Files, Network, Random } from "../../base/interfaces.ts";
 import { FrameError } from "../../cluster/links/frame_reader.ts";
 import type { Links } from "../../cluster/links/links.ts";
 import { parseMessage } from "../../cluster/shard/messages.ts";
+import { StoreCompactor } from "../../cluster/store/compactor.ts";
 import type { Store } from "../../cluster/store/store.ts";
 import type {
   ClusterRequest,
@@ -42,14 +43,16 @@ import { Forwarding, type ForwardingParts } from "../forwarding/forwarding.ts";
 import { receiveStandIns, type StandInParts } from "../forwarding/stand_ins.ts";
 import { forwardingMap } from "./forwarding_map.ts";
 import { CopyOffsets } from "./copy_offsets.ts";
+import { DeltaStore } from "./delta_store.ts";
 import { Departure, type LateReplicas } from "./departure.ts";
 import type { Identity } from "./identity.ts";
-import { Routing, type RoutingParts } from "./routing.ts";
+import { DOWN, Routing, type RoutingParts } from "./routing.ts";
 import { Neighbours, type NeighboursParts } from "./neighbours.ts";
 import { hasEnded } from "./moves/move_tasks.ts";
 import { NodeMoves } from "./moves/node_moves.ts";
 import type { MovingParts } from "./moves/slot_mover.ts";
 import { logChanges } from "./view_log.ts";
+import { NodeHealth, type NodeHealthParts } from "./node_health.ts";
 import { NodeShard, type NodeShardParts } from "./node_shard.ts";
 import { NodeSlotKeys } from "./slot_keys.ts";
 import { SlotUsage } from "./slot_usage.ts";
@@ -84,6 +87,8 @@ interface OwnParts extends UnfinishedParts {
   readonly effects: { close(isTransaction: boolean): void };
   readonly replication: NodeShardParts["replication"] & {
     readonly stream: { readonly offset: number };
+    readonly committed: NodeShardParts["replies"];
+    readonly master?: NodeHealthParts["replication"]["master"];
   };
   readonly pause: NodeShardParts["pause"];
   readonly blocking: {
@@ -134,6 +139,9 @@ export class ClusterNode implements ClusterControl {
   /** The way of clients' commands to other nodes. */
   readonly forwarding: Forwarding;
   readonly moves: NodeMoves;
+  readonly health: NodeHealth;
+  readonly #documents: DeltaStore;
+  readonly #compactor: StoreCompactor;
   readonly #shard: NodeShard;
   readonly #offsets: CopyOffsets;
   readonly #parts: ClusterNodeParts;
@@ -171,10 +179,13 @@ export class ClusterNode implements ClusterControl {
       },
     });
     this.keys = new NodeSlotKeys(parts, (slot) => this.#hasLeftOvers(slot));
+    this.health = new NodeHealth({ ...parts, store, view: () => this.view });
+    this.#documents = new DeltaStore(store, parts.clock);
+    this.#compactor = newCompactor(parts, store, () => this.view);
     this.#keeper = new ViewKeeper(
       {
         ...parts,
-        store,
+        store: this.#documents,
         identity,
         run: parts.lifecycle.runId,
         busPort: this.neighbours.port,
@@ -195,6 +206,8 @@ export class ClusterNode implements ClusterControl {
       send: (node, message) =>
         this.links.send(node, SHARD_CHANNEL, JSON.stringify(message)),
       onRecord: (entry) => mirror.note(entry),
+      replies: parts.replication.committed,
+      health: this.health,
       onOutage: (isDown) => this.routing.isDown = isDown,
       onLead: () => this.moves.noteLead(),
       onCommitted: () => this.moves.noteGrowth(),
@@ -220,6 +233,7 @@ export class ClusterNode implements ClusterControl {
       membership,
       mirror,
       random: parts.random,
+      health: this.health,
       standing: () => this.#standing(),
       catchUp: () => this.#keeper.catchUp(),
       epochs: () => ({
@@ -277,6 +291,11 @@ export class ClusterNode implements ClusterControl {
     this.#voluntaryMoves = new VoluntaryMoves(own);
   }
 
+  /** In an outage of the shard: the error for commands that would be held up. */
+  get outage(): string | undefined {
+    return this.health.isOutage ? DOWN : undefined;
+  }
+
   /** Links to the other nodes. */
   get links(): Links {
     return this.neighbours.links;
@@ -290,6 +309,7 @@ export class ClusterNode implements ClusterControl {
       return null;
     });
     this.#reach(this.view);
+    this.#compactor.start();
     return this.#keeper.start();
   }
 
@@ -334,7 +354,9 @@ export class ClusterNode implements ClusterControl {
     this.#voluntaryMoves.close();
     this.#offsets.close();
     this.#shard.close();
-    await this.#keeper.close();
+    this.health.close();
+    this.#compactor.close();
+    await Promise.all([this.#keeper.close(), this.#documents.close()]);
     this.forwarding.close();
     await this.neighbours.close();
     this.#identity.close();
@@ -402,6 +424,7 @@ export class ClusterNode implements ClusterControl {
       activeMigrations: () =>
         this.moves.tasks.filter((task) => !hasEnded(task)).length,
       trim: () => this.#strayKeys.figures,
+      isShardDown: () => this.health.isShardDown,
       isLinked: (node) => this.links.isLinked(node),
       isReplaced: (node) => this.links.isReplaced(node),
       heardMs: (node) => this.links.heardMs(node),
@@ -539,6 +562,23 @@ export class ClusterNode implements ClusterControl {
   saveConfig(): string | undefined {
     return this.#identity.become(this.#identity.ids);
   }
+}
+
+/** Of the nodes that run, the one with the lowest id compacts the store. */
+function newCompactor(
+  { config, log }: ClusterNodeParts,
+  store: Store,
+  view: () => ClusterView,
+): StoreCompactor {
+  return new StoreCompactor({
+    store,
+    log: log.cluster,
+    policy: () => config.values.clusterStoreCompaction,
+    isResponsible: () =>
+      [...view().nodes.values()].every(({ id, health }) =>
+        health !== "online" || id >= view().me
+      ),
+  });
 }
 
 function answer({ reply }: Call, result: Answer): void {

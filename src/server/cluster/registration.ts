@@ -13,7 +13,11 @@ import {
   type NodeFacts,
   parseFacts,
 } from "../../cluster/topology/node_facts.ts";
-import { aliveKey, nodeKey } from "../../cluster/topology/store_keys.ts";
+import {
+  aliveKey,
+  nodeKey,
+  READS_DELTAS,
+} from "../../cluster/topology/store_keys.ts";
 import type { StoreMirror } from "./store_mirror.ts";
 
 /** Parts of a node that its registration uses. */
@@ -94,7 +98,7 @@ export class Registration {
     });
     const outcome = await store.commit({
       conditions: [],
-      changes: [{ key: aliveKey(node), value: "", lease }],
+      changes: [{ key: aliveKey(node), value: READS_DELTAS, lease }],
     });
     if (outcome.kind !== "done") throw new StoreError(outcome.reason);
     this.#aliveNode = node;

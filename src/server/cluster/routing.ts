@@ -47,7 +47,7 @@ const SEVERAL = -2;
 const OTHER_DATABASES = new Set(["copy", "move", "select"]);
 /** Arguments of COPY without a database. */
 const COPY_WITHIN_MAX = 4;
-const DOWN = "CLUSTERDOWN The cluster is down";
+export const DOWN = "CLUSTERDOWN The cluster is down";
 
 /** Parts of the server that routing uses. */
 export interface RoutingParts {

@@ -68,6 +68,7 @@ export interface DispatchParts extends AccountingParts {
   readonly cluster:
     & AccountingParts["cluster"]
     & ({
+      readonly outage: string | undefined;
       /** Slots that are changing hands, for which commands wait. */
       readonly routing: {
         readonly holds: {
@@ -171,7 +172,8 @@ export class Dispatcher implements Executor {
     } else if (client.forwarded?.isBusy) {
       this.postpone(client, entry, forwarding!);
     } else if (this.#mustWait(client, entry)) {
-      this.postpone(client, entry, this.#parts.pause);
+      if (!cluster?.outage) this.postpone(client, entry, this.#parts.pause);
+      else this.#reject(client, entry, cluster.outage);
     } else if (
       memoryCheck.isStalled && (refusals.flagsOf(client, entry) & DENYOOM) !== 0
     ) {

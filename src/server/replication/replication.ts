@@ -114,6 +114,7 @@ export class Replication implements ReplicationControl {
   readonly catchUp: CatchUp;
   /** For the shard of a cluster that this server is a member of. */
   readonly directed: DirectedReplication;
+  readonly committed: CommittedReplies;
   readonly #parts: ReplicationParts;
   readonly #stream: ReplicationStream;
   readonly #replicas: Replicas;
@@ -175,7 +176,7 @@ export class Replication implements ReplicationControl {
       stream,
       this.#replicas,
     );
-    const committed = new CommittedReplies(parts.replyGate, stream);
+    const committed = this.committed = new CommittedReplies(parts, stream);
     stream.onBatch = ({ offset: position }, offset) => {
       this.#acknowledged.note(position, offset);
       committed.note(position, offset);
