@@ -93,6 +93,13 @@ export const CLUSTER_OPTIONS = [
     { since: "aikv" },
   ),
   number(
+    "cluster-busy-timeout",
+    15_000n,
+    [0n, 3_600_000n],
+    "Milliseconds for which the other nodes of its shard wait for this node while one command blocks it; after that it counts as hung. With 0 they do not wait longer than for a dead node.",
+    { since: "aikv" },
+  ),
+  number(
     "cluster-min-in-sync",
     1n,
     [1n, 100n],
