@@ -4,6 +4,7 @@
  */
 
 import type { Canvass } from "./canvass.ts";
+import { ElectionBackoff } from "./election_backoff.ts";
 import type { FailoverMode } from "./events.ts";
 import type { Following } from "./following.ts";
 import type { Here } from "./messages.ts";
@@ -26,6 +27,7 @@ const ENDED_MAX = 16;
 
 /** See the top of the file. */
 export class Candidacy {
+  readonly backoff = new ElectionBackoff();
   readonly #parts: CandidacyParts;
   readonly #startedMs: number;
   /** Processes that are known to have ended, the latest last. */
@@ -84,16 +86,31 @@ export class Candidacy {
       return false;
     }
     const { state, store } = this.#parts;
+    const isNew = this.#readySinceMs === undefined;
     this.#readySinceMs ??= state.nowMs;
     if (mode !== undefined) return true;
-    const waitMs = this.#preferredCount(record) * store.pauseMs;
+    const delayMs = this.#backoffMs(record);
+    if (isNew && delayMs > 0) {
+      state.act({ kind: "note", note: { kind: "backs-off", delayMs } });
+    }
+    const waitMs = this.#preferredCount(record) * store.pauseMs + delayMs;
     return state.isPast(this.#readySinceMs + waitMs);
+  }
+
+  /** Elections back off only where nothing but silence speaks against the leader. */
+  #backoffMs(record: ShardRecord): number {
+    const { state, store, following } = this.#parts;
+    const hasEvidence = this.hasEnded(record) || following.isDoubted ||
+      following.aheadOfEpoch === record.epoch;
+    return hasEvidence
+      ? 0
+      : this.backoff.delayMs(store.failoverMs, state.nowMs);
   }
 
   #isLeaderless(record: ShardRecord): boolean {
     const { state, store, following: { heardMs, aheadOfEpoch } } = this.#parts;
     return this.hasEnded(record) || aheadOfEpoch === record.epoch || // R20
-      state.isPast(heardMs + store.failoverMs); // R16
+      state.hasListened(heardMs, store.failoverMs); // R16
   }
 
   #isUseful(record: ShardRecord, isWanted: boolean): boolean {

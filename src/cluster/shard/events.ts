@@ -62,6 +62,11 @@ export type ShardEvent =
   | { readonly kind: "disconnected"; readonly link: string }
   /** The connection to a node's process has ended: a hint, which may be wrong. */
   | { readonly kind: "unreachable"; readonly node: string }
+  /**
+   * A node is alive, but its executing thread is stalled. That is no promise: it only
+   * defers suspicion, for `limitMs` at most.
+   */
+  | { readonly kind: "busy"; readonly node: string; readonly limitMs: number }
   /** A process is known to have ended: no hint, promises to it are void. */
   | { readonly kind: "ended"; readonly run: string }
   /** More time may have passed than the clock has counted. */
@@ -155,6 +160,8 @@ export type ShardNote =
   | { readonly kind: "leader-lost"; readonly silentMs: number }
   /** It is heard again, or another is. */
   | { readonly kind: "leader-heard" }
+  /** It waits so much longer for a silent leader, as recent elections were needless. */
+  | { readonly kind: "backs-off"; readonly delayMs: number }
   | { readonly kind: "stands"; readonly epoch: number }
   /** All listed copies are gone, and these nodes, which may have newer data, do not answer. */
   | { readonly kind: "awaits"; readonly nodes: readonly string[] }

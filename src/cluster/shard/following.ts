@@ -25,7 +25,7 @@ export class Following {
   #accepted: Accept | undefined = undefined;
   /** Of the latest heartbeat: when it was sent, by the leader's clock, and when it came. */
   #sentMs = -Infinity;
-  #cameMs = -Infinity;
+  #cameMs: number;
   /** The latest acknowledgement to this leader. */
   #acked = { offset: -1, sentMs: -Infinity };
   #isDoubted = false;
@@ -48,7 +48,7 @@ export class Following {
     this.#state = state;
     this.#store = store;
     this.#newCopy = newCopy;
-    this.heardMs = state.nowMs;
+    this.heardMs = this.#cameMs = state.nowMs;
   }
 
   /** The leader that it follows. */
@@ -63,7 +63,18 @@ export class Following {
   /** Whether all is as usual: nobody has to be asked about the leader. */
   get isSettled(): boolean {
     return this.#hasLeader && !this.#isDoubted &&
-      !this.#state.isPast(this.heardMs + 2 * this.#store.pauseMs);
+      !this.#state.hasListened(this.heardMs, 2 * this.#store.pauseMs);
+  }
+
+  /** Whether a connection to the leader has ended since its last heartbeat. */
+  get isDoubted(): boolean {
+    return this.#isDoubted;
+  }
+
+  /** The leader counts as heard, but no longer than `limitMs` without a heartbeat of its own. */
+  noteBusy(limitMs: number): void {
+    if (this.#state.hasListened(this.#cameMs, limitMs)) return;
+    this.heardMs = this.#state.nowMs;
   }
 
   /** The connection to the leader's process has ended: that may mean anything. */
@@ -80,7 +91,7 @@ export class Following {
       const isDue = this.#hasLeader
         // A snapshot is worth waiting for.
         ? this.#phase === "following" &&
-          this.#state.isPast(sinceMs + failoverMs)
+          this.#state.hasListened(sinceMs, failoverMs)
         : this.#state.isPast(this.#askedMs + pauseMs);
       if (!isDue) return;
     }

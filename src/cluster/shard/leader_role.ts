@@ -93,6 +93,11 @@ export class LeaderRole {
     this.#changes.doubt(node);
   }
 
+  /** A node is alive, but stalled. */
+  noteBusy(node: string, limitMs: number): void {
+    this.#changes.noteBusy(node, limitMs);
+  }
+
   /** A process has ended, and with it, perhaps, a copy. */
   noteEnded(run: string): void {
     for (const [node, link] of this.#leadership.links) {

@@ -83,6 +83,7 @@ export class ShardMember {
     const state = this.#state;
     assert(nowMs >= state.nowMs, "the clock went back");
     const hasSlept = nowMs > this.dueMs + this.#store.pauseMs;
+    state.pauses.noteEvent(state.nowMs, this.dueMs, nowMs, this.#store.pauseMs);
     state.begin(nowMs);
     if (hasSlept) this.#leader?.listenAnew();
     this.#take(event);
@@ -115,6 +116,9 @@ export class ShardMember {
       case "unreachable":
         following.doubt(event.node);
         return this.#leader?.doubt(event.node);
+      case "busy":
+        this.#replica.noteBusy(event.node, event.limitMs);
+        return this.#leader?.noteBusy(event.node, event.limitMs);
       case "ended": {
         const leader = this.#store.record?.leader;
         candidacy.noteEnded(event.run);
@@ -152,6 +156,10 @@ export class ShardMember {
     const leader = this.#leader;
     switch (message.kind) {
       case "follow":
+        this.#replica.candidacy.backoff.noteAlive(
+          message.run,
+          this.#state.nowMs,
+        );
         // Another was elected, but for that this leader could answer.
         if (message.acceptedEpoch > (leader?.epoch ?? Infinity)) {
           return this.#stepDown();
@@ -232,6 +240,7 @@ export class ShardMember {
     );
     const { canvass, candidacy } = this.#replica;
     const hasLostLeader = before !== undefined && candidacy.hasLost(before);
+    if (hasLostLeader) candidacy.backoff.noteReplaced(before.leader?.run);
     this.#replica.end();
     this.#state.held.lead(epoch);
     this.#state.save(); // R3

@@ -35,6 +35,8 @@ export class RecordChanges {
   #listensSinceMs: number;
   /** Nodes that must be heard again, since when. */
   readonly #doubtedMs = new Map<string, number>();
+  /** When a member was last excused for being busy, by node. */
+  readonly #busyMs = new Map<string, number>();
   /** A copy that has so much will soon have everything. */
   #nearOffset: number;
   #nextNearOffset: number;
@@ -64,6 +66,19 @@ export class RecordChanges {
   /** A node is silent unless it is heard from now on. */
   doubt(node: string): void {
     this.#doubtedMs.set(node, this.#state.nowMs);
+  }
+
+  /** A busy member counts as heard, but no longer than `limitMs` without progress. */
+  noteBusy(node: string, limitMs: number): void {
+    const { record: { inSync }, acknowledged } = this.#leadership;
+    const listed = inSync.find((one) => one.node === node);
+    if (listed === undefined) return;
+    const movedMs = Math.max(
+      acknowledged.get(listed.copy)?.progressMs ?? -Infinity,
+      this.#listensSinceMs,
+    );
+    if (this.#state.hasListened(movedMs, limitMs)) return;
+    this.#busyMs.set(node, this.#state.nowMs);
   }
 
   /** To be called with each heartbeat. */
@@ -151,13 +166,14 @@ export class RecordChanges {
     const one = this.#leadership.acknowledged.get(copy);
     const sentMs = one?.sentMs ?? -Infinity;
     if (sentMs < (this.#doubtedMs.get(node) ?? -Infinity)) return true;
-    const sinceMs = Math.max(sentMs, this.#listensSinceMs);
-    const movedMs = Math.max(
-      one?.progressMs ?? -Infinity,
+    const excusedMs = Math.max(
+      this.#busyMs.get(node) ?? -Infinity,
       this.#listensSinceMs,
     );
-    return this.#state.isPast(sinceMs + failoverMs / 2) || // R14b
-      this.#state.isPast(movedMs + failoverMs * STANDSTILL);
+    const sinceMs = Math.max(sentMs, excusedMs);
+    const movedMs = Math.max(one?.progressMs ?? -Infinity, excusedMs);
+    return this.#state.hasListened(sinceMs, failoverMs / 2) || // R14b
+      this.#state.hasListened(movedMs, failoverMs * STANDSTILL);
   }
 
   #joined(inSync: readonly ListedCopy[]): readonly ListedCopy[] | undefined {

@@ -85,6 +85,13 @@ export class ReplicaRole {
     this.#considerLeading(record, mode);
   }
 
+  /** A busy leader counts as heard, unless an operator wants it replaced regardless. */
+  noteBusy(node: string, limitMs: number): void {
+    const isForced = (this.#wish?.mode ?? "hand-over") !== "hand-over";
+    if (isForced || node !== this.#store.record?.leader?.node) return;
+    this.following.noteBusy(limitMs);
+  }
+
   #note(note: ShardNote): void {
     this.#state.act({ kind: "note", note });
   }

@@ -3,6 +3,7 @@
 import { Decisions } from "../decisions.ts";
 import type { ShardAction, ShardSettings } from "./events.ts";
 import type { HeldCopy } from "./held_copy.ts";
+import { LocalPauses } from "./local_pauses.ts";
 import type { ShardMessage } from "./messages.ts";
 
 /** See the top of the file. */
@@ -11,6 +12,7 @@ export class MemberState extends Decisions<ShardAction> {
   /** Number of this process, no other's. */
   readonly run: string;
   readonly held: HeldCopy;
+  readonly pauses = new LocalPauses();
 
   constructor(
     settings: ShardSettings,
@@ -22,6 +24,11 @@ export class MemberState extends Decisions<ShardAction> {
     this.settings = settings;
     this.run = run;
     this.held = held;
+  }
+
+  /** Whether this process has listened for so long since a time; its own pauses do not count. */
+  hasListened(sinceMs: number, durationMs: number): boolean {
+    return this.isPast(sinceMs + durationMs + this.pauses.pausedMs(sinceMs));
   }
 
   send(to: string, message: ShardMessage): void {

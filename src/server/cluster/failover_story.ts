@@ -39,6 +39,10 @@ export class FailoverStory {
       case "leader-heard":
         this.#missedMs = undefined;
         return;
+      case "backs-off":
+        return this.#log.notice(
+          `Delaying the election by ${note.delayMs} ms: masters that this node replaced recently were still alive`,
+        );
       case "stands":
         return this.#tell(`Standing for election in epoch ${note.epoch}`);
       case "awaits":
