@@ -126,6 +126,11 @@ export class Link implements WireEvents {
     }
   }
 
+  /** The peer has given a sign of life elsewhere. */
+  noteAlive(): void {
+    this.#isHeard = true;
+  }
+
   onFrame(frame: Frame): void {
     this.#isHeard = true;
     if (frame.length > 1) this.#events.onFrame(frame);

@@ -47,6 +47,8 @@ export interface LinksParts extends GreetingParts {
   timeoutMs(): number;
   /** Called when a node can be sent messages, and when it cannot any more. */
   onChange?(node: string): void;
+  /** Its links carry questions only, and other nodes do not list them. */
+  readonly isAskingOnly?: boolean;
 }
 
 /** Takes a message of another node. What it cannot read is a {@linkcode FrameError}. */
@@ -176,6 +178,18 @@ export class Links {
     for (const node of kept) this.#peer(node).messages.call();
   }
 
+  /** A node is known to run: if there is no link for messages to it, one is made at once. */
+  hurry(node: string): void {
+    this.#peers.get(node)?.messages.hurry();
+  }
+
+  /** A process is alive, although it does not answer: its links are not given up. */
+  noteAlive({ node, run }: Identity): void {
+    for (const link of this.all()) {
+      if (link.peer.node === node && link.peer.run === run) link.noteAlive();
+    }
+  }
+
   /** All links that there are. */
   *all(): Iterable<Link> {
     for (const { ways } of this.#peers.values()) {
@@ -264,7 +278,7 @@ export class Links {
       const timeoutMs = this.#parts.timeoutMs();
       const link = await this.#greet(
         stream,
-        purpose,
+        this.#parts.isAskingOnly ? "question" : purpose,
         node,
         events,
         timeoutMs,
@@ -359,7 +373,7 @@ export class Links {
     this.#incoming.get(name)?.lose("the node has made another");
     this.#incoming.set(name, link);
     link.start();
-    this.#peers.get(peer.node)?.messages.hurry();
+    this.hurry(peer.node);
   }
 
   #flowsFrom(wire: Wire, peer: Identity): Flows {

@@ -7,6 +7,7 @@ import { busPortOf } from "../../base/address.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import type {
   Clock,
+  ConnectTarget,
   Files,
   Network,
   Random,
@@ -95,15 +96,18 @@ export class ClusterPort {
     });
   }
 
+  /** How to connect to a node's cluster port. Throws `TlsFileError`. */
+  targetOf({ host, port }: NodeAddress): ConnectTarget {
+    const { config: { values }, files } = this.#parts;
+    return values.tlsCluster
+      ? tlsTarget(files, values, host, port)
+      : { kind: "tcp", host, port };
+  }
+
   /** Connects to a node's cluster port. Rejects with `ConnectError`. */
-  connect({ host, port }: NodeAddress, timeoutMs: number): Promise<Stream> {
-    const { config: { values }, files, network } = this.#parts;
-    if (!values.tlsCluster) {
-      return network.connect({ kind: "tcp", host, port }, timeoutMs);
-    }
+  connect(address: NodeAddress, timeoutMs: number): Promise<Stream> {
     try {
-      const target = tlsTarget(files, values, host, port);
-      return network.connect(target, timeoutMs);
+      return this.#parts.network.connect(this.targetOf(address), timeoutMs);
     } catch (error) {
       if (!(error instanceof TlsFileError)) throw error;
       return Promise.reject(new ConnectError(error.message));

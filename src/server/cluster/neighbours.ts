@@ -6,11 +6,14 @@ import type { Link } from "../../cluster/links/link.ts";
 import type { LinkFacts } from "../../cluster/topology/replies.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { MeetingPlace } from "../../commands/services.ts";
+import { type BusyNodesParts, hearBusyNodes } from "../bus/busy_nodes.ts";
 import {
   ClusterPort,
   type ClusterPortParts,
+  type ClusterPortSettings,
   type NodeAddress,
 } from "../bus/cluster_port.ts";
+import { HeartbeatThread } from "../bus/heartbeat_thread.ts";
 import type { Identity } from "./identity.ts";
 import { answerStrangers, lookUp } from "./meeting.ts";
 import { Publishing, type PublishingParts } from "./publishing.ts";
@@ -23,7 +26,7 @@ const FORMER_MAX = 100;
 
 /** Dependencies of {@linkcode Neighbours}. */
 export interface NeighboursParts
-  extends ClusterPortParts, Omit<PublishingParts, "links"> {
+  extends ClusterPortParts, BusyNodesParts, Omit<PublishingParts, "links"> {
   readonly clock: Clock;
   readonly lifecycle: { readonly runId: string };
   readonly identity: Identity;
@@ -35,6 +38,8 @@ export interface NeighboursParts
 
 /** See the top of the file. */
 export class Neighbours {
+  /** Tells the other nodes of the shard when this one is busy. */
+  readonly heartbeats: HeartbeatThread;
   readonly #port: ClusterPort;
   readonly #publishing: Publishing;
   /** Name by which the others know this node. */
@@ -48,7 +53,7 @@ export class Neighbours {
   constructor(parts: NeighboursParts) {
     const { config, identity, lifecycle } = parts;
     this.#me = identity.ids.node;
-    this.#port = new ClusterPort(parts, {
+    const settings: ClusterPortSettings = {
       self: {
         get node() {
           return identity.ids.node;
@@ -59,8 +64,14 @@ export class Neighbours {
       addressOf: (node) => this.#addresses.get(node),
       timeoutMs: () =>
         Math.max(config.values.clusterNodeTimeout, TIMEOUT_MS_MIN),
-      onChange: parts.onChange,
-    });
+      onChange: (node) => {
+        if (this.links.isLinked(node)) this.heartbeats.noteLinked(node);
+        parts.onChange(node);
+      },
+    };
+    const port = this.#port = new ClusterPort(parts, settings);
+    this.heartbeats = new HeartbeatThread({ ...parts, port, settings });
+    hearBusyNodes(this.links, parts);
     answerStrangers(this.links);
     this.#publishing = new Publishing({ ...parts, links: this.links });
   }
@@ -85,12 +96,13 @@ export class Neighbours {
   }
 
   close(): Promise<void> {
+    this.heartbeats.close();
     return this.#port.close();
   }
 
   /** Keeps links to the nodes of a view, this one among them. */
   follow(view: ClusterView): void {
-    const { me, nodes } = view;
+    const { me, myShard, nodes } = view;
     const addresses = this.#addresses;
     for (const [node, { facts: { ip, busPort } }] of nodes) {
       addresses.delete(node);
@@ -103,6 +115,12 @@ export class Neighbours {
     this.#me = me;
     this.links.keep(nodes.keys());
     this.#publishing.follow(view);
+    const peers = new Map<string, NodeAddress>();
+    for (const { id } of [myShard.master, ...myShard.replicas]) {
+      const address = addresses.get(id);
+      if (id !== me && address !== undefined) peers.set(id, address);
+    }
+    this.heartbeats.follow(peers);
   }
 
   /**

@@ -1,0 +1,157 @@
+/**
+ * The heartbeat thread. It is a watchdog of the executing thread: while that does not
+ * answer a probe, it tells the other nodes of the shard that this node is busy and not
+ * dead, up to a limit. Decision 0055 says why nothing else rests on that.
+ *
+ *   executing thread          heartbeat thread          another node
+ *          plan          ──▶
+ *                        ◀──       probe
+ *          answer        ──▶
+ *                        ◀──       probe
+ *       (no answer)                 busy           ──▶
+ *
+ * It only makes connections, and accepts none. A heartbeat is a question on a link
+ * for questions, which nodes that do not know it answer with an error and ignore.
+ */
+
+import type {
+  Clock,
+  ConnectTarget,
+  Network,
+  Random,
+} from "../../base/interfaces.ts";
+import type { Identity } from "./greeting.ts";
+import { Links } from "./links.ts";
+
+/** Name of the question that is a heartbeat; its text is a {@linkcode BusyHeartbeat} as JSON. */
+export const BUSY_QUESTION = "busy";
+
+/** A sign of life of a node whose executing thread is stalled. */
+export interface BusyHeartbeat {
+  readonly node: string;
+  /** Duration of the stall so far. */
+  readonly stalledMs: number;
+  /** The sender's `cluster-busy-timeout`. */
+  readonly limitMs: number;
+}
+
+/** Everything that the thread has to know, as it cannot ask during a stall. */
+export interface HeartbeatPlan {
+  readonly self: Identity;
+  readonly secret: Uint8Array;
+  /** Cluster ports of the shard's other nodes, by their names. */
+  readonly targets: ReadonlyMap<string, ConnectTarget>;
+  /** Time between two probes, and between two heartbeats. */
+  readonly intervalMs: number;
+  /** No heartbeats are sent for a longer stall. */
+  readonly limitMs: number;
+  /** A link on which nothing is heard for so long is lost. */
+  readonly linkTimeoutMs: number;
+}
+
+/** The thread's only message, which the executing thread sends back. */
+export const PROBE = "probe";
+
+/** Dependencies of the heartbeat thread. */
+export interface HeartbeatSenderParts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly network: Pick<Network, "connect">;
+  /** Messages to and from the executing thread. */
+  readonly line: {
+    send(message: unknown): void;
+    listen(hear: (message: unknown) => void): void;
+  };
+}
+
+/** The executing thread has links to the same nodes, and logs their problems. */
+const NO_LOG = { verbose: () => {}, warning: () => {} };
+
+/** Sends heartbeats in the place of a stalled executing thread. */
+export class HeartbeatSender {
+  readonly #parts: HeartbeatSenderParts;
+  #plan: HeartbeatPlan;
+  #links: Links;
+  /** When the probe was sent that has not been answered; undefined if all have been. */
+  #probedMs: number | undefined = undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  constructor(plan: HeartbeatPlan, parts: HeartbeatSenderParts) {
+    this.#parts = parts;
+    this.#plan = plan;
+    this.#links = this.#newLinks(plan.self);
+    parts.line.listen((message) => {
+      if (message === PROBE) this.#probedMs = undefined;
+      else this.#adopt(message as HeartbeatPlan);
+    });
+    this.#adopt(plan);
+  }
+
+  #newLinks({ node, run }: Identity): Links {
+    const { clock, random, network } = this.#parts;
+    return new Links({
+      // Under the node's own name, its links and these would replace each other.
+      self: { node: `${node}_heartbeats`, run },
+      isAskingOnly: true,
+      secret: () => this.#plan.secret,
+      timeoutMs: () => this.#plan.linkTimeoutMs,
+      connect: (to, timeoutMs) =>
+        network.connect(this.#plan.targets.get(to)!, timeoutMs),
+      clock,
+      random,
+      log: NO_LOG,
+    });
+  }
+
+  #adopt(plan: HeartbeatPlan): void {
+    if (plan.self.node !== this.#plan.self.node) {
+      this.#links.close();
+      this.#links = this.#newLinks(plan.self);
+    }
+    this.#plan = plan;
+    this.#links.keep(plan.targets.keys());
+    // A plan also comes when a node has restarted.
+    for (const node of plan.targets.keys()) this.#links.hurry(node);
+    clearTimeout(this.#timer);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    const { targets, intervalMs } = this.#plan;
+    if (targets.size === 0) return;
+    this.#timer = setTimeout(() => {
+      this.#schedule();
+      this.#check();
+    }, intervalMs);
+  }
+
+  #check(): void {
+    const { clock, line } = this.#parts;
+    const { self: { node }, targets, limitMs } = this.#plan;
+    const nowMs = clock.monotonicMs();
+    // A link that was lost is made again before it is needed.
+    this.#links.keep(targets.keys());
+    if (this.#probedMs === undefined) {
+      this.#probedMs = nowMs;
+      line.send(PROBE);
+      return;
+    }
+    const stalledMs = Math.round(nowMs - this.#probedMs);
+    if (stalledMs > limitMs) return;
+    const heartbeat: BusyHeartbeat = { node, stalledMs, limitMs };
+    for (const to of targets.keys()) {
+      // The next heartbeat makes up for one that is lost.
+      this.#links.ask(to, BUSY_QUESTION, JSON.stringify(heartbeat))
+        .catch(() => {});
+    }
+  }
+}
+
+/** Reads a heartbeat of another node. Throws if the text is none. */
+export function parseHeartbeat(text: string): BusyHeartbeat {
+  const { node, stalledMs, limitMs } = Object(JSON.parse(text));
+  const isValid = typeof node === "string" && Number.isFinite(stalledMs) &&
+    Number.isFinite(limitMs);
+  if (!isValid) throw new Error("invalid heartbeat");
+  return { node, stalledMs, limitMs };
+}

@@ -1,0 +1,38 @@
+/** The heartbeat thread of a simulated server: it runs while the executing one stalls. */
+
+import type { WorkerLine } from "../../../src/base/platform.ts";
+import {
+  type HeartbeatPlan,
+  HeartbeatSender,
+  type HeartbeatSenderParts,
+} from "../../../src/cluster/links/heartbeat_sender.ts";
+import type { Actor, VirtualTime } from "./time.ts";
+
+/** Starts the thread as `own`, beside the executing thread `parent`. */
+export function startHeartbeatThread(
+  time: VirtualTime,
+  { parent, own }: { readonly parent: Actor; readonly own: Actor },
+  parts: Omit<HeartbeatSenderParts, "line">,
+  plan: HeartbeatPlan,
+): Promise<WorkerLine> {
+  const [toParent, toThread] = [parent, own].map((actor) => {
+    let hear = (_message: unknown) => {};
+    return {
+      send: (message: unknown) =>
+        void time.schedule(0, actor, () => hear(message)),
+      listen: (listener: typeof hear) => void (hear = listener),
+    };
+  });
+  return new Promise((resolve) =>
+    time.schedule(0, own, () => {
+      const line = { send: toParent.send, listen: toThread.listen };
+      new HeartbeatSender(plan, { ...parts, line });
+      time.schedule(0, parent, () =>
+        resolve({
+          send: toThread.send,
+          listen: toParent.listen,
+          close: () => own.isAlive = false,
+        }));
+    })
+  );
+}
