@@ -168,6 +168,7 @@ export class ClusterNode implements ClusterControl {
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.#shard.doubt(node);
       },
+      onBusy: (busy) => this.#shard.noteBusy(busy),
     });
     this.keys = new NodeSlotKeys(parts, (slot) => this.#hasLeftOvers(slot));
     this.#keeper = new ViewKeeper(

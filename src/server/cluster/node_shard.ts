@@ -21,6 +21,7 @@ import type { Config } from "../../config/mod.ts";
 import type { Trace } from "../../observability/trace.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { MasterAddress } from "../../replication/mod.ts";
+import type { BusyNode } from "../bus/busy_nodes.ts";
 import { ServiceHold, type ServiceHoldParts } from "./service_hold.ts";
 import { ShardFile, type ShardNotes } from "./shard_file.ts";
 import {
@@ -172,6 +173,14 @@ export class NodeShard {
 
   receive(from: string, message: ShardMessage): void {
     this.#place?.runner.tell({ kind: "message", from, message });
+  }
+
+  /** A node's executing thread is stalled. */
+  noteBusy({ node, run, limitMs }: BusyNode): void {
+    const leader = parseRecord(this.#record ?? "")?.leader;
+    // A later process of the leader's node says nothing about the leader (R1).
+    if (leader?.node === node && processOf(leader.run) !== run) return;
+    this.#place?.runner.tell({ kind: "busy", node, limitMs });
   }
 
   /** The connection to a node has ended. */
