@@ -24,7 +24,7 @@ RUN deno task build
 # for, which go without that file.
 ENV DENO_DIR=/deno-dir-server
 RUN deno cache --no-lock src/main.ts src/lsm_worker.ts src/local_cluster.ts \
-  src/check.ts src/follow.ts
+  src/check.ts src/follow.ts src/heartbeat_worker.ts
 
 FROM denoland/deno:debian-2.9.6
 LABEL org.opencontainers.image.title="AiKv" \

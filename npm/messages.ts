@@ -10,7 +10,8 @@ export interface MessageEnd {
 export type ThreadRole =
   | { readonly aikv: "server"; readonly args: readonly string[] }
   | { readonly aikv: "tables" }
-  | { readonly aikv: "io" };
+  | { readonly aikv: "io" }
+  | { readonly aikv: "heartbeats" };
 
 /** Environment variable of a process that is controlled by messages. */
 export const CONTROLLED = "AIKV_CONTROLLED";

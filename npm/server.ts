@@ -4,6 +4,10 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { isMainThread, parentPort, workerData } from "node:worker_threads";
 import type { Platform } from "../src/base/platform.ts";
+import {
+  type HeartbeatPlan,
+  HeartbeatSender,
+} from "../src/cluster/links/heartbeat_sender.ts";
 import { type Beginning, serveTablesOn } from "../src/lsm_thread.ts";
 import {
   type Beginning as IoBeginning,
@@ -26,6 +30,7 @@ declare const __filename: string;
 
 const TABLES: ThreadRole = { aikv: "tables" };
 const SOCKETS: ThreadRole = { aikv: "io" };
+const HEARTBEATS: ThreadRole = { aikv: "heartbeats" };
 
 function platform(): Platform {
   const bundle = pathToFileURL(__filename);
@@ -34,6 +39,8 @@ function platform(): Platform {
     root: new URL("./", bundle),
     startTablesThread: (beginning) => startWorker(program, TABLES, beginning),
     startIoThread: (beginning) => startWorker(program, SOCKETS, beginning),
+    startHeartbeatThread: (beginning) =>
+      startWorker(program, HEARTBEATS, beginning),
   });
 }
 
@@ -76,6 +83,13 @@ async function runThread(role: ThreadRole): Promise<void> {
       const { network, clock, makeYield } = platform();
       const afterWaitingEvents = await makeYield();
       new SocketThread(memory, { network, clock, afterWaitingEvents, line });
+      line.send("ready");
+    });
+    return;
+  }
+  if (role.aikv === "heartbeats") {
+    port.once("message", (plan) => {
+      new HeartbeatSender(plan as HeartbeatPlan, { ...platform(), line });
       line.send("ready");
     });
     return;

@@ -206,6 +206,9 @@ async function joinCluster(
     () => configuredStore(server.config, world),
   );
   if (cluster === undefined) platform.exit(EXIT_ENVIRONMENT);
+  cluster.neighbours.heartbeats.open((plan) =>
+    platform.startHeartbeatThread(plan)
+  );
   server.cluster = cluster;
   server.updateLane();
   lifecycle.onExit(cluster);

@@ -75,6 +75,8 @@ export interface Platform {
   startTablesThread(beginning: unknown): Promise<WorkerLine>;
   /** The same with a thread for clients' sockets; undefined where they cannot share a port. */
   readonly startIoThread?: (beginning: unknown) => Promise<WorkerLine>;
+  /** The same with the heartbeat thread of a cluster node. */
+  startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
   makeYield(): Promise<Yield>;
   /** Files that the process may open; infinite if nobody knows. */
   openFilesMax(): number;

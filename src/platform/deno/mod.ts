@@ -41,6 +41,8 @@ export const denoPlatform: Platform = {
     startWorker(new URL("src/lsm_worker.ts", ROOT), beginning),
   startIoThread: (beginning) =>
     startWorker(new URL("src/io_worker.ts", ROOT), beginning),
+  startHeartbeatThread: (beginning) =>
+    startWorker(new URL("src/heartbeat_worker.ts", ROOT), beginning),
   makeYield,
   // The launcher knows, the runtime does not.
   openFilesMax: () =>

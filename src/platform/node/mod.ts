@@ -24,6 +24,8 @@ export interface Packing {
   startTablesThread(beginning: unknown): Promise<WorkerLine>;
   /** See {@linkcode Platform.startIoThread}. */
   startIoThread(beginning: unknown): Promise<WorkerLine>;
+  /** See {@linkcode Platform.startHeartbeatThread}. */
+  startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
 }
 
 /** Node.js 23.1 and later let threads listen on the same port. */
@@ -49,6 +51,8 @@ export function nodePlatform(packing: Packing): Platform {
     ...canSharePorts() && {
       startIoThread: (beginning) => packing.startIoThread(beginning),
     },
+    startHeartbeatThread: (beginning) =>
+      packing.startHeartbeatThread(beginning),
     // It comes after the poll for sockets, which get their turn.
     makeYield: () =>
       Promise.resolve((callback: () => void) => void setImmediate(callback)),

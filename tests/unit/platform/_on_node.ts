@@ -10,6 +10,7 @@ const platform = nodePlatform({
   root: new URL("file:///"),
   startTablesThread: () => Promise.reject(new Error("there is none")),
   startIoThread: () => Promise.reject(new Error("there is none")),
+  startHeartbeatThread: () => Promise.reject(new Error("there is none")),
 });
 platformSuite(
   (name, run) => void test(name, run),
