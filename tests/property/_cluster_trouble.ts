@@ -28,6 +28,12 @@ export async function makeTrouble(
       one.goOn();
     }],
     [3, async () => {
+      one.stall();
+      // Now and then for longer than cluster-busy-timeout.
+      await world.run(durationMs * random.pick([1, 1, 1, 10]));
+      one.goOn();
+    }],
+    [3, async () => {
       network.separate(one.machine, random.pick([store, other]).machine);
       await world.run(durationMs);
       network.heal();

@@ -24,6 +24,7 @@ import type { SeededRandom } from "../random.ts";
 import { SimulatedClient } from "./client.ts";
 import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { SimulatedStore } from "./store.ts";
+import { startHeartbeatThread } from "./thread.ts";
 import { Actor, ProcessEnded, type VirtualTime } from "./time.ts";
 
 const CONFIG_FILE = "/redis.conf";
@@ -82,6 +83,8 @@ export class SimulatedServer implements Clock {
   aheadMs = 0;
   readonly #world: ServerWorld;
   #actor = new Actor();
+  /** The heartbeat thread of its process. */
+  #thread = new Actor();
   #clockRate = 1;
   #clockBaseMs = 0;
   #clockSinceMs = 0;
@@ -128,7 +131,7 @@ export class SimulatedServer implements Clock {
     this.#clockBaseMs = this.monotonicMs();
     this.#clockSinceMs = this.#world.time.nowMs;
     this.#clockRate = rate;
-    this.#actor.clockRate = rate;
+    this.#actor.clockRate = this.#thread.clockRate = rate;
   }
 
   // --------------------------------------------------------------------- life
@@ -138,7 +141,8 @@ export class SimulatedServer implements Clock {
     const { time } = this.#world;
     this.#world.note(`${this.name} starts`);
     const actor = new Actor();
-    actor.clockRate = this.#clockRate;
+    this.#thread = new Actor();
+    actor.clockRate = this.#thread.clockRate = this.#clockRate;
     this.#actor = actor;
     this.machine.isUp = true;
     const config = this.#configure();
@@ -197,6 +201,15 @@ export class SimulatedServer implements Clock {
         () => this.#world.store.open(this.machine, actor),
       );
       if (cluster === undefined) this.#exit(actor, EXIT_ENVIRONMENT);
+      cluster.neighbours.heartbeats.open((plan) => {
+        const { time, network } = this.#world;
+        const own = this.#thread;
+        return startHeartbeatThread(time, { parent: actor, own }, {
+          clock: this,
+          random: this.#random(),
+          network: network.of(this.machine, own),
+        }, plan);
+      });
       server.cluster = cluster;
       server.updateLane();
       lifecycle.onExit(cluster);
@@ -309,8 +322,10 @@ export class SimulatedServer implements Clock {
 
   #end(actor: Actor, how: string, hasPower: boolean): void {
     this.#world.note(`${this.name} ${how}`);
-    actor.isAlive = false;
-    this.#world.network.end(this.machine, actor, hasPower);
+    for (const thread of [actor, this.#thread]) {
+      thread.isAlive = false;
+      this.#world.network.end(this.machine, thread, hasPower);
+    }
     this.server = undefined;
     this.#admin = undefined;
     // Whatever the dead process still does, it does to files that nobody sees.
@@ -352,12 +367,20 @@ export class SimulatedServer implements Clock {
   stop(): void {
     this.#world.note(`${this.name} is stopped`);
     this.#actor.stop();
+    this.#thread.stop();
   }
 
-  /** As SIGCONT. */
+  /** As a long command: the executing thread does nothing, while other threads run. */
+  stall(): void {
+    this.#world.note(`${this.name} stalls`);
+    this.#actor.stop();
+  }
+
+  /** As SIGCONT, or the end of a stall. */
   goOn(): void {
     this.#world.note(`${this.name} goes on`);
     this.#world.time.resume(this.#actor);
+    this.#world.time.resume(this.#thread);
   }
 
   // ------------------------------------------------------------------ clients
