@@ -51,6 +51,8 @@ export interface HeartbeatPlan {
 
 /** The thread's only message, which the executing thread sends back. */
 export const PROBE = "probe";
+/** Sent by the executing thread before a stall that nobody is to wait for. */
+export const MUTE = "mute";
 
 /** Dependencies of the heartbeat thread. */
 export interface HeartbeatSenderParts {
@@ -74,6 +76,7 @@ export class HeartbeatSender {
   #links: Links;
   /** When the probe was sent that has not been answered; undefined if all have been. */
   #probedMs: number | undefined = undefined;
+  #isMute = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(plan: HeartbeatPlan, parts: HeartbeatSenderParts) {
@@ -81,7 +84,10 @@ export class HeartbeatSender {
     this.#plan = plan;
     this.#links = this.#newLinks(plan.self);
     parts.line.listen((message) => {
-      if (message === PROBE) this.#probedMs = undefined;
+      if (message === PROBE) {
+        this.#probedMs = undefined;
+        this.#isMute = false;
+      } else if (message === MUTE) this.#isMute = true;
       else this.#adopt(message as HeartbeatPlan);
     });
     this.#adopt(plan);
@@ -137,7 +143,7 @@ export class HeartbeatSender {
       return;
     }
     const stalledMs = Math.round(nowMs - this.#probedMs);
-    if (stalledMs > limitMs) return;
+    if (stalledMs > limitMs || this.#isMute) return;
     const heartbeat: BusyHeartbeat = { node, stalledMs, limitMs };
     for (const to of targets.keys()) {
       // The next heartbeat makes up for one that is lost.

@@ -8,6 +8,7 @@ import { FileError } from "../../base/file_error.ts";
 import type { WorkerLine } from "../../base/platform.ts";
 import {
   type HeartbeatPlan,
+  MUTE,
   PROBE,
 } from "../../cluster/links/heartbeat_sender.ts";
 import type { Config } from "../../config/mod.ts";
@@ -91,6 +92,11 @@ export class HeartbeatThread {
     if (this.#peers.has(node)) this.#update();
   }
 
+  /** No heartbeats are sent for a stall that begins in this turn. */
+  mute(): void {
+    this.#line?.send(MUTE);
+  }
+
   close(): void {
     this.#start = undefined;
     clearTimeout(this.#timer);
@@ -114,6 +120,7 @@ export class HeartbeatThread {
 
   #attach(line: WorkerLine): void {
     if (this.#start === undefined) return line.close();
+    this.#parts.log.cluster.notice("Heartbeat thread started");
     this.#line = line;
     this.#isPending = false;
     line.listen(() => line.send(PROBE), (reason) => this.#fail(reason));
