@@ -308,7 +308,8 @@ export class ClusterNode implements ClusterControl {
         node !== me && !nodes.get(node)!.facts.staysReplica
       );
     };
-    return new Departure({ shard: this.#shard, heirs, catchUp });
+    const { heartbeats } = this.neighbours;
+    return new Departure({ shard: this.#shard, heirs, catchUp, heartbeats });
   }
 
   /** To be called when the server listens on other ports. */

@@ -22,6 +22,7 @@ export interface DepartureParts {
   heirs(): readonly string[];
   /** Replicas that get what they lack, for those who cannot lead. */
   readonly catchUp: LateReplicas;
+  readonly heartbeats: { mute(): void };
 }
 
 /** See the top of the file. */
@@ -52,6 +53,8 @@ export class Departure implements LateReplicas {
   }
 
   report(): void {
+    // The final save follows, for which the shard is not to wait.
+    this.#parts.heartbeats.mute();
     this.#parts.catchUp.report();
   }
 }
