@@ -72,12 +72,10 @@ export class RecordChanges {
   noteBusy(node: string, limitMs: number): void {
     const { record: { inSync }, acknowledged } = this.#leadership;
     const listed = inSync.find((one) => one.node === node);
-    if (listed === undefined) return;
-    const movedMs = Math.max(
-      acknowledged.get(listed.copy)?.progressMs ?? -Infinity,
-      this.#listensSinceMs,
-    );
-    if (this.#state.hasListened(movedMs, limitMs)) return;
+    const one = listed && acknowledged.get(listed.copy);
+    // A failover does not wait for a member that has yet to follow this leader.
+    if (one === undefined) return;
+    if (this.#state.hasListened(one.progressMs, limitMs)) return;
     this.#busyMs.set(node, this.#state.nowMs);
   }
 
