@@ -234,8 +234,8 @@ export const MISTAKES: readonly Mistake[] = [
     text: "a silent member is removed no sooner than others stand",
     edits: [[
       CHANGES,
-      "isPast(sinceMs + failoverMs / 2)",
-      "isPast(sinceMs + failoverMs * 1.5)",
+      "hasListened(sinceMs, failoverMs / 2)",
+      "hasListened(sinceMs, failoverMs * 1.5)",
     ]],
   },
   {
@@ -265,8 +265,8 @@ export const MISTAKES: readonly Mistake[] = [
       ],
       [
         CANDIDACY,
-        "state.isPast(heardMs + store.failoverMs); // R16",
-        "state.isPast(heardMs + store.failoverMs) || heardMs === this.#startedMs;",
+        "state.hasListened(heardMs, store.failoverMs); // R16",
+        "state.hasListened(heardMs, store.failoverMs) || heardMs === this.#startedMs;",
       ],
     ],
   },

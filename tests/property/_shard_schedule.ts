@@ -227,6 +227,8 @@ class Schedule {
         () => node.tell({ kind: "unreachable", node: other.name }),
       ],
       [1, () => node.tell({ kind: "clock-stopped" })],
+      // True or not: no safety rule may rest on it.
+      [2, () => node.tell({ kind: "busy", node: other.name, limitMs: 5000 })],
     ])();
   }
 
