@@ -1,6 +1,7 @@
 /** Nodes whose executing thread stalls keep their roles; dead and hung ones lose them. */
 
 import { strict as assert } from "node:assert";
+import { FileError } from "../../../../src/base/file_error.ts";
 import {
   simulate,
   type SimulatedServer,
@@ -188,6 +189,36 @@ Deno.test("a replica that is often busy replaces a master without power", () =>
       await world.run(5);
     }
     assert(leads(replica));
+  }));
+
+Deno.test("a failover does not wait for another replica that is busy", () =>
+  withShard(2, "", async (world, master, replica, busy) => {
+    busy.stall();
+    master.kill();
+    const startMs = world.time.nowMs;
+    await timeUntil(world, () => leads(replica));
+    assert.equal(await replica.call("SET", "a", 1), "OK");
+    assertBetween(world.time.nowMs - startMs, 0, 1000);
+  }));
+
+Deno.test("a shard does not wait for the final save of a replica that shuts down", () =>
+  withShard(1, "", async (world, master, replica) => {
+    // The save stalls the thread, and fails: a process that ended could not stall here.
+    replica.files.hook = () => {
+      replica.stall();
+      throw new FileError("ENOSPC", "dump.rdb");
+    };
+    (await replica.connect()).post("SHUTDOWN", "SAVE");
+    assertBetween(
+      await timeUntil(world, () => inSyncCount(master) === 1),
+      0,
+      500,
+    );
+    replica.files.hook = () => {};
+    replica.goOn();
+    await untilInSync(world, master, 2);
+    for (const node of world.servers) node.log.length = 0;
+    await assertUndisturbed(world, () => stall(world, replica, 2000));
   }));
 
 Deno.test("CLUSTER FAILOVER FORCE does not wait for a busy master", () =>
