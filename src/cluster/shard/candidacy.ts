@@ -109,7 +109,10 @@ export class Candidacy {
 
   #isLeaderless(record: ShardRecord): boolean {
     const { state, store, following: { heardMs, aheadOfEpoch } } = this.#parts;
+    const { isDoubted } = this.#parts.following;
     return this.hasEnded(record) || aheadOfEpoch === record.epoch || // R20
+      // A closed connection is not explained by a pause of this process.
+      (isDoubted && state.isPast(heardMs + store.failoverMs)) ||
       state.hasListened(heardMs, store.failoverMs); // R16
   }
 
