@@ -191,6 +191,13 @@ Deno.test("a replica that is often busy replaces a master without power", () =>
     assert(leads(replica));
   }));
 
+Deno.test("a replica's own stall does not delay the replacement of a killed master", () =>
+  withShard(1, "", async (world, master, replica) => {
+    master.kill();
+    await stall(world, replica, 600);
+    assertBetween(await timeUntil(world, () => leads(replica)), 0, 100);
+  }));
+
 Deno.test("a failover does not wait for another replica that is busy", () =>
   withShard(2, "", async (world, master, replica, busy) => {
     busy.stall();
