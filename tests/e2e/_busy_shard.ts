@@ -68,6 +68,9 @@ async function checkShard(binary: string, directory: string): Promise<void> {
     await until("its thread", () => /Heartbeat thread started/.test(node.logs));
   }
 
+  // An empty replica is in sync before it has asked for the stream.
+  assert.equal(await client.call("SET", "a", 0), "OK");
+  await until("the stream", async () => await other.call("DBSIZE") === 1);
   const syncs = async () => (await info()).match(/^sync_.*/gm);
   const before = await syncs();
   const seconds = 2 * FAILOVER_MS / 1000;
