@@ -178,6 +178,7 @@ export class ClusterNode implements ClusterControl {
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.#shard.doubt(node);
       },
+      onBusy: (busy) => this.#shard.noteBusy(busy),
     });
     this.keys = new NodeSlotKeys(parts, (slot) => this.#hasLeftOvers(slot));
     this.health = new NodeHealth({ ...parts, store, view: () => this.view });
@@ -329,7 +330,8 @@ export class ClusterNode implements ClusterControl {
         node !== me && !nodes.get(node)!.facts.staysReplica
       );
     };
-    return new Departure({ shard: this.#shard, heirs, catchUp });
+    const { heartbeats } = this.neighbours;
+    return new Departure({ shard: this.#shard, heirs, catchUp, heartbeats });
   }
 
   /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */

@@ -28,7 +28,7 @@ export interface NodeHealthParts {
 const PROBE_MS = 2000;
 /** A write probe goes through etcd's log: while all is well, only every so many probes has one. */
 const PROBES_PER_WRITE = 5;
-/** A leader that is able to remove a member has so long for it, and so many times T at least. */
+/** A leader that is able to remove a member has so long for it, and so many times T behind a busy one's limit. */
 const REMOVAL_MS_MAX = 30_000;
 const REMOVAL_TIMEOUTS = 5;
 
@@ -63,8 +63,10 @@ export class NodeHealth implements ClusterHealth {
   /** How long a leader may wait for a member; 0 if it could not remove one anyway. */
   get stallMsMax(): number {
     if (this.storeState !== "available" || this.#isAtMinimum) return 0;
-    const { clusterFailoverTimeout } = this.#parts.config.values;
-    return Math.max(REMOVAL_MS_MAX, REMOVAL_TIMEOUTS * clusterFailoverTimeout);
+    const { clusterBusyTimeout, clusterFailoverTimeout } =
+      this.#parts.config.values;
+    const removalMs = REMOVAL_TIMEOUTS * clusterFailoverTimeout;
+    return Math.max(REMOVAL_MS_MAX, clusterBusyTimeout + removalMs);
   }
 
   get #isAtMinimum(): boolean {
