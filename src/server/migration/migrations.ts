@@ -51,6 +51,9 @@ export interface MigrationParts extends UnfinishedParts {
   readonly network: Network;
   /** The data are those of a master, who may change them at any time. */
   readonly followsMaster: boolean;
+  /** In a cluster, each leadership has a history of its own. */
+  readonly replication: { readonly stream: { readonly id: string } };
+  readonly whenSettled: (callback: () => void) => void;
   readonly turns: { readonly nowMs: number; tick(): void };
   readonly dispatcher: UnfinishedParts["dispatcher"] & {
     postpone(
@@ -65,6 +68,8 @@ export interface MigrationParts extends UnfinishedParts {
 }
 
 const NO_CONNECTION = "IOERR error or timeout connecting to the client";
+const DEMOTED =
+  "ERR This server is no longer the master; the keys stay here, and may be on the target too";
 
 /** A client's command that waits for its keys to arrive. */
 interface Order {
@@ -131,9 +136,20 @@ export class Migrations implements MigrationControl {
     const load = { db: call.db, keys: new Set(shipment.keys), isCopy };
     const order = { command, shipment, load, finish };
     this.inTransit.begin(load);
+    const historyId = this.#parts.replication.stream.id;
     this.#deliver(target, order).then((delivery) =>
-      this.#finish(order, delivery)
+      this.#parts.whenSettled(() => {
+        const isOurs = isCopy || this.#isMasterSince(historyId);
+        this.#finish(order, isOurs ? delivery : { keys: [], problem: DEMOTED });
+      })
     );
+  }
+
+  /** Otherwise the keys are, or have been, another master's to change. */
+  #isMasterSince(historyId: string): boolean {
+    const { config, followsMaster, replication } = this.#parts;
+    return !followsMaster &&
+      (!config.values.clusterEnabled || replication.stream.id === historyId);
   }
 
   // ------------------------------------------------------------- connections
