@@ -498,10 +498,13 @@ export class Replication implements ReplicationControl {
 
   /** To be called once a second. */
   cron(): void {
+    const { pause } = this.#parts;
+    // A ping during a handover would leave this copy ahead of its successor's.
+    const isHeldByShard = pause.mode !== undefined && !pause.holdsStream;
     this.follower.cron();
     this.#replicas.cron(
       this.follower.master === undefined,
-      this.failover !== "no-failover",
+      this.failover !== "no-failover" || isHeldByShard,
     );
     // Replicas that are silent for too long do not count any more.
     this.#parts.updateLane();
