@@ -15,7 +15,7 @@ import {
   type Watch,
   type Watcher,
 } from "./store.ts";
-import { StoreTable } from "./table.ts";
+import { StoreTable, type TableImage } from "./table.ts";
 
 /** Way between a process and the database. */
 export interface MemoryLink {
@@ -42,6 +42,17 @@ export class MemoryDatabase {
   /** By the ids of leases: what ends them. */
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
   #lastLease = 0;
+  /** Called when the database has been restored. */
+  readonly onRestored = new Set<() => void>();
+
+  /** Restarts from a snapshot, as etcd does: its leases get their full time again. */
+  restore(image: TableImage): void {
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+    this.#timers.clear();
+    this.table.load(image);
+    for (const { id } of image.leases) this.renewLease(id);
+    for (const notify of this.onRestored) notify();
+  }
 
   commit(transaction: Transaction): Outcome {
     const step = this.table.planCommit(transaction);
@@ -127,9 +138,12 @@ export class MemoryStore implements Store {
           watcher.onForgotten();
         }),
     });
+    const interrupt = () => deliver(() => watcher.onInterrupted?.());
+    this.#database.onRestored.add(interrupt);
     const watch = {
       close: () => {
         isClosed = true;
+        this.#database.onRestored.delete(interrupt);
         source.close();
         this.#watches.delete(watch);
       },

@@ -82,6 +82,11 @@ export interface Watcher {
    * any: read anew, and watch from there. Ends the watch.
    */
   onForgotten(): void;
+  /**
+   * The connection to the store was lost, or has been made again. The store may have
+   * been wiped or restored meanwhile, which only a reading shows.
+   */
+  onInterrupted?(): void;
 }
 
 /** Ends with the store at the latest. */

@@ -143,9 +143,9 @@ export class Membership {
     this.#document = document;
     this.#cluster = ids.cluster;
     this.#revision = 0;
+    this.#seen = undefined;
     this.#move(ids, { document, revision }, []).catch((error) => {
       if (!(error instanceof StoreError)) throw error;
-      this.#seen = undefined;
       this.#retry = setTimeout(() => this.update(), RETRY_MS);
     });
   }

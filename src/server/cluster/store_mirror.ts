@@ -40,6 +40,8 @@ export class StoreMirror {
   readonly #known = new Map<string, Known>();
   /** Revision up to which everything is known. */
   #revision = 0;
+  /** How often the store was found to have lost something. */
+  #lossCount = 0;
   #watch: Watch | undefined = undefined;
   #isClosed = false;
 
@@ -88,12 +90,27 @@ export class StoreMirror {
   /** Reads everything as it is now. Rejects with `StoreError`. */
   async refresh(): Promise<void> {
     const before = this.#revision;
+    const known = [...this.#known];
+    const lossCount = this.#lossCount;
     const reading = await this.#store.read("");
+    // It may be of the store as it was before the loss.
+    if (lossCount !== this.#lossCount) return await this.refresh();
     // Readings are never older than the call.
-    const isLost = reading.revision < before;
+    const isLost = reading.revision < before ||
+      known.some(([key, one]) => contradicts(reading, key, one));
     if (isLost) this.#begin();
     this.#take(reading);
     if (isLost) this.#openWatch();
+  }
+
+  /** Finds out whether the store has lost something, as soon as it answers. */
+  async #verify(): Promise<void> {
+    try {
+      await this.refresh();
+    } catch (error) {
+      // The watch says so when the store is back.
+      if (!(error instanceof StoreError)) throw error;
+    }
   }
 
   /** Everything that is known becomes older than anything that is to come. */
@@ -101,6 +118,7 @@ export class StoreMirror {
     this.#log.warning(
       "The cluster's store has lost changes that this node knows of",
     );
+    this.#lossCount++;
     this.#revision = 0;
     for (const [key, { value }] of this.#known) {
       this.#known.set(key, { value, revision: 0 });
@@ -131,11 +149,14 @@ export class StoreMirror {
     if (this.#isClosed) return;
     this.#watch = this.#store.watch("", this.#revision, {
       onCommit: ({ revision, changes }) => {
-        this.#revision = revision;
+        this.#revision = Math.max(this.#revision, revision);
         this.#apply(changes, revision, true);
       },
       onForgotten: () => {
         this.follow();
+      },
+      onInterrupted: () => {
+        this.#verify();
       },
     });
   }
@@ -234,6 +255,14 @@ export class StoreMirror {
       this.#onChange(newer.map(({ key }) => key), isOthers);
     }
   }
+}
+
+/** Whether a later reading shows that the store has lost a change, even if its revision has caught up. */
+function contradicts(reading: Reading, key: string, known: Known): boolean {
+  if (reading.revision < known.revision) return true;
+  const entry = reading.entries.get(key);
+  if (entry === undefined || entry.revision > known.revision) return false;
+  return entry.revision < known.revision || entry.value !== known.value;
 }
 
 function delay(durationMs: number): Promise<void> {

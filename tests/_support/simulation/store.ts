@@ -40,6 +40,12 @@ export class SimulatedStore {
 
   /** Everything is gone, and it begins anew. */
   lose(): void {
-    this.database.table.load(new StoreTable().image());
+    this.database.restore(new StoreTable().image());
+  }
+
+  /** Takes a snapshot; returns what rolls the store back to it. */
+  snapshot(): () => void {
+    const image = this.database.table.image();
+    return () => this.database.restore(image);
   }
 }

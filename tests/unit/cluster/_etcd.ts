@@ -1,6 +1,7 @@
 /** An etcd of one or more members on this machine, for tests. */
 
 import { strict as assert } from "node:assert";
+import { cpSync, renameSync, rmSync } from "node:fs";
 import { EtcdStore } from "../../../src/cluster/store/etcd/etcd_store.ts";
 import type { EtcdSettings } from "../../../src/cluster/store/etcd/client.ts";
 import type { HttpTrust } from "../../../src/base/interfaces.ts";
@@ -109,6 +110,25 @@ export class TestEtcd {
     this.#members[index].process = undefined;
     process?.kill("SIGKILL");
     await process?.status;
+  }
+
+  /** Copies the data of the only member, for {@linkcode restart}. */
+  backUp(): void {
+    const backup = `${this.#directory}/backup`;
+    rmSync(backup, { recursive: true, force: true });
+    this.signal(0, "SIGSTOP");
+    cpSync(`${this.#directory}/member0`, backup, { recursive: true });
+    this.signal(0, "SIGCONT");
+  }
+
+  /** Starts the only member again, with no data or with those of the last backup. */
+  async restart(how: "wiped" | "restored"): Promise<void> {
+    const data = `${this.#directory}/member0`;
+    await this.killMember(0);
+    rmSync(data, { recursive: true });
+    if (how === "restored") renameSync(`${this.#directory}/backup`, data);
+    this.startMember(0);
+    await this.whenReady();
   }
 
   async whenReady(): Promise<void> {

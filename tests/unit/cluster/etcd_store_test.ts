@@ -162,6 +162,28 @@ etcdTest(
 );
 
 etcdTest(
+  "a watch ends when etcd has gone back behind its revision",
+  async (etcd) => {
+    const store = etcd.open();
+    await put(store, { a: "1" });
+    const after = await put(store, { a: "2" });
+    const heard: string[] = [];
+    store.watch("", after, {
+      onCommit: () => {},
+      onInterrupted: () => void heard.push("interrupted"),
+      onForgotten: () => void heard.push("forgotten"),
+    });
+    await etcd.restart("wiped");
+    await until(
+      () => heard.includes("forgotten"),
+      "the end of the watch",
+      30_000,
+    );
+    assert.deepEqual(heard, ["interrupted", "forgotten"]);
+  },
+);
+
+etcdTest(
   "a store goes on when the leader of three members is killed",
   async (etcd) => {
     const observer = etcd.open();

@@ -2,7 +2,7 @@
 
 import type { EtcdClient, EtcdMessage } from "./client.ts";
 import { EtcdError } from "./error.ts";
-import type { EtcdKeys } from "./keys.ts";
+import { type EtcdKeys, numberOf } from "./keys.ts";
 import type { Change, Watch, Watcher } from "../store.ts";
 
 /** Pause before it is opened anew; twice as long each time that this fails. */
@@ -20,6 +20,8 @@ export class EtcdWatch implements Watch {
   /** All changes up to this revision have been told. */
   #after: number;
   #retryMs = RETRY_MS_MIN;
+  /** The stream has ended, and etcd has not answered since. */
+  #isInterrupted = false;
 
   constructor(
     client: EtcdClient,
@@ -55,6 +57,8 @@ export class EtcdWatch implements Watch {
         if (!(error instanceof EtcdError)) throw error;
       }
       if (this.#isClosed) return;
+      if (!this.#isInterrupted) this.#watcher.onInterrupted?.();
+      this.#isInterrupted = true;
       await pause(this.#retryMs, this.#end.signal);
       this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
     }
@@ -80,9 +84,27 @@ export class EtcdWatch implements Watch {
         this.#watcher.onForgotten();
         return;
       }
+      if (message.created === true && await this.#hasGoneBack(message)) {
+        if (this.#isClosed) return;
+        this.close();
+        this.#watcher.onForgotten();
+        return;
+      }
+      if (this.#isInterrupted) this.#watcher.onInterrupted?.();
+      this.#isInterrupted = false;
       this.#retryMs = RETRY_MS_MIN;
       this.#tell(message);
     }
+  }
+
+  /** A wiped or restored etcd would wait silently for a revision that it has not reached. */
+  async #hasGoneBack(created: EtcdMessage): Promise<boolean> {
+    const isBehind = ({ header }: EtcdMessage) =>
+      numberOf((header as EtcdMessage).revision) < this.#after;
+    // One member may lag; a linearizable read does not.
+    const request = { key: this.#keys.encode("") };
+    return isBehind(created) &&
+      isBehind(await this.#client.ask("/v3/kv/range", request));
   }
 
   /** A message has all changes of a revision, and perhaps those of several. */

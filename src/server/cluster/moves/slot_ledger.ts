@@ -9,7 +9,10 @@ import type {
 } from "../../../cluster/migration/events.ts";
 import { parseRecord } from "../../../cluster/shard/record.ts";
 import { StoreError } from "../../../cluster/store/store.ts";
-import type { ClusterDocument } from "../../../cluster/topology/document.ts";
+import {
+  type ClusterDocument,
+  documentText,
+} from "../../../cluster/topology/document.ts";
 import { giveSlots } from "../../../cluster/topology/moves.ts";
 import { shardKey } from "../../../cluster/topology/store_keys.ts";
 import type { ClusterView } from "../../../cluster/topology/view.ts";
@@ -36,6 +39,9 @@ export class SlotLedger {
   /** Node and epoch of each shard's leader, as they were told. */
   readonly #leaders = new Map<string, string>();
   #toldRevision = -1;
+  /** The document that was numbered last, and its number. */
+  #numbered: StoredDocument | undefined = undefined;
+  #number = 0;
   #readings = 0;
   #me = "";
 
@@ -70,8 +76,25 @@ export class SlotLedger {
       });
     }
     const { stored } = this.#parts.membership;
-    if (stored === undefined || stored.revision === this.#toldRevision) return;
-    this.#tellTable(stored, false);
+    if (stored === undefined) return;
+    if (this.#numberOf(stored) !== this.#toldRevision) {
+      this.#tellTable(stored, false);
+    }
+  }
+
+  /**
+   * The revision that moves know a document by. Unlike the store's it never goes back,
+   * and it stays when a node puts the same document back: a request that the store has
+   * lost may have been done (S6).
+   */
+  #numberOf(stored: StoredDocument): number {
+    const before = this.#numbered;
+    const isSame = before?.key === stored.key &&
+      (before.document === stored.document ||
+        (before.document.changes === stored.document.changes &&
+          documentText(before.document) === documentText(stored.document)));
+    this.#numbered = stored;
+    return isSame ? this.#number : ++this.#number;
   }
 
   #recordOf(shard: string) {
@@ -79,9 +102,10 @@ export class SlotLedger {
     return text === undefined ? undefined : parseRecord(text);
   }
 
-  #tellTable({ revision, document }: StoredDocument, isRead: boolean): void {
+  #tellTable(stored: StoredDocument, isRead: boolean): void {
+    const revision = this.#numberOf(stored);
     this.#toldRevision = revision;
-    const table = { revision, owners: document.owners };
+    const table = { revision, owners: stored.document.owners };
     this.#tell({ kind: "table", table, isRead });
   }
 
@@ -139,7 +163,7 @@ export class SlotLedger {
     { epoch, revision, to, toEpoch }: Give,
   ): StoredDocument | undefined {
     const { stored } = this.#parts.membership;
-    const isSo = stored?.revision === revision &&
+    const isSo = stored !== undefined && this.#numberOf(stored) === revision &&
       this.#recordOf(this.#me)?.epoch === epoch &&
       this.#recordOf(to)?.epoch === toEpoch;
     return isSo ? stored : undefined;
@@ -148,7 +172,7 @@ export class SlotLedger {
   /** Writes the document as it is, so that no earlier request for it can be done. */
   async touch(revision: number): Promise<void> {
     const { stored } = this.#parts.membership;
-    if (stored?.revision !== revision) return;
+    if (stored === undefined || this.#numberOf(stored) !== revision) return;
     await this.#swap(stored, stored.document, []);
   }
 
