@@ -6,6 +6,8 @@ export const clusterKey = (cluster: string) => `${CLUSTER_PREFIX}${cluster}`;
 export const shardKey = (shard: string) => `${SHARD_PREFIX}${shard}`;
 /** Slots of which a shard may have keys that are to go (src/server/cluster/moves/left_overs.ts). */
 export const leftOversKey = (shard: string) => `left-overs/${shard}`;
+/** Imports that a shard was asked for, by their ids (src/server/cluster/moves/stored_orders.ts). */
+export const importsPrefix = (shard: string) => `imports/${shard}/`;
 /** Facts that a node publishes of itself. */
 export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;
 /** Present as long as the node keeps a lease alive. */

@@ -13,6 +13,7 @@ import {
   ALIVE_PREFIX,
   CLUSTER_PREFIX,
   clusterKey,
+  importsPrefix,
   nodeKey,
   SHARD_PREFIX,
   shardKey,
@@ -64,8 +65,8 @@ export class ViewKeeper {
   /** When nodes have left the cluster, by their ids. */
   readonly #left = new Map<string, number>();
   readonly #onView: (view: ClusterView, before: ClusterView) => void;
-  /** Leaders of shards, as far as the store has told, and the revisions that told it. */
-  readonly #leaders = new Map<string, Leadership & { revision: number }>();
+  /** Leaders of shards, as far as the store has told, and the records that told it. */
+  readonly #leaders = new Map<string, Leadership & { text: string }>();
   #view: ClusterView;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   /** Changes that others have made are looked at when it is time. */
@@ -134,13 +135,14 @@ export class ViewKeeper {
 
   #onChange(keys: readonly string[], isOthers: boolean): void {
     const { cluster, node } = this.#parts.identity.ids;
-    const { document: { shards }, shardsByNode } = this.#view;
+    const { document: { shards }, myShard, shardsByNode } = this.#view;
     const isOurs = (key: string) => {
       if (key.startsWith(CLUSTER_PREFIX)) return key === clusterKey(cluster);
       if (key.startsWith(SHARD_PREFIX)) {
         const shard = key.slice(SHARD_PREFIX.length);
         return shards.has(shard) && this.#noteLeader(shard);
       }
+      if (key.startsWith(importsPrefix(myShard.id))) return true;
       const id = key.slice(key.indexOf("/") + 1);
       return id === node || shardsByNode.has(id);
     };
@@ -174,13 +176,12 @@ export class ViewKeeper {
   #noteLeader(shard: string): boolean {
     const entry = this.mirror.get(shardKey(shard));
     const known = this.#leaders.get(shard);
-    if (entry === undefined || entry.revision === known?.revision) return false;
+    if (entry === undefined || entry.value === known?.text) return false;
     const record = parseRecord(entry.value);
     if (record?.leader === undefined) return false;
     const { leader: { node }, epoch } = record;
     const inSync = record.inSync.map((one) => one.node);
-    const { revision } = entry;
-    this.#leaders.set(shard, { node, epoch, inSync, revision });
+    this.#leaders.set(shard, { node, epoch, inSync, text: entry.value });
     return known?.node !== node || known.epoch !== epoch ||
       String(known.inSync) !== String(inSync);
   }

@@ -1,12 +1,15 @@
 /**
  * Slots that an operator wants here (`CLUSTER MIGRATION IMPORT`): whoever leads the shard
  * that has them is asked to give them away, again and again until that is done or the
- * order is cancelled. So it outlives a failover at the other side.
+ * order is cancelled. So it outlives a failover at the other side, and, as it is kept in
+ * the store, one at this side.
  */
 
 import { parseRanges, rangesText } from "../../../cluster/topology/slots.ts";
 import type { ClusterView, ShardView } from "../../../cluster/topology/view.ts";
 import { type MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
+import type { StoreMirror } from "../store_mirror.ts";
+import { StoredOrders } from "./stored_orders.ts";
 
 /** Dependencies of {@linkcode MoveOrders}. */
 export interface MoveOrdersParts {
@@ -14,6 +17,8 @@ export interface MoveOrdersParts {
   readonly links: {
     ask(node: string, question: string, text: string): Promise<string>;
   };
+  readonly mirror: StoreMirror;
+  readonly lead: { readonly leadingEpoch: number | undefined };
   view(): ClusterView;
 }
 
@@ -39,7 +44,13 @@ export function wishText({ move, slots, to }: Wish): string {
 
 /** Undefined if it is none. */
 export function parseWish(text: string): Wish | undefined {
-  const { move, slots, to } = Object(JSON.parse(text));
+  let content: Readonly<Record<string, unknown>>;
+  try {
+    content = Object(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+  const { move, slots, to } = content;
   const ranges = parseRanges(String(slots));
   return ranges === undefined
     ? undefined
@@ -51,16 +62,50 @@ export class MoveOrders {
   readonly #parts: MoveOrdersParts;
   /** By the id of the move. */
   readonly #orders = new Map<string, Wish>();
+  readonly #stored: StoredOrders;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(parts: MoveOrdersParts) {
     this.#parts = parts;
+    this.#stored = new StoredOrders(parts.mirror);
   }
 
   add(wish: Wish): void {
+    this.#stored.set(wish.to, wish.move, wishText(wish));
+    this.#begin(wish);
+  }
+
+  #begin(wish: Wish): void {
+    const { tasks, view } = this.#parts;
+    tasks.add({
+      id: wish.move,
+      direction: "here",
+      ranges: rangesOf(wish.slots),
+      source: view().ownerOf(wish.slots[0])?.master.id ?? "",
+      target: view().me,
+    });
     this.#orders.set(wish.move, wish);
     this.#ask(wish);
     this.#schedule();
+  }
+
+  #end({ move, to }: Wish): void {
+    if (this.#orders.delete(move)) this.#stored.set(to, move, null);
+  }
+
+  /** This node leads no more: its successor finds the orders in the store. */
+  stepDown(): void {
+    this.#orders.clear();
+  }
+
+  /** Goes on with what former leaders of the shard were asked for. */
+  #resume(): void {
+    const { lead, view } = this.#parts;
+    if (lead.leadingEpoch === undefined) return;
+    for (const text of this.#stored.of(view().myShard.id)) {
+      const wish = parseWish(text);
+      if (wish !== undefined && !this.has(wish.move)) this.#begin(wish);
+    }
   }
 
   has(move: string): boolean {
@@ -73,7 +118,7 @@ export class MoveOrders {
    */
   async cancel(wish: Wish): Promise<boolean> {
     const { move } = wish;
-    this.#orders.delete(move);
+    this.#end(wish);
     const { tasks } = this.#parts;
     for (;;) {
       const owner = this.#ownerOf(wish);
@@ -99,12 +144,13 @@ export class MoveOrders {
     return true;
   }
 
-  /** To be called when the node's view of the cluster is another one. */
+  /** To be called when the node's view of the cluster is another one, or it begins to lead. */
   follow(): void {
+    this.#resume();
     for (const wish of this.#orders.values()) {
       const owner = this.#ownerOf(wish);
       if (owner !== "here" && owner !== undefined) continue;
-      this.#orders.delete(wish.move);
+      this.#end(wish);
       if (owner === "here") this.#parts.tasks.become(wish.move, "moved");
       else {
         const problem = "Cancelled due to slots configuration updated";
@@ -114,6 +160,7 @@ export class MoveOrders {
   }
 
   close(): void {
+    this.#stored.close();
     this.#orders.clear();
     clearTimeout(this.#timer);
   }

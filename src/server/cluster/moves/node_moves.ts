@@ -92,6 +92,7 @@ export class NodeMoves implements MoveControl {
   /** To be called when this node begins to lead its shard, or does no more. */
   noteLead(): void {
     this.#mover.update();
+    this.#orders.follow();
   }
 
   /** The log has grown, or more of it is committed. */
@@ -157,6 +158,7 @@ export class NodeMoves implements MoveControl {
     this.#tasks.follow(step);
     if (step.kind === "ended") this.#tellEnd(step.move);
     else if (step.kind === "stepped down") {
+      this.#orders.stepDown();
       for (const move of [...this.#onEnded.keys()]) this.#tellEnd(move);
     }
   }
@@ -198,13 +200,12 @@ export class NodeMoves implements MoveControl {
 
   fetch(ranges: readonly SlotRange[]): string {
     const { random, view } = this.#parts;
-    const { me, myShard } = view();
     const id = randomId(random);
-    const slots = slotsOf(ranges);
-    const source = view().ownerOf(slots[0])!.master.id;
-    const direction = "here";
-    this.#tasks.add({ id, direction, ranges, source, target: me });
-    this.#orders.add({ move: id, slots, to: myShard.id });
+    this.#orders.add({
+      move: id,
+      slots: slotsOf(ranges),
+      to: view().myShard.id,
+    });
     return id;
   }
 
