@@ -18,6 +18,7 @@ const LEADERSHIP = `${SHARD}leadership.ts`;
 const CHANGES = `${SHARD}record_changes.ts`;
 const HELD_COPY = `${SHARD}held_copy.ts`;
 const EPOCHS = `${SHARD}epochs.ts`;
+const RECORD_CHECK = `${SHARD}record_check.ts`;
 const CANVASS = `${SHARD}canvass.ts`;
 const CANDIDACY = `${SHARD}candidacy.ts`;
 const STORE = `${SHARD}store_dialogue.ts`;
@@ -360,5 +361,58 @@ export const MISTAKES: readonly Mistake[] = [
     rule: "R22",
     text: "an empty copy takes over while a node is absent",
     edits: [[CANDIDACY, "? settings.emptyAbsenceMsMax", "? 0"]],
+  },
+  {
+    rule: "R23",
+    text:
+      "a replaced leader follows its successor while its command still runs",
+    edits: [[MEMBER, "this.#isDraining = hasRunningCommand; // R23", ""]],
+  },
+  {
+    rule: "R25",
+    text: "a node does not put its newer record back",
+    edits: [[STORE, "this.restore(record); // R25", ""]],
+  },
+  {
+    rule: "R26",
+    text: "a record that was put back is acted on at once",
+    edits: [[
+      RECORD_CHECK,
+      "mark !== undefined && mark !== this.#confirmed",
+      "false",
+    ]],
+  },
+  {
+    rule: "R27a",
+    text: "a node that starts trusts the record",
+    edits: [[
+      RECORD_CHECK,
+      "store.known === undefined ? undefined : state.nowMs",
+      "undefined",
+    ]],
+  },
+  {
+    rule: "R27a",
+    text: "a node that was stalled trusts the record",
+    edits: [[RECORD_CHECK, "this.#returnedMs = nowMs; // R27a", ""]],
+  },
+  {
+    rule: "R27b",
+    text: "a node forgets that it has asked for a change",
+    edits: [[STORE, "memory?.hasAsked ?? false", "false"]],
+  },
+  {
+    rule: "R27c",
+    text: "a candidate that restarts follows the old leader at once",
+    edits: [[REPLICA, "!this.#mayHaveWon(leader)", "true"]],
+  },
+  {
+    rule: "R28",
+    text: "a record that was put back is taken as the refusal of a request",
+    edits: [[
+      STORE,
+      'if (age === "newer") this.settle();',
+      "if (true) this.settle();",
+    ]],
   },
 ];

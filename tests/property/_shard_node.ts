@@ -1,6 +1,7 @@
 /** A node of a simulated shard: its clock, its disk, and its process, if one runs. */
 
 import type { ShardEvent } from "../../src/cluster/shard/events.ts";
+import type { RecordMemory } from "../../src/cluster/shard/record.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import type { Data } from "./_shard_history.ts";
 import type { Disk, ShardProcess } from "./_shard_process.ts";
@@ -12,6 +13,8 @@ export class ShardNode {
   process: ShardProcess | undefined = undefined;
   /** What is left on disk while no process runs. */
   disk: Disk | undefined = undefined;
+  /** It lasts as long as the node's identity, whatever becomes of the data. */
+  memory: RecordMemory | undefined = undefined;
   reachesStore = true;
   priority = 100;
   /** Whether it is to be in the shard. */

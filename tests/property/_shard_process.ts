@@ -12,7 +12,11 @@ import type {
 import type { SavedCopy } from "../../src/cluster/shard/held_copy.ts";
 import type { ShardMember } from "../../src/cluster/shard/member.ts";
 import type { ShardMessage } from "../../src/cluster/shard/messages.ts";
-import type { ShardState } from "../../src/cluster/shard/record.ts";
+import type {
+  RecordMemory,
+  ShardRecord,
+  ShardState,
+} from "../../src/cluster/shard/record.ts";
 import {
   type Data,
   NO_DATA,
@@ -52,7 +56,10 @@ export interface Surroundings {
     onEnd: () => void,
   ): () => void;
   read(): void;
-  swap(revision: number, next: ShardState): void;
+  swap(base: ShardRecord, next: ShardState): void;
+  restore(base: ShardRecord | undefined, next: ShardState): void;
+  readonly memory: RecordMemory | undefined;
+  remember(memory: RecordMemory): void;
   answer(data: Data, question: Question, isWrite: boolean): void;
   /** A client is told that a write has not been done. */
   refuse(entry: number): void;
@@ -89,6 +96,10 @@ export class ShardProcess {
   readonly #copies: string[] = [];
   #service = NO_SERVICE;
   #held: HeldAnswer[] = [];
+  /** Epoch in which the command began that is suspended, if one is. */
+  #commandEpoch: number | undefined = undefined;
+  /** While the executing thread is stalled: what it will find to do. */
+  #stalled: (() => void)[] | undefined = undefined;
   /** Name of the stream that it takes. */
   #link = "";
   #closeStream: () => void = () => {};
@@ -118,6 +129,7 @@ export class ShardProcess {
       settings,
       run: this.run,
       newCopy: () => world.newId(),
+      memory: world.memory,
       found: disk && { saved: disk.saved, isWhole: disk.isWhole, offset },
     }, world.nowMs());
   }
@@ -147,7 +159,7 @@ export class ShardProcess {
       this.#carryOut(action);
     }
     this.#answer();
-    this.streams.pump();
+    if (this.#stalled === undefined) this.streams.pump();
     this.#scheduleTick();
   }
 
@@ -188,6 +200,7 @@ export class ShardProcess {
    * so, if that may be done.
    */
   admit(entry: number | undefined, question: Question): () => void {
+    if (this.#isBusy) return () => {};
     const { executes, untilMs } = this.#service;
     const isWrite = entry !== undefined;
     const isPossible = isWrite ? executes === "all" : executes !== "nothing";
@@ -196,6 +209,52 @@ export class ShardProcess {
     }
     if (isWrite) this.#world.refuse(entry);
     return () => {};
+  }
+
+  get #isBusy(): boolean {
+    return this.#commandEpoch !== undefined || this.#stalled !== undefined;
+  }
+
+  /**
+   * A client asks for a write that takes so long, as a suspended script does: events are
+   * handled meanwhile, and it is written whoever leads by then.
+   */
+  beginLongWrite(entry: number, question: Question, ms: number): void {
+    if (this.#isBusy || !this.isServing || this.#service.executes !== "all") {
+      return;
+    }
+    const epoch = this.#commandEpoch = this.leadingEpoch;
+    this.handle({ kind: "command", isRunning: true });
+    this.#world.after(ms, () => {
+      this.#commandEpoch = undefined;
+      if (this.leadingEpoch === epoch) this.#execute(entry, question);
+      else {
+        // Its connection has been closed.
+        this.#append(entry);
+        this.#report();
+      }
+      this.handle({ kind: "command", isRunning: false });
+    });
+  }
+
+  /**
+   * The executing thread stands still for so long, while another thread sends and answers
+   * heartbeats: the member goes on, and the data do not move.
+   */
+  stallExecution(ms: number): void {
+    if (this.#isBusy) return;
+    const stalled: (() => void)[] = [];
+    this.#stalled = stalled;
+    this.#world.after(ms, () => {
+      this.#stalled = undefined;
+      for (const run of stalled) run();
+      this.handle({ kind: "tick" });
+    });
+  }
+
+  #whenExecuting(run: () => void): void {
+    if (this.#stalled === undefined) run();
+    else this.#stalled.push(run);
   }
 
   #execute(entry: number | undefined, question: Question): void {
@@ -232,7 +291,11 @@ export class ShardProcess {
       case "read":
         return world.read();
       case "swap":
-        return world.swap(action.revision, action.next);
+        return world.swap(action.base, action.next);
+      case "restore":
+        return world.restore(action.base, action.next);
+      case "remember":
+        return world.remember(action.memory);
       case "save":
         return this.#save(action.saved);
       case "serve":
@@ -280,16 +343,17 @@ export class ShardProcess {
     this.#closeStream = this.#world.connect(
       leader,
       { epoch, length },
-      (piece) => {
-        // It has closed that connection.
-        if (link !== this.#link) return;
-        if (piece.kind === "entries") return this.#take(piece);
-        if (piece.data.entries.length < leastLength) {
-          this.#closeStream();
-          return this.handle({ kind: "disconnected", link });
-        }
-        this.#load(piece.data, link);
-      },
+      (piece) =>
+        this.#whenExecuting(() => {
+          // It has closed that connection.
+          if (link !== this.#link) return;
+          if (piece.kind === "entries") return this.#take(piece);
+          if (piece.data.entries.length < leastLength) {
+            this.#closeStream();
+            return this.handle({ kind: "disconnected", link });
+          }
+          this.#load(piece.data, link);
+        }),
       () => this.handle({ kind: "disconnected", link }),
     );
   }

@@ -3,6 +3,7 @@
  * then all is well again, or all but one thing, and it has to serve.
  */
 
+import type { ShardRecord } from "../../src/cluster/shard/record.ts";
 import { SeededRandom } from "../_support/random.ts";
 import { BrokenHistory } from "./_shard_history.ts";
 import type { MemberClass } from "./_shard_process.ts";
@@ -49,6 +50,8 @@ class Schedule {
    */
   #losses: number | "not the last" | "all";
   #fault: LastingFault = "none";
+  /** Backup of the store; undefined if it is never lost in this schedule. */
+  #snapshot: ShardRecord | undefined = undefined;
 
   constructor(Member: MemberClass, seed: number) {
     const random = new SeededRandom(seed);
@@ -87,6 +90,7 @@ class Schedule {
     const world = this.#world;
     this.#awaitService("a new shard does not form", world.nodes.length);
     world.slowChance = 0.02;
+    if (this.#random.chance(0.4)) this.#snapshot = world.store.record;
     const endMs = world.nowMs + this.#random.integer(4, 16) * FAILOVER_MS;
     while (world.nowMs < endMs) {
       this.#makeTrouble();
@@ -227,7 +231,38 @@ class Schedule {
         () => node.tell({ kind: "unreachable", node: other.name }),
       ],
       [1, () => node.tell({ kind: "clock-stopped" })],
+      [2, () => node.process?.stallExecution(random.pick([300, 1500, 6000]))],
+      [this.#snapshot === undefined ? 0 : 5, () => this.#loseStore()],
+      [this.#snapshot === undefined ? 0 : 3, () => this.#strand(other)],
     ])();
+  }
+
+  #loseStore(): void {
+    const world = this.#world;
+    this.#random.pickWeighted<() => void>([
+      [2, () => world.loseStore(undefined)],
+      [2, () => world.loseStore(this.#snapshot)],
+      [1, () => this.#snapshot = world.store.present ?? this.#snapshot],
+    ])();
+  }
+
+  /** A node drops out, the others go on and end, and the store goes back to before that. */
+  #strand(node: ShardNode): void {
+    const world = this.#world;
+    const snapshot = world.store.present;
+    if (this.#random.chance(0.5)) this.#crash(node, 1);
+    else {
+      this.#isolate(node);
+      node.reachesStore = false;
+    }
+    this.#serveClients(2 * FAILOVER_MS);
+    for (const other of world.nodes) if (other !== node) this.#crash(other, 1);
+    world.loseStore(snapshot);
+    // Earlier snapshots may be of a history that nobody knows of any more.
+    this.#snapshot = snapshot ?? this.#snapshot;
+    node.reachesStore = true;
+    this.#start(node);
+    this.#serveClients(2 * FAILOVER_MS);
   }
 
   /** @param keptChance chance that the node's disk keeps all */
@@ -266,7 +301,8 @@ class Schedule {
   #failOver(node: ShardNode, target: ShardNode): void {
     const random = this.#random;
     // It is the operator's part to know that no listed copy is left (R22).
-    const canTakeOver = !this.#world.hasListedCopy();
+    const canTakeOver = !this.#world.hasListedCopy() &&
+      this.#world.store.lossCount === 0;
     if (canTakeOver) this.#world.isForced = true;
     node.tell({
       kind: "failover",
@@ -368,6 +404,8 @@ class Schedule {
     const { nodes, store: { record }, network: { cuts } } = this.#world;
     // Where all listed copies are gone, all nodes have to be heard.
     if (this.#fault === "none") return true;
+    // So they have for a record in doubt (R26, R27).
+    if (nodes.some(({ process }) => process?.member.isInDoubt)) return false;
     return nodes.some((node) =>
       !node.isPaused && node.reachesStore &&
       record.inSync.some(({ copy }) => copy === node.copy) &&

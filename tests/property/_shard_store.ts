@@ -1,16 +1,20 @@
 /**
  * The store of a simulated shard: one record, which changes by compare-and-swap. A
- * request may be done long after its sender has given it up, or ended.
+ * request may be done long after its sender has given it up, or ended. The store
+ * may be wiped, or rolled back.
  */
 
-import type {
-  ShardRecord,
-  ShardState,
+import {
+  compareRecords,
+  recordText,
+  type ShardRecord,
+  type ShardState,
 } from "../../src/cluster/shard/record.ts";
 
 /** A request that is on its way. */
 export interface Swap {
-  readonly revision: number;
+  /** Undefined: there has to be no record. */
+  readonly base: ShardRecord | undefined;
   readonly next: ShardState;
 }
 
@@ -27,21 +31,49 @@ const PATIENCE_MS = 300;
 
 /** See the top of the file. */
 export class ShardStore {
+  /** The newest that the store has had, unless that was lost before any node read it. */
   record: ShardRecord;
+  /** The one that it has. */
+  present: ShardRecord | undefined;
+  lossCount = 0;
+  #revision = 1;
   /** Requests that may still be done. */
   readonly swaps = new Set<Swap>();
   readonly #world: StoreSurroundings;
 
   constructor(first: ShardState, world: StoreSurroundings) {
     this.record = { ...first, revision: 1 };
+    this.present = this.record;
     this.#world = world;
   }
 
-  /** @param tell hears of the record, maybe late, maybe never */
-  read(tell: (record: ShardRecord) => void): void {
+  /**
+   * Goes back to a snapshot, or to nothing. Requests and answers under way end.
+   *
+   * @param known the newest record that a node has read
+   */
+  lose(snapshot: ShardRecord | undefined, known: ShardState): void {
+    this.lossCount++;
+    this.swaps.clear();
+    this.present = snapshot;
+    this.#revision = snapshot?.revision ?? 0;
+    const isNewer = snapshot && compareRecords(snapshot, known) >= 0;
+    this.record = isNewer ? snapshot : { ...known, revision: -1 };
+  }
+
+  /** Runs something later, unless the store is lost by then. */
+  #later(run: () => void): void {
+    const { lossCount } = this;
     this.#world.after(this.#world.delayMs(), () => {
-      const { record } = this;
-      this.#world.after(this.#world.delayMs(), () => tell(record));
+      if (lossCount === this.lossCount) run();
+    });
+  }
+
+  /** @param tell hears of the record, maybe late, maybe never */
+  read(tell: (record: ShardRecord | undefined) => void): void {
+    this.#later(() => {
+      const { present } = this;
+      this.#later(() => tell(present));
     });
   }
 
@@ -51,7 +83,7 @@ export class ShardStore {
     isReached: boolean,
     tell: (outcome: ShardRecord | "refused" | "unknown") => void,
   ): void {
-    const { after, delayMs, onChange } = this.#world;
+    const { after, onChange } = this.#world;
     let isWaiting = true;
     const answer = (outcome: ShardRecord | "refused" | "unknown") => {
       if (isWaiting) tell(outcome);
@@ -60,16 +92,20 @@ export class ShardStore {
     after(PATIENCE_MS, () => answer("unknown"));
     if (!isReached) return;
     this.swaps.add(swap);
-    after(delayMs(), () => {
+    this.#later(() => {
       this.swaps.delete(swap);
-      const before = this.record;
-      const isDone = swap.revision === before.revision;
-      if (isDone) {
-        this.record = { ...swap.next, revision: before.revision + 1 };
-        onChange(before);
+      const { base, next } = swap;
+      const textOf = (one: ShardRecord | undefined) =>
+        one && `${one.revision} ${recordText(one)}`;
+      if (textOf(base) !== textOf(this.present)) {
+        return this.#later(() => answer("refused"));
       }
-      const { record } = this;
-      after(delayMs(), () => answer(isDone ? record : "refused"));
+      const before = this.record;
+      const record = { ...next, revision: ++this.#revision };
+      this.present = record;
+      if (compareRecords(record, before) >= 0) this.record = record;
+      onChange(before);
+      this.#later(() => answer(record));
     });
   }
 }

@@ -5,6 +5,7 @@
 
 import type { ShardSettings } from "../../src/cluster/shard/events.ts";
 import {
+  compareRecords,
   foundingState,
   isListed,
   type ShardRecord,
@@ -133,9 +134,14 @@ export class ShardWorld {
         connect: (to, request, onPiece, onEnd) =>
           network.connect(node, this.nodeOf(to), request, onPiece, onEnd),
         read: () => this.tellRecord(node),
-        swap: (revision, next) => {
+        memory: node.memory,
+        remember: (memory) => void (node.memory = memory),
+        restore: (base, next) =>
+          // The others, and this node, hear of a success as of any change.
+          this.store.swap({ base, next }, node.reachesStore, () => {}),
+        swap: (base, next) => {
           const { process } = node;
-          const swap = { revision, next };
+          const swap = { base, next };
           this.store.swap(swap, node.reachesStore, (outcome) => {
             if (node.process !== process) return;
             if (outcome === "unknown") node.tell({ kind: "swap", outcome });
@@ -196,8 +202,36 @@ export class ShardWorld {
   tellRecord(node: ShardNode): void {
     if (!node.reachesStore) return;
     this.store.read((record) => {
-      if (node.reachesStore) node.tell({ kind: "record", record });
+      if (!node.reachesStore) return;
+      node.tell(record ? { kind: "record", record } : { kind: "no-record" });
     });
+  }
+
+  /**
+   * The store is wiped, or rolled back to a snapshot. A node that knows no newer record
+   * than that can notice only if it is away meanwhile (R27), so it is stalled.
+   */
+  loseStore(snapshot: ShardRecord | undefined): void {
+    // What a stalled node has been sent by the store, it is going to read.
+    if (this.nodes.some(({ isPaused }) => isPaused)) return;
+    const unaware = this.nodes.filter(({ memory, process }) =>
+      snapshot !== undefined && process !== undefined &&
+      compareRecords(memory?.record ?? snapshot, snapshot) <= 0
+    );
+    const reaching = unaware.filter(({ reachesStore }) => reachesStore);
+    for (const node of unaware) {
+      node.pause(Infinity);
+      node.reachesStore = false;
+      // It finds its connection ended before it gets any answer.
+      node.tell({ kind: "store-interrupted" });
+    }
+    if (unaware.length > 0) this.run(5 * this.#options.failoverMs);
+    const [newest] = this.nodes.flatMap(({ memory }) => memory?.record ?? [])
+      .toSorted((one, other) => compareRecords(other, one));
+    this.store.lose(snapshot, newest);
+    for (const node of reaching) node.reachesStore = true;
+    for (const node of this.nodes) node.tell({ kind: "store-interrupted" });
+    for (const node of unaware) node.resume();
   }
 
   #noteChange(before: ShardRecord): void {
@@ -255,7 +289,7 @@ export class ShardWorld {
   hasListedCopy(except?: ShardNode): boolean {
     const { record, swaps } = this.store;
     const pending = [...swaps]
-      .filter(({ revision }) => revision === record.revision)
+      .filter(({ base }) => base?.revision === record.revision)
       .map(({ next }) => next);
     return [record, ...pending].every(({ inSync }) =>
       this.nodes.some((node) => node !== except && isListed(inSync, node.copy))
@@ -271,6 +305,10 @@ export class ShardWorld {
     const entry = isWrite ? ++this.writeCount : undefined;
     const question = this.history.ask();
     node.run(() => {
+      if (entry !== undefined && this.random.chance(this.slowChance)) {
+        const ms = this.random.integer(100, 3000);
+        return process.beginLongWrite(entry, question, ms);
+      }
       const execute = process.admit(entry, question);
       if (!this.random.chance(this.slowChance)) return execute();
       node.pause(this.random.integer(100, 2000));

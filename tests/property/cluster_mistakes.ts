@@ -24,7 +24,10 @@ function copiedFiles(): string[] {
     ...inFolder("src/cluster/shard", /\.ts$/),
     ...inFolder("src/cluster/migration", /\.ts$/),
     ...inFolder("tests/property", /^_(?:shard|moves)_.*\.ts$/),
-    ...inFolder("tests/unit/cluster/shard", /^(?:_probe|member_test)\.ts$/),
+    ...inFolder(
+      "tests/unit/cluster/shard",
+      /^(?:_probe|member_test|record_check_test)\.ts$/,
+    ),
     "tests/_support/random.ts",
   ];
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Canvass } from "./canvass.ts";
-import type { FailoverMode } from "./events.ts";
+import type { FailoverMode, Obstacle } from "./events.ts";
 import type { Following } from "./following.ts";
 import type { Here } from "./messages.ts";
 import { isListed, type ShardRecord } from "./record.ts";
@@ -103,10 +103,16 @@ export class Candidacy {
     const { answers } = canvass;
     if (answers.size + 1 < settings.minInSync) return false; // R16c
     if (isWanted || aheadOfEpoch === record.epoch) return true; // R20
-    const isBarred = settings.priority === 0 &&
-      record.leader?.node !== settings.node && this.#hasOtherCopy(record);
-    return !isBarred &&
+    return !this.#isBarred(record) &&
       (this.hasEnded(record) || !this.#isLed(record.epoch)); // R16b
+  }
+
+  /** Whether it leaves the lead to others. */
+  #isBarred(record: ShardRecord): boolean {
+    const { priority, node, hasDiskError } = this.#parts.state.settings;
+    const isUnwilling = hasDiskError === true ||
+      (priority === 0 && record.leader?.node !== node);
+    return isUnwilling && this.#hasOtherCopy(record);
   }
 
   /** Whether another node may have everything, too. */
@@ -183,6 +189,52 @@ export class Candidacy {
     if (!this.#isAsked(record)) return undefined;
     return [...this.#parts.canvass.answers.values()]
       .some(({ here }) => isListed(record.inSync, here.copy));
+  }
+
+  // ------------------------------------------------------- the record is in doubt
+
+  /** Whether an operator's takeover can be decided on: all have had time to answer. */
+  isReadyToOverrule(record: ShardRecord): boolean {
+    const { state, store, following: { promised } } = this.#parts;
+    const sinceMs = Math.max(promised.sinceMs, this.#startedMs);
+    return this.#isAsked(record) && state.isPast(sinceMs + store.failoverMs);
+  }
+
+  /** The node that leads, or else has the most data, of those that answer; undefined: this one. */
+  get best(): string | undefined {
+    const { canvass, state: { held } } = this.#parts;
+    let best: string | undefined = undefined;
+    let most = held.position;
+    for (const [name, { here: { position, leader } }] of canvass.answers) {
+      if (leader?.node === name) return name;
+      if ((position.epoch - most.epoch || position.offset - most.offset) > 0) {
+        best = name;
+        most = position;
+      }
+    }
+    return best;
+  }
+
+  /** Why it does not stand although the record may be acted on, if that is going to last. */
+  obstacle(record: ShardRecord): Obstacle | undefined {
+    const { canvass, state: { held, settings } } = this.#parts;
+    if (!this.hasEnded(record) && this.#isLed(record.epoch)) return undefined;
+    const { answers } = canvass;
+    if (!isListed(record.inSync, held.copy)) {
+      const nodes = record.inSync.filter((one) => !canvass.isGone(one))
+        .map(({ node }) => node);
+      // Otherwise it is for one of them to stand, or to say why not.
+      const isAlone = nodes.length > 0 &&
+        !nodes.some((one) => answers.has(one));
+      return isAlone
+        ? { kind: "not-in-sync", nodes, best: this.best }
+        : undefined;
+    }
+    const count = answers.size + 1;
+    const needed = settings.minInSync;
+    if (count < needed) return { kind: "too-few", count, needed };
+    if (!this.#isBarred(record)) return undefined;
+    return { kind: settings.hasDiskError ? "disk-error" : "priority" };
   }
 }
 

@@ -2,12 +2,19 @@
 
 import type { SavedCopy } from "./held_copy.ts";
 import type { ShardMessage } from "./messages.ts";
-import type { ListedCopy, ShardRecord, ShardState } from "./record.ts";
+import type {
+  ListedCopy,
+  RecordMemory,
+  ShardRecord,
+  ShardState,
+} from "./record.ts";
 
 /** Times are those of the node's monotonic clock, milliseconds. */
 export interface ShardSettings {
   /** Name of this node. */
   readonly node: string;
+  /** Id of the shard, where there are several. */
+  readonly shard?: string;
   /** Names of the other nodes of the shard. */
   readonly others: readonly string[];
   /** This node is to leave the shard, as soon as nobody needs its copy. */
@@ -22,6 +29,11 @@ export interface ShardSettings {
    * unless nobody else has its data.
    */
   readonly priority: number;
+  /**
+   * Its disk takes no writes. It hands over if it leads, and stands for election only
+   * if nobody else has its data.
+   */
+  readonly hasDiskError?: boolean;
   /** The copy may outlive its process: only what a restart finds is acknowledged. */
   readonly isDurable: boolean;
   /** So much may be written before every member has it. */
@@ -45,6 +57,17 @@ export type ShardEvent =
   }
   /** The record as it was read, or is after a change, of whomever. */
   | { readonly kind: "record"; readonly record: ShardRecord }
+  /** The store has no record. */
+  | { readonly kind: "no-record" }
+  /** The connection to the store was lost: it may have been restored meanwhile. */
+  | { readonly kind: "store-interrupted" }
+  /**
+   * A command is under way that spans events, such as a suspended script, or it has
+   * ended and `log` has told of its effects (R23).
+   */
+  | { readonly kind: "command"; readonly isRunning: boolean }
+  /** The data are not what the log says: they end at this offset, and are like no others. */
+  | { readonly kind: "diverged"; readonly offset: number }
   /** The record's revision was another, or nothing is known. Else `record` is told. */
   | { readonly kind: "swap"; readonly outcome: "refused" | "unknown" }
   /** The log has grown, by a client's command or the leader's stream, or is on disk. */
@@ -108,12 +131,22 @@ export type ShardAction =
   }
   /** Reads the record. */
   | { readonly kind: "read" }
-  /** Compare-and-swap: `next` takes the place of the record with this revision. */
+  /** Compare-and-swap: `next` takes the place of `base`, the record with this revision. */
   | {
     readonly kind: "swap";
     readonly revision: number;
+    readonly base: ShardRecord;
     readonly next: ShardState;
   }
+  /** The same for a store that has lost changes (R25). Only a success is told, by `record`. */
+  | {
+    readonly kind: "restore";
+    /** Undefined: the store has no record. */
+    readonly base: ShardRecord | undefined;
+    readonly next: ShardState;
+  }
+  /** Has to be on disk before what comes behind it is done. */
+  | { readonly kind: "remember"; readonly memory: RecordMemory }
   /** Has to be on disk before what comes behind it is done, if the copy is durable. */
   | { readonly kind: "save"; readonly saved: SavedCopy }
   /** Begins the history of the epoch where the log ends. */
@@ -158,8 +191,55 @@ export type ShardNote =
   | { readonly kind: "stands"; readonly epoch: number }
   /** All listed copies are gone, and these nodes, which may have newer data, do not answer. */
   | { readonly kind: "awaits"; readonly nodes: readonly string[] }
+  /** The leader asks to take a node out of the in-sync set. */
+  | {
+    readonly kind: "removes";
+    readonly node: string;
+    readonly reason: RemovalReason;
+  }
+  /** The in-sync set has changed. */
+  | {
+    readonly kind: "in-sync";
+    readonly joined: readonly string[];
+    readonly left: readonly string[];
+    readonly count: number;
+  }
+  /** Nobody serves the shard, and that has lasted. */
+  | { readonly kind: "outage"; readonly obstacle: Obstacle }
   /** A failover that somebody asked for comes to nothing. */
   | {
     readonly kind: "failover-given-up";
-    readonly reason: "timeout" | "another-leads" | "copies-in-sync";
+    readonly reason: GiveUpReason;
   };
+
+export type RemovalReason = "disconnected" | "silent" | "stuck" | "left";
+
+export type GiveUpReason =
+  | "timeout"
+  | "another-leads"
+  | "copies-in-sync"
+  | "newer-copy"
+  | "disk-error";
+
+/** Reason why this node does not stand for election, or does not serve although it leads. */
+export type Obstacle =
+  /** The store does not answer, or has no record. */
+  | { readonly kind: "store" }
+  /**
+   * `unconfirmed`: these nodes may know a newer record (R26, R27). `not-in-sync`: only
+   * these have listed copies. None of them answers.
+   */
+  | {
+    readonly kind: "unconfirmed" | "not-in-sync";
+    readonly nodes: readonly string[];
+    /** The node with the most data of those that answer; undefined: this one. */
+    readonly best: string | undefined;
+  }
+  /** Fewer nodes than min-in-sync answer. */
+  | {
+    readonly kind: "too-few";
+    readonly count: number;
+    readonly needed: number;
+  }
+  /** It leaves the lead to others, for its priority or its disk. */
+  | { readonly kind: "priority" | "disk-error" };

@@ -135,6 +135,7 @@ export class Following {
     return Math.max(
       this.#state.held.acceptedEpoch, // R4a
       this.#store.request?.next.epoch ?? 0, // R17
+      this.#store.known?.epoch ?? 0,
     );
   }
 
@@ -181,6 +182,13 @@ export class Following {
     this.#accepted = undefined;
     this.#phase = "following";
     this.acknowledge();
+  }
+
+  /** The data are not what the log says, so no stream can be applied to them. */
+  disown(offset: number): void {
+    this.stop();
+    this.#state.held.disown(this.#newCopy(), offset);
+    this.#state.save();
   }
 
   /** The leader lacks effects of this copy, which it may not drop. */

@@ -86,6 +86,15 @@ export class HeldCopy {
     this.#isNotOnDisk = this.#isDurable;
   }
 
+  /** The data turn out to be those of no known history, and so of another copy. */
+  disown(newCopy: string, offset: number): void {
+    const { acceptedEpoch } = this;
+    this.empty(newCopy);
+    this.acceptedEpoch = acceptedEpoch;
+    this.offset = offset;
+    this.streamOffset = offset;
+  }
+
   /** A snapshot has taken the place of the data. None of it is on disk yet. */
   load(offset: number, epochs: readonly EpochStart[]): void {
     assert(offset >= this.offset, "a copy lost what it had"); // R6

@@ -1,6 +1,6 @@
 /** Deeds of a leader: it serves clients, beats, takes replicas in and lets them go. */
 
-import type { Service } from "./events.ts";
+import type { Obstacle, Service } from "./events.ts";
 import { Leadership } from "./leadership.ts";
 import type {
   Acknowledgement,
@@ -9,6 +9,7 @@ import type {
   Heartbeat,
 } from "./messages.ts";
 import { RecordChanges } from "./record_changes.ts";
+import type { RecordCheck } from "./record_check.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -22,6 +23,7 @@ const NO_SERVICE: Service = {
 export class LeaderRole {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;
+  readonly #check: RecordCheck;
   readonly #leadership: Leadership;
   readonly #changes: RecordChanges;
   #service = NO_SERVICE;
@@ -29,9 +31,10 @@ export class LeaderRole {
   /** When it last offered others to lead. */
   #offeredMs = -Infinity;
 
-  constructor(state: MemberState, store: StoreDialogue) {
+  constructor(state: MemberState, store: StoreDialogue, check: RecordCheck) {
     this.#state = state;
     this.#store = store;
+    this.#check = check;
     this.#leadership = new Leadership(state, store);
     this.#changes = new RecordChanges(state, store, this.#leadership);
   }
@@ -45,6 +48,22 @@ export class LeaderRole {
     if (this.#leadership.isMute) return undefined;
     const { node } = this.#state.settings;
     return { node, epoch: this.epoch, silentMs: 0 };
+  }
+
+  /** Why it does not serve, if that is going to last. */
+  get obstacle(): Obstacle | undefined {
+    const { nowMs, settings: { minInSync: needed } } = this.#state;
+    if (nowMs < this.#service.untilMs) return undefined;
+    const { failoverMs } = this.#store;
+    if (this.#store.isSilent(failoverMs)) return { kind: "store" };
+    if (this.#check.isInDoubt) {
+      const nodes = this.#check.missing;
+      return { kind: "unconfirmed", nodes, best: undefined };
+    }
+    const heard = [...this.#leadership.acknowledged.values()]
+      .filter(({ sentMs }) => nowMs < sentMs + failoverMs);
+    const count = heard.length + 1;
+    return count < needed ? { kind: "too-few", count, needed } : undefined;
   }
 
   // ------------------------------------------------------------------- messages
@@ -117,7 +136,9 @@ export class LeaderRole {
   proceed(isRoutine: boolean): void {
     this.#leadership.commit();
     this.#serve();
-    const next = this.#changes.isDue(isRoutine)
+    // While its lease holds nobody else can have been elected, in whatever store.
+    if (this.#state.nowMs < this.#service.untilMs) this.#check.confirm();
+    const next = this.#changes.isDue(isRoutine) && !this.#check.isInDoubt // R26
       ? this.#changes.next()
       : undefined;
     if (next !== undefined) {
@@ -149,11 +170,14 @@ export class LeaderRole {
   }
 
   #beat(): void {
-    const { settings: { isLeaving }, nowMs } = this.#state;
+    const { settings: { isLeaving, hasDiskError }, nowMs } = this.#state;
     const { failoverMs } = this.#store;
     this.#beatMs = nowMs;
     this.#changes.noteBeat();
-    if (isLeaving && this.#state.isPast(this.#offeredMs + failoverMs)) {
+    if (
+      (isLeaving || hasDiskError) &&
+      this.#state.isPast(this.#offeredMs + failoverMs)
+    ) {
       this.offer(failoverMs);
     }
     for (const [to, { link }] of this.#leadership.links) {

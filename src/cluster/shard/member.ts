@@ -7,7 +7,7 @@
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
- * The rules R1 to R22 are those of docs/cluster-protocol.md; each is named where it
+ * The rules R1 to R28 are those of docs/cluster-protocol.md; each is named where it
  * is kept. docs/decisions/0036-shards-decided-by-a-pure-core.md says how to drive it.
  */
 
@@ -16,7 +16,14 @@ import type { ShardAction, ShardEvent, ShardSettings } from "./events.ts";
 import { type FoundCopy, HeldCopy } from "./held_copy.ts";
 import { LeaderRole } from "./leader_role.ts";
 import type { HeardLeader, Here, ShardMessage } from "./messages.ts";
-import { isListed, type ListedCopy, type ShardRecord } from "./record.ts";
+import { Outage } from "./outage.ts";
+import {
+  isListed,
+  type ListedCopy,
+  type RecordMemory,
+  type ShardRecord,
+} from "./record.ts";
+import { RecordCheck } from "./record_check.ts";
 import { ReplicaRole } from "./replica_role.ts";
 import { MemberState } from "./state.ts";
 import { StoreDialogue } from "./store_dialogue.ts";
@@ -30,28 +37,37 @@ export interface ShardMemberParts {
   newCopy(): string;
   /** Data that the process starts with; undefined: none. */
   readonly found: FoundCopy | undefined;
+  /** What an earlier process of the node knew of the record. */
+  readonly memory?: RecordMemory;
 }
 
 /** See the top of the file. */
 export class ShardMember {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;
+  readonly #check: RecordCheck;
+  readonly #outage: Outage;
   readonly #replica: ReplicaRole;
   /** Undefined unless it leads. */
   #leader: LeaderRole | undefined = undefined;
   #hasLeft = false;
+  /** It has stepped down, and a command that it began as the leader still runs (R23). */
+  #isDraining = false;
 
   constructor(
-    { settings, run, newCopy, found }: ShardMemberParts,
+    { settings, run, newCopy, found, memory }: ShardMemberParts,
     nowMs: number,
   ) {
     const held = new HeldCopy(found, newCopy(), settings.isDurable);
     const state = new MemberState(settings, run, held, nowMs);
-    const store = new StoreDialogue(state);
+    const store = new StoreDialogue(state, memory);
+    const check = new RecordCheck(state, store);
     const here = () => this.#here("");
     this.#state = state;
     this.#store = store;
-    this.#replica = new ReplicaRole(state, store, newCopy, here);
+    this.#check = check;
+    this.#outage = new Outage(state, store);
+    this.#replica = new ReplicaRole(state, store, check, newCopy, here);
     if (held.copy !== found?.saved.copy) state.save(); // R2
     store.read();
   }
@@ -59,6 +75,16 @@ export class ShardMember {
   /** Number of the copy that it holds. */
   get copy(): string {
     return this.#state.held.copy;
+  }
+
+  /** End of the log, as far as it has been told. */
+  get offset(): number {
+    return this.#state.held.offset;
+  }
+
+  /** Whether it waits for other nodes to confirm the record (R26, R27). */
+  get isInDoubt(): boolean {
+    return this.#check.isInDoubt;
   }
 
   /** From here on the stream should be kept for the other members (R5b). */
@@ -82,16 +108,24 @@ export class ShardMember {
     if (this.#hasLeft) return [];
     const state = this.#state;
     assert(nowMs >= state.nowMs, "the clock went back");
-    const hasSlept = nowMs > this.dueMs + this.#store.pauseMs;
+    const lateMs = nowMs - this.dueMs;
     state.begin(nowMs);
-    if (hasSlept) this.#leader?.listenAnew();
+    if (lateMs > this.#store.pauseMs) {
+      this.#leader?.listenAnew();
+      this.#check.noteStall(lateMs);
+    }
     this.#take(event);
-    this.#store.check();
+    this.#check.proceed();
+    this.#store.check(this.#check.isInDoubt);
+    if (this.#isDraining) return state.takeActions(); // R23
     const { isLeaving, others } = state.settings;
     // The last node of a shard leaves nobody behind who could need its copy.
     if (isLeaving && others.length === 0) this.#leave();
     else if (this.#leader === undefined) this.#replica.proceed();
     else this.#leader.proceed(isRoutine(event));
+    if (!isRoutine(event)) {
+      this.#outage.note((this.#leader ?? this.#replica).obstacle);
+    }
     return state.takeActions();
   }
 
@@ -104,6 +138,16 @@ export class ShardMember {
         return this.#receive(event.from, event.message);
       case "record":
         return this.#learn(event.record);
+      case "no-record":
+        return this.#store.restore(undefined);
+      case "store-interrupted":
+        this.#check.noteInterruption();
+        return this.#store.verify();
+      case "command":
+        this.#state.hasRunningCommand = event.isRunning;
+        return this.#isDraining ? this.#endEpoch() : undefined;
+      case "diverged":
+        return following.disown(event.offset);
       case "swap":
         return this.#store.fail(event.outcome);
       case "log":
@@ -128,6 +172,8 @@ export class ShardMember {
         return;
       case "failover": {
         const { mode, timeoutMs, target } = event;
+        const isOverruled = mode === "takeover" && this.#check.isInDoubt;
+        if (this.#leader !== undefined && isOverruled) this.#stepDown();
         if (this.#leader !== undefined) this.#leader.offer(timeoutMs, target);
         else this.#replica.wishFor(mode, timeoutMs);
       }
@@ -171,11 +217,11 @@ export class ShardMember {
         if (following.dismiss(message)) this.#leave();
         return;
       case "where":
-        // A candidate is silent until it knows the outcome.
-        if (leader === undefined && this.#store.request !== undefined) return;
+        if (leader === undefined && this.#isSilent) return;
         return this.#state.send(from, this.#here(message.question));
       case "here":
         if (message.question === "") following.hurry(from);
+        this.#check.note(from, message);
         return canvass.note(from, message);
       case "offer":
         return this.#replica.takeOffer(message);
@@ -184,8 +230,16 @@ export class ShardMember {
     }
   }
 
+  /** Whether its log is not final, or it is a candidate that is about to know the outcome. */
+  get #isSilent(): boolean {
+    return this.#isDraining ||
+      (this.#store.request !== undefined && !this.#check.isInDoubt &&
+        this.#store.known?.restored === undefined);
+  }
+
   #here(question: string): Here {
-    const { settings: { isLeaving, priority }, held } = this.#state;
+    const { settings: { isLeaving, priority, hasDiskError }, held } =
+      this.#state;
     const leader = this.#leader === undefined
       ? this.#heardLeader
       : this.#leader.name;
@@ -194,8 +248,9 @@ export class ShardMember {
       question,
       copy: held.copy,
       position: held.position,
-      priority: isLeaving ? 0 : priority,
+      priority: isLeaving || hasDiskError ? 0 : priority,
       leader,
+      record: this.#check.own,
     };
   }
 
@@ -210,7 +265,10 @@ export class ShardMember {
     const { record: before, request } = this.#store;
     if (!this.#store.learn(record)) return;
     const { epoch, leader } = record;
-    if (epoch > (this.#leader?.epoch ?? Infinity)) this.#stepDown();
+    if (before !== undefined) this.#noteMembers(before, record);
+    const isReplaced = epoch !== this.#leader?.epoch ||
+      leader?.run !== this.#state.run;
+    if (this.#leader !== undefined && isReplaced) this.#stepDown();
     // R1: the process, not the node; and once an epoch, whatever is heard late.
     if (leader?.run !== this.#state.run) return;
     if (epoch <= this.#state.held.acceptedEpoch) return;
@@ -219,6 +277,18 @@ export class ShardMember {
       kept !== undefined && !isListed(kept, one.copy)
     );
     this.#lead(record, before, lost ?? []);
+  }
+
+  #noteMembers(before: ShardRecord, after: ShardRecord): void {
+    const onlyIn = (one: ShardRecord, other: ShardRecord) =>
+      one.inSync.filter(({ copy }) => !isListed(other.inSync, copy))
+        .map(({ node }) => node);
+    const joined = onlyIn(after, before);
+    const left = onlyIn(before, after);
+    if (joined.length + left.length === 0) return;
+    const count = after.inSync.length;
+    const note = { kind: "in-sync", joined, left, count } as const;
+    this.#state.act({ kind: "note", note });
   }
 
   #lead(
@@ -235,21 +305,28 @@ export class ShardMember {
     this.#replica.end();
     this.#state.held.lead(epoch);
     this.#state.save(); // R3
-    this.#leader = new LeaderRole(this.#state, this.#store);
+    this.#leader = new LeaderRole(this.#state, this.#store, this.#check);
     if (hasLostLeader) this.#leader.doubt(before.leader?.node ?? "");
     this.#state.act({ kind: "lead", epoch, lost });
     for (const to of canvass.nodes) this.#state.send(to, this.#here(""));
   }
 
   #stepDown(): void {
-    const { held, nowMs } = this.#state;
     this.#leader = undefined;
     // Another epoch has begun, so nothing that was asked for in this one will be done.
     this.#store.settle();
-    this.#replica.following.heardMs = nowMs;
-    held.epochs.cut(held.offset);
+    this.#endEpoch();
     this.#state.act({ kind: "step-down" }); // R12
     this.#store.read();
+  }
+
+  /** Effects of a command belong to the epoch in which it began, however late they come. */
+  #endEpoch(): void {
+    const { held, nowMs, hasRunningCommand } = this.#state;
+    this.#isDraining = hasRunningCommand; // R23
+    if (hasRunningCommand) return;
+    this.#replica.following.heardMs = nowMs;
+    held.epochs.cut(held.offset);
   }
 
   /** Nobody needs this copy any more. */

@@ -8,6 +8,7 @@
  */
 
 import type { EpochStart, Position } from "./epochs.ts";
+import type { RecordVersion } from "./record.ts";
 
 /** A replica asks for a leader's stream. It acknowledges nothing by that (R7a). */
 export interface Follow {
@@ -65,14 +66,14 @@ export interface Acknowledgement {
   readonly sentMs: number;
 }
 
-/** A node that hears no leader asks the others. */
+/** A node that hears no leader, or doubts the record, asks the others. */
 export interface Where {
   readonly kind: "where";
   /** Name of the question, no other's. */
   readonly question: string;
 }
 
-/** The answer. Only availability rests on it, but for the copy number (R22). */
+/** The answer. Only availability rests on it, but for the copy number (R22) and the record (R26). */
 export interface Here {
   readonly kind: "here";
   /** The question that it answers; empty: a new leader says that it leads. */
@@ -82,6 +83,14 @@ export interface Here {
   readonly priority: number;
   /** The leader that it hears, or is. */
   readonly leader?: HeardLeader;
+  /** The newest record that it knows. */
+  readonly record?: KnownRecord;
+}
+
+export interface KnownRecord extends RecordVersion {
+  /** A listed node may be in another shard by now. */
+  readonly shard?: string;
+  readonly hasAsked: boolean;
 }
 
 export interface LeaderName {

@@ -1,9 +1,9 @@
 /**
  * The record that the store holds for a shard. It changes by compare-and-swap on
- * its revision only.
+ * its revision and its text only.
  *
  *     {"format":1,"epoch":3,"leader":{"node":"…","run":"…"},
- *      "inSync":[{"node":"…","copy":"…"}],"failoverMs":500}
+ *      "inSync":[{"node":"…","copy":"…"}],"failoverMs":500,"version":2,"restored":"…"}
  */
 
 /** One start of a node's program; its run number is no other's. */
@@ -18,9 +18,17 @@ export interface ListedCopy {
   readonly copy: string;
 }
 
-/** Contents of the record. */
-export interface ShardState {
+/** The place of a record among all of its shard, whichever store holds it (R25). */
+export interface RecordVersion {
   readonly epoch: number;
+  /** Changes within the epoch. Absent for none, and where a release does not count them. */
+  readonly version?: number;
+  /** Present if a node has put it back from memory: a mark that no other record has (R26). */
+  readonly restored?: string;
+}
+
+/** Contents of the record. */
+export interface ShardState extends RecordVersion {
   /** The process that leads in this epoch (R1); undefined before the first election. */
   readonly leader: Process | undefined;
   /** At most one copy a node. */
@@ -36,6 +44,22 @@ export interface ShardState {
 export interface ShardRecord extends ShardState {
   /** Given by the store; grows with each change. */
   readonly revision: number;
+}
+
+/** What a node keeps of the record from one start to the next. */
+export interface RecordMemory {
+  /** The newest that it has read. */
+  readonly record: ShardState;
+  /** It has asked for a change of that record that gives another node a say (R27b). */
+  readonly hasAsked: boolean;
+}
+
+/** Positive if the first is the newer one, 0 if neither is. */
+export function compareRecords(
+  one: RecordVersion,
+  other: RecordVersion,
+): number {
+  return one.epoch - other.epoch || (one.version ?? 0) - (other.version ?? 0);
 }
 
 /** The record of a shard that nobody has led yet. The copy's node stands for election. */
@@ -71,8 +95,9 @@ const FORMAT = 1;
 
 /** The record as the store keeps it. */
 export function recordText(state: ShardState): string {
-  const { epoch, leader, inSync, failoverMs } = state;
-  return JSON.stringify({ format: FORMAT, epoch, leader, inSync, failoverMs });
+  const { epoch, leader, inSync, failoverMs, version, restored } = state;
+  const content = { epoch, leader, inSync, failoverMs, version, restored };
+  return JSON.stringify({ format: FORMAT, ...content });
 }
 
 /** Reads a text of the store; undefined if this version cannot have written it. */
@@ -83,12 +108,20 @@ export function parseRecord(text: string): ShardState | undefined {
   } catch {
     return undefined;
   }
-  const { format, epoch, leader, inSync, failoverMs } = content;
+  const { format, epoch, leader, inSync, failoverMs, version, restored } =
+    content;
   const isSound = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
     (leader === undefined || hasTexts(leader, "node", "run")) &&
+    (version === undefined || isCount(version)) &&
+    (restored === undefined || typeof restored === "string") &&
     Array.isArray(inSync) && inSync.length > 0 &&
     inSync.every((one) => hasTexts(one, "node", "copy"));
-  return isSound ? { epoch, leader, inSync, failoverMs } : undefined;
+  if (!isSound) return undefined;
+  return {
+    ...{ epoch, leader, inSync, failoverMs },
+    ...version !== undefined && { version },
+    ...restored !== undefined && { restored },
+  };
 }
 
 function isCount(value: unknown): value is number {

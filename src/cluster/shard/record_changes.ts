@@ -3,6 +3,7 @@
  * in-sync set, who leaves it, who leads next.
  */
 
+import type { RemovalReason } from "./events.ts";
 import type { AcknowledgedCopy, Leadership } from "./leadership.ts";
 import {
   isListed,
@@ -100,16 +101,18 @@ export class RecordChanges {
     this.#lookedMs = this.#state.nowMs;
     this.#checkHandover();
     if (this.#store.request !== undefined) return undefined; // R13a
-    const { epoch, leader, inSync, failoverMs } = this.#leadership.record;
+    const { epoch, leader, inSync, failoverMs, restored } =
+      this.#leadership.record;
     const heir = this.#heir(inSync);
     if (heir !== undefined) {
       return { epoch: epoch + 1, leader: heir, inSync, failoverMs }; // R21
     }
     const set = this.#joined(inSync) ?? this.#reduced(inSync);
     const { settings } = this.#state;
-    if (set === undefined && settings.failoverMs === failoverMs) {
-      return undefined;
-    }
+    // Any change takes the mark off a record that was put back.
+    const isAsWanted = set === undefined && restored === undefined &&
+      settings.failoverMs === failoverMs;
+    if (isAsWanted) return undefined;
     return {
       epoch,
       leader,
@@ -135,6 +138,7 @@ export class RecordChanges {
     const { held: { offset, committedOffset }, nowMs } = this.#state;
     // All answers have left when everything is committed and promised.
     const isReady = committedOffset === offset &&
+      !this.#state.hasRunningCommand && // R23
       nowMs < this.#leadership.promisedMs;
     if (!isReady) return undefined;
     const { target } = this.#handover;
@@ -146,18 +150,21 @@ export class RecordChanges {
   // ------------------------------------------------------------------ the set
 
   /** Half of T, so that members are removed before others stand (R14b). */
-  #isSilent({ node, copy }: ListedCopy): boolean {
+  #silenceOf({ node, copy }: ListedCopy): RemovalReason | undefined {
     const { failoverMs } = this.#store;
     const one = this.#leadership.acknowledged.get(copy);
     const sentMs = one?.sentMs ?? -Infinity;
-    if (sentMs < (this.#doubtedMs.get(node) ?? -Infinity)) return true;
+    if (sentMs < (this.#doubtedMs.get(node) ?? -Infinity)) {
+      return "disconnected";
+    }
     const sinceMs = Math.max(sentMs, this.#listensSinceMs);
     const movedMs = Math.max(
       one?.progressMs ?? -Infinity,
       this.#listensSinceMs,
     );
-    return this.#state.isPast(sinceMs + failoverMs / 2) || // R14b
-      this.#state.isPast(movedMs + failoverMs * STANDSTILL);
+    if (this.#state.isPast(sinceMs + failoverMs / 2)) return "silent"; // R14b
+    const isStuck = this.#state.isPast(movedMs + failoverMs * STANDSTILL);
+    return isStuck ? "stuck" : undefined;
   }
 
   #joined(inSync: readonly ListedCopy[]): readonly ListedCopy[] | undefined {
@@ -185,7 +192,7 @@ export class RecordChanges {
     const { settings: { others } } = this.#state;
     const canJoin = (one: AcknowledgedCopy) =>
       !isListed(inSync, one.copy) && others.includes(one.node) &&
-      !this.#isSilent(one);
+      this.#silenceOf(one) === undefined;
     const present = joining && acknowledged.get(joining);
     if (
       present && canJoin(present) &&
@@ -200,10 +207,19 @@ export class RecordChanges {
   #reduced(inSync: readonly ListedCopy[]): readonly ListedCopy[] | undefined {
     const { settings, held } = this.#state;
     if (inSync.length <= settings.minInSync) return undefined; // R14a
-    const superfluous = inSync.find((one) =>
-      one.copy !== held.copy &&
-      (this.#isSilent(one) || !settings.others.includes(one.node))
-    );
-    return superfluous && withoutCopy(inSync, superfluous.copy);
+    for (const one of inSync) {
+      const { node, copy } = one;
+      if (copy === held.copy) continue;
+      const reason = settings.others.includes(node)
+        ? this.#silenceOf(one)
+        : "left";
+      if (reason === undefined) continue;
+      this.#state.act({
+        kind: "note",
+        note: { kind: "removes", node, reason },
+      });
+      return withoutCopy(inSync, copy);
+    }
+    return undefined;
   }
 }

@@ -5,10 +5,16 @@
 
 import { Candidacy } from "./candidacy.ts";
 import { Canvass } from "./canvass.ts";
-import type { FailoverMode, ShardNote } from "./events.ts";
+import type {
+  FailoverMode,
+  GiveUpReason,
+  Obstacle,
+  ShardNote,
+} from "./events.ts";
 import { Following } from "./following.ts";
 import type { Here, LeaderName, Offer } from "./messages.ts";
 import { isListed, type ListedCopy, type ShardRecord } from "./record.ts";
+import type { RecordCheck } from "./record_check.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -23,6 +29,12 @@ interface Wish {
   askedMs: number;
 }
 
+/**
+ * An operator's takeover of a record in doubt skips so many epochs, so that it is newer
+ * than whatever absent nodes know (R26).
+ */
+const EPOCHS_SKIPPED = 1_000_000;
+
 /** See the top of the file. */
 export class ReplicaRole {
   readonly following: Following;
@@ -30,6 +42,7 @@ export class ReplicaRole {
   readonly candidacy: Candidacy;
   readonly #state: MemberState;
   readonly #store: StoreDialogue;
+  readonly #check: RecordCheck;
   #wish: Wish | undefined = undefined;
 
   /**
@@ -39,11 +52,13 @@ export class ReplicaRole {
   constructor(
     state: MemberState,
     store: StoreDialogue,
+    check: RecordCheck,
     newCopy: () => string,
     here: () => Here,
   ) {
     this.#state = state;
     this.#store = store;
+    this.#check = check;
     const following = new Following(state, store, newCopy);
     const canvass = new Canvass(state, store);
     this.following = following;
@@ -65,7 +80,11 @@ export class ReplicaRole {
     const { record } = this.#store;
     const mode = this.#pressWish();
     const leader = this.#latestLeader(record);
-    if (leader !== undefined && mode === undefined) following.pursue(leader);
+    if (
+      leader !== undefined && mode === undefined && !this.#mayHaveWon(leader)
+    ) {
+      following.pursue(leader);
+    }
     // Heartbeats may still be on their way from a leader that has ended.
     const isOver = record !== undefined && this.candidacy.hasEnded(record) &&
       record.epoch === following.leader?.epoch;
@@ -80,9 +99,30 @@ export class ReplicaRole {
       this.#note({ kind: "leader-lost", silentMs });
     }
     canvass.ask();
-    if (record === undefined || this.#store.request !== undefined) return;
-    if (record.epoch < this.#state.held.acceptedEpoch) return;
-    this.#considerLeading(record, mode);
+    if (record === undefined) return;
+    if (this.#check.isInDoubt) { // R26, R27
+      if (mode === "takeover") this.#overrule(record);
+    } else if (this.#store.request === undefined) {
+      this.#considerLeading(record, mode);
+    }
+  }
+
+  /** Whether an election that this node asked for may have replaced a leader (R27c). */
+  #mayHaveWon({ epoch }: LeaderName): boolean {
+    const { hasAsked, known } = this.#store;
+    return hasAsked && epoch <= known!.epoch && this.#check.isInDoubt;
+  }
+
+  /** Why it does not stand while no leader is heard, if that is going to last. */
+  get obstacle(): Obstacle | undefined {
+    if (this.canvass.sinceMs === undefined) return undefined;
+    const { record, failoverMs } = this.#store;
+    if (record === undefined || this.#store.isSilent(failoverMs)) {
+      return { kind: "store" };
+    }
+    if (!this.#check.isInDoubt) return this.candidacy.obstacle(record);
+    const { best } = this.candidacy;
+    return { kind: "unconfirmed", nodes: this.#check.missing, best };
   }
 
   #note(note: ShardNote): void {
@@ -118,13 +158,29 @@ export class ReplicaRole {
     this.#giveUpWish("copies-in-sync");
   }
 
-  #stand(record: ShardRecord, inSync: readonly ListedCopy[]): void {
+  /** The operator has decided not to wait for the nodes that may know a newer record. */
+  #overrule(record: ShardRecord): void {
+    const { settings: { node }, held: { copy } } = this.#state;
+    const { candidacy } = this;
+    if (!candidacy.isReadyToOverrule(record)) return;
+    if (candidacy.best !== undefined) return this.#giveUpWish("newer-copy");
+    const epoch = this.#check.highestEpoch + EPOCHS_SKIPPED;
+    this.#wish = undefined;
+    this.#check.confirm();
+    this.#store.settle();
+    this.#stand(record, [{ node, copy }], epoch);
+  }
+
+  #stand(
+    record: ShardRecord,
+    inSync: readonly ListedCopy[],
+    epoch = record.epoch + 1,
+  ): void {
     const { settings: { node }, held, run } = this.#state;
     const { failoverMs } = record;
-    const epoch = record.epoch + 1;
     this.following.stop();
     // From now on it follows only leaders of this epoch or later ones (R17).
-    held.acceptedEpoch = record.epoch;
+    held.acceptedEpoch = Math.max(held.acceptedEpoch, record.epoch);
     this.#state.save(); // R3
     this.candidacy.end();
     this.#note({ kind: "stands", epoch });
@@ -136,27 +192,35 @@ export class ReplicaRole {
 
   /** The latest epoch that is known. */
   get #epoch(): number {
-    return this.#store.record?.epoch ?? 0;
+    return this.#store.known?.epoch ?? 0;
   }
 
   /** The leader would like this replica to lead, or any. */
   takeOffer({ epoch, timeoutMs, isLeaving }: Offer): void {
-    const isWilling = isLeaving || this.#state.settings.priority !== 0;
+    const { priority, hasDiskError } = this.#state.settings;
+    const isWilling = isLeaving || (priority !== 0 && !hasDiskError);
     // Another replica may have been faster.
     const isLate = epoch < this.#epoch;
     if (isWilling && !isLate && this.#wish === undefined) {
-      this.wishFor("hand-over", timeoutMs, epoch);
+      this.#begin("hand-over", timeoutMs, epoch);
     }
   }
 
+  /** An operator would like this replica to lead. */
+  wishFor(mode: FailoverMode, timeoutMs: number): void {
+    if (mode === "hand-over" && this.#state.settings.hasDiskError) {
+      this.#giveUpWish("disk-error");
+    } else this.#begin(mode, timeoutMs, this.#epoch);
+  }
+
   /** @param epoch that of the leader whose place it is to take */
-  wishFor(mode: FailoverMode, timeoutMs: number, epoch = this.#epoch): void {
+  #begin(mode: FailoverMode, timeoutMs: number, epoch: number): void {
     const { nowMs } = this.#state;
     const untilMs = nowMs + timeoutMs;
     this.#wish = { mode, epoch, sinceMs: nowMs, untilMs, askedMs: -Infinity };
   }
 
-  #giveUpWish(reason: "timeout" | "another-leads" | "copies-in-sync"): void {
+  #giveUpWish(reason: GiveUpReason): void {
     this.#wish = undefined;
     this.#note({ kind: "failover-given-up", reason });
   }

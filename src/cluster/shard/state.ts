@@ -11,6 +11,8 @@ export class MemberState extends Decisions<ShardAction> {
   /** Number of this process, no other's. */
   readonly run: string;
   readonly held: HeldCopy;
+  /** A command is under way whose effects are still to come (R23). */
+  hasRunningCommand = false;
 
   constructor(
     settings: ShardSettings,

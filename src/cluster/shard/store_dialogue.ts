@@ -1,16 +1,23 @@
 /**
  * The dialogue with the store: what the record is, and the change that this member has
- * asked for. No answer is not a refusal (R13a): a request stands until the record's
- * revision has moved, and is repeated unchanged.
+ * asked for. No answer is not a refusal (R13a): a request stands until there is a newer
+ * record, and is repeated unchanged. A store that has an older record than this member
+ * is given the newer one back (R25).
  */
 
 import { strict as assert } from "node:assert";
-import type { ShardRecord, ShardState } from "./record.ts";
+import {
+  compareRecords,
+  isListed,
+  type RecordMemory,
+  recordText,
+  type ShardRecord,
+  type ShardState,
+} from "./record.ts";
 import type { MemberState } from "./state.ts";
 
 /** A change that may be made at any time, or has been. */
 export interface RecordRequest {
-  readonly revision: number;
   readonly next: ShardState;
 }
 
@@ -25,12 +32,36 @@ export class StoreDialogue {
   #heardMs = -Infinity;
   /** Since when something has been asked without any answer. */
   #unansweredMs: number | undefined = undefined;
+  #known: ShardState | undefined;
+  #hasAsked: boolean;
+  #currentMs = -Infinity;
+  /** The store has an older record than the known one, or none, or may have. */
+  #mayBeBehind = false;
+  #restoreCount = 0;
 
-  constructor(state: MemberState) {
+  /** @param memory what an earlier process of the node knew */
+  constructor(state: MemberState, memory: RecordMemory | undefined) {
     this.#state = state;
+    this.#known = memory?.record;
+    this.#hasAsked = memory?.hasAsked ?? false;
   }
 
-  /** The latest that is known. */
+  /** The newest record, also if only an earlier process has read it. */
+  get known(): ShardState | undefined {
+    return this.#known;
+  }
+
+  /** See {@linkcode RecordMemory.hasAsked}. */
+  get hasAsked(): boolean {
+    return this.#hasAsked;
+  }
+
+  /** When the store last had the newest record that is known. */
+  get currentMs(): number {
+    return this.#currentMs;
+  }
+
+  /** The newest that this process has read. */
   get record(): ShardRecord | undefined {
     return this.#record;
   }
@@ -64,15 +95,29 @@ export class StoreDialogue {
   ask(next: ShardState): void {
     assert(this.#request === undefined, "two requests at a time"); // R13a
     assert(this.#record !== undefined, "a change of an unknown record");
-    const { revision } = this.#record;
-    this.#request = { revision, next };
+    const record = this.#record;
+    const isElection = next.epoch !== record.epoch;
+    const version = (record.version ?? 0) + 1;
+    this.#request = { next: isElection ? next : { ...next, version } };
+    const involvesOthers = next.inSync.some(({ node, copy }) =>
+      node !== this.#state.settings.node &&
+      (isElection || !isListed(record.inSync, copy))
+    );
+    if (involvesOthers && !this.#hasAsked) this.#remember(record, true); // R27b
     this.#swap(this.#request);
   }
 
-  #swap({ revision, next }: RecordRequest): void {
+  #remember(record: ShardState, hasAsked: boolean): void {
+    this.#known = record;
+    this.#hasAsked = hasAsked;
+    this.#state.act({ kind: "remember", memory: { record, hasAsked } });
+  }
+
+  #swap({ next }: RecordRequest): void {
+    const base = this.#record!;
     this.#repeatMs = undefined;
     this.#unansweredMs ??= this.#state.nowMs;
-    this.#state.act({ kind: "swap", revision, next });
+    this.#state.act({ kind: "swap", revision: base.revision, base, next });
   }
 
   /** Reads the record, unless that was done just now. */
@@ -92,14 +137,60 @@ export class StoreDialogue {
   /** Returns whether it is news. */
   learn(record: ShardRecord): boolean {
     this.#noteHeard();
-    if (record.revision <= (this.#record?.revision ?? -1)) return false;
+    const age = this.#ageOf(record);
+    if (age === "older") {
+      this.restore(record); // R25
+      return false;
+    }
+    this.#mayBeBehind = false;
+    this.#currentMs = this.#state.nowMs;
+    if (age === "known") return false;
     this.#record = record;
-    // Whatever was asked for has been done, or never will be.
-    if (record.revision > (this.#request?.revision ?? Infinity)) this.settle();
+    // Whatever was asked for has been done, or never will be. A record that was put
+    // back does not say so: the store may have done it, and lost that (R28).
+    if (age === "newer") this.settle();
+    else this.#repeatMs = this.#state.nowMs;
+    this.#remember(record, age !== "newer" && this.#hasAsked);
     return true;
   }
 
-  /** The request's outcome is known: the record's revision has moved. */
+  /** A record beside the known one. `same`: the same, found in another place. */
+  #ageOf(seen: ShardRecord): "older" | "known" | "same" | "newer" {
+    const known = this.#known;
+    const order = known === undefined ? 1 : compareRecords(seen, known);
+    if (known === undefined || order !== 0) {
+      return order > 0 ? "newer" : "older";
+    }
+    const isSame = isSameState(seen, known);
+    const revision = this.#record?.revision;
+    if (isSame && seen.restored === known.restored) {
+      if (seen.revision === revision) return "known";
+      if (revision === undefined) return "same";
+    }
+    if (seen.restored !== undefined) {
+      // Where changes are not counted, the leader's node knows the last one.
+      const knowsBetter = !isSame &&
+        known.leader?.node === this.#state.settings.node;
+      return knowsBetter ? "older" : "same";
+    }
+    if (isSame && known.restored !== undefined) return "older";
+    return seen.revision > (revision ?? 0) ? "newer" : "older";
+  }
+
+  /**
+   * Puts the known record in the place of an older one, or of none. If that was only
+   * heard of late, the store refuses.
+   */
+  restore(base: ShardRecord | undefined): void {
+    this.#noteHeard();
+    if (this.#known === undefined) return;
+    this.#mayBeBehind = true;
+    const restored = `${this.#state.run}/${++this.#restoreCount}`;
+    const next = { ...this.#known, restored };
+    this.#state.act({ kind: "restore", base, next });
+  }
+
+  /** The request's outcome is known: there is a newer record. */
   settle(): void {
     this.#request = undefined;
   }
@@ -113,16 +204,33 @@ export class StoreDialogue {
     if (outcome === "refused") this.#readNow();
   }
 
+  /** Reads until the store has shown that it still has the known record. */
+  verify(): void {
+    this.#mayBeBehind = true;
+    this.#readNow();
+  }
+
   #readNow(): void {
     this.#readMs = -Infinity;
     this.read();
   }
 
-  /** Repeats the request if it is time. */
-  check(): void {
+  /**
+   * Repeats the request if it is time.
+   *
+   * @param isInDoubt the record may not be acted on
+   */
+  check(isInDoubt: boolean): void {
+    if (this.#mayBeBehind) this.read();
+    if (isInDoubt) return;
     if (this.#request === undefined || this.#repeatMs === undefined) return;
     if (!this.#state.isPast(this.#repeatMs)) return;
     this.#swap(this.#request);
     this.#readNow();
   }
+}
+
+function isSameState(one: ShardState, other: ShardState): boolean {
+  return recordText({ ...one, restored: undefined }) ===
+    recordText({ ...other, restored: undefined });
 }

@@ -60,7 +60,8 @@ import { VoluntaryMoves } from "./voluntary_moves.ts";
 export type ClusterNodeParts = OwnParts & MovingParts;
 
 interface OwnParts extends UnfinishedParts {
-  readonly refusals: RoutingParts["refusals"];
+  readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
+  readonly scripting: NodeShardParts["scripting"];
   readonly access: ForwardingParts["access"] & StandInParts["access"];
   readonly clients: StandInParts["clients"];
   readonly dispatcher:
@@ -506,6 +507,10 @@ export class ClusterNode implements ClusterControl {
 
   get hasTakenOver(): boolean {
     return this.#shard.hasTakenOver;
+  }
+
+  get awaitsTakeover(): boolean {
+    return this.#shard.awaitsTakeover;
   }
 
   failOver(mode: "force" | "takeover" | undefined): void {

@@ -4,7 +4,25 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { ShardNote } from "../../cluster/shard/events.ts";
+import type {
+  GiveUpReason,
+  Obstacle,
+  RemovalReason,
+  ShardNote,
+} from "../../cluster/shard/events.ts";
+
+const REMOVALS: Readonly<Record<RemovalReason, string>> = {
+  disconnected: "its connection was lost",
+  silent: "no acknowledgement for half of cluster-failover-timeout",
+  stuck: "it answers, but does not advance in the replication stream",
+  left: "it has left the shard",
+};
+
+const ADVICE: Readonly<Partial<Record<GiveUpReason, string>>> = {
+  "copies-in-sync": " (a node that is in sync answers; send the command there)",
+  "newer-copy": " (a node with newer data answers; send the command there)",
+  "disk-error": " (this node cannot write to its disk)",
+};
 
 /** See the top of the file. */
 export class FailoverStory {
@@ -48,7 +66,34 @@ export class FailoverStory {
           }`,
         );
       case "failover-given-up":
-        return this.#log.notice(`The failover is given up: ${note.reason}`);
+        return this.#log.notice(
+          `The failover is given up: ${note.reason}${
+            ADVICE[note.reason] ?? ""
+          }`,
+        );
+      case "removes":
+        return this.#log.warning(
+          `Removing node ${note.node} from the in-sync set: ${
+            REMOVALS[note.reason]
+          }`,
+        );
+      case "in-sync": {
+        const changes = [
+          ...note.left.map((node) => `node ${node} left`),
+          ...note.joined.map((node) => `node ${node} joined`),
+        ];
+        return this.#log.notice(
+          `In-sync set changed: ${
+            changes.join(", ")
+          }; nodes in sync: ${note.count}`,
+        );
+      }
+      case "outage":
+        return this.#log.warning(
+          `The shard is down as seen from this node: ${
+            obstacleText(note.obstacle)
+          }`,
+        );
     }
   }
 
@@ -91,4 +136,28 @@ export class FailoverStory {
       } ms after the last sign of the former one`;
     this.#log.notice(`${text}${time}`);
   }
+}
+
+/** The reason, and what the operator can do about it. */
+function obstacleText(obstacle: Obstacle): string {
+  const force =
+    "To make it the master anyway, run CLUSTER FAILOVER FORCE on this node";
+  switch (obstacle.kind) {
+    case "store":
+      return "the cluster's store does not answer, or has no record of the shard. Elections and changes of the in-sync set wait for it";
+    case "too-few":
+      return `only ${obstacle.count} of the ${obstacle.needed} nodes that cluster-min-in-sync requires answer. Start another, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on those that run`;
+    case "priority":
+      return `this node does not stand for election (cluster-replica-no-failover, or replica-priority 0). ${force}`;
+    case "disk-error":
+      return `this node does not stand for election, since it cannot write to its disk. ${force}`;
+  }
+  const nodes = obstacle.nodes.join(", ") || "another node";
+  const reason = obstacle.kind === "unconfirmed"
+    ? `the store's record may be out of date, and no answer confirms it from ${nodes}`
+    : `this node is not in sync, and no answer comes from those that are: ${nodes}`;
+  const place = obstacle.best === undefined
+    ? "this node"
+    : `node ${obstacle.best}`;
+  return `${reason}. Start them. If they are gone for good, run CLUSTER FAILOVER TAKEOVER on ${place}; writes that only they have are lost then`;
 }

@@ -12,6 +12,8 @@ import type { ShardMessage } from "../../cluster/shard/messages.ts";
 import {
   foundingState,
   parseRecord,
+  type RecordMemory,
+  recordText,
   type ShardState,
 } from "../../cluster/shard/record.ts";
 import type { Entry, Store } from "../../cluster/store/store.ts";
@@ -40,11 +42,11 @@ export interface NodeShardParts extends ServiceHoldParts {
   readonly keyspace: { readonly databases: number; size(db: number): number };
   readonly replication: {
     readonly stream: { readonly id: string };
-    readonly directed: ShardReplication & {
-      restart(offset: number): void;
-      empty(): Promise<void>;
-    };
+    readonly directed: ShardReplication & { empty(): Promise<void> };
   };
+  readonly scripting: { depose(): void };
+  /** Why the disk takes no writes, if so. */
+  readonly refusals: { readonly diskText: string | undefined };
   readonly store: Store;
   /** Tells if a process has ended; undefined where nobody can know for certain. */
   readonly processes: { hasEnded(run: string): boolean } | undefined;
@@ -71,6 +73,9 @@ const SETTLE_MS_MAX = 10_000;
 /** CLUSTER FAILOVER is given up after that, as in Redis. */
 const FAILOVER_MS_MAX = 5000;
 
+/** Pause between two looks at whether the disk takes writes. */
+const DISK_CHECK_MS = 250;
+
 /** Pauses between attempts to prove that a process has ended. */
 const PROOF_MS = [2, 5, 10, 20, 50, 100, 200];
 
@@ -92,7 +97,9 @@ export class NodeShard {
   readonly #hold: ServiceHold;
   #place: Place | undefined = undefined;
   #saved: SavedCopy | undefined = undefined;
-  #record: string | undefined = undefined;
+  #memory: RecordMemory | undefined = undefined;
+  #hasDiskError = false;
+  #diskTimer: ReturnType<typeof setInterval> | undefined = undefined;
   #executes: Executable | undefined = undefined;
   #placeCount = 0;
   #hasStarted = false;
@@ -118,11 +125,25 @@ export class NodeShard {
   /** To be called when the server has loaded its data. */
   start(): void {
     this.#hasStarted = true;
-    const found = this.#foundAtStart();
-    const record = this.#record;
-    this.#enter(found);
-    // For a store that has lost it, or is another one than before.
-    this.#record = record;
+    const read = this.#file.read();
+    const isOurs = read?.shard === this.#parts.view().myShard.id;
+    const notes = isOurs ? read : undefined;
+    const record = parseRecord(notes?.record ?? "");
+    const hasAsked = notes?.hasAsked === true;
+    this.#enter(this.#foundAtStart(notes), record && { record, hasAsked });
+    this.#diskTimer = setInterval(() => this.#checkDisk(), DISK_CHECK_MS);
+  }
+
+  #checkDisk(): void {
+    const { log, refusals } = this.#parts;
+    const hasDiskError = refusals.diskText !== undefined;
+    if (hasDiskError === this.#hasDiskError) return;
+    this.#hasDiskError = hasDiskError;
+    this.#tellSettings();
+    if (!hasDiskError || !this.#place?.others.size) return;
+    log.cluster.warning(
+      "This node cannot write to its disk. Until it can, it leaves the master's role to any other node in sync",
+    );
   }
 
   /** To be called when the node's view of the cluster is another one, or an option. */
@@ -183,7 +204,7 @@ export class NodeShard {
   /** Finds out whether the leader's process has ended, if it is this node's. */
   #proveEnd(node: string, attempt: number): void {
     const { processes } = this.#parts;
-    const leader = this.#record && parseRecord(this.#record)?.leader;
+    const leader = this.#memory?.record.leader;
     if (!leader || leader.node !== node || processes === undefined) return;
     const { run } = leader;
     if (processes.hasEnded(processOf(run))) {
@@ -207,6 +228,13 @@ export class NodeShard {
       clock.monotonicMs() - sinceMs < values.clusterNodeTimeout;
   }
 
+  /** Whether the shard may be waiting for an operator's takeover on this node. */
+  get awaitsTakeover(): boolean {
+    const place = this.#place;
+    return place !== undefined && place.others.size > 0 &&
+      (this.leadingEpoch === undefined || place.runner.isInDoubt);
+  }
+
   /** How much of its log every copy in sync has, while it leads: bytes. */
   get committedOffset(): number {
     return this.#place?.runner.committedOffset ?? 0;
@@ -228,6 +256,7 @@ export class NodeShard {
 
   close(): void {
     this.#isClosed = true;
+    clearInterval(this.#diskTimer);
     this.#hold.close();
     this.#place?.runner.close();
     if (this.#place === undefined) return;
@@ -237,14 +266,12 @@ export class NodeShard {
 
   // -------------------------------------------------------------------- places
 
-  /** Becomes a member of a shard; by default, of that which the cluster's document names. */
-  #enter(
-    found: FoundCopy | undefined,
-    shard = this.#parts.view().myShard.id,
-  ): void {
+  /** Becomes a member of the shard that the cluster's document names. */
+  #enter(found: FoundCopy | undefined, memory?: RecordMemory): void {
     const parts = this.#parts;
+    const shard = parts.view().myShard.id;
     const others = this.#othersIn(shard);
-    this.#record = undefined;
+    this.#memory = memory;
     this.#saved = found?.saved;
     const runner: ShardRunner = new ShardRunner({
       ...parts,
@@ -252,10 +279,15 @@ export class NodeShard {
       onFailover: (milliseconds) =>
         parts.trace.tracer?.noteWork("failover", milliseconds, undefined),
       shard,
-      settings: this.#settings([...others.keys()], false),
+      settings: this.#settings({ shard, others, isLeaving: false }),
       run: `${parts.run}/${++this.#placeCount}`,
       newId: () => randomId(parts.random),
       found,
+      memory,
+      remember: (memory) => {
+        this.#memory = memory;
+        this.#write();
+      },
       replication: parts.replication.directed,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
       awaitsReplicas: () =>
@@ -271,9 +303,9 @@ export class NodeShard {
         this.#settle();
       },
       onCommitted: parts.onCommitted,
-      onRecord: (entry) => this.#noteRecord(entry),
+      onDeposedCommand: () => parts.scripting.depose(),
       newRecord: () => this.#newRecord(),
-      onStoreLost: () => this.#beginAnew(runner),
+      onStoreLost: () => this.#noteRecordGone(runner),
       onLeft: () => this.#leave(),
     });
     const addresses = others;
@@ -311,8 +343,8 @@ export class NodeShard {
     this.#isEmptying = false;
   }
 
-  /** The store has forgotten what this node knows of the shard. */
-  #beginAnew(runner: ShardRunner): void {
+  /** Unless the shard has been dissolved, the runner puts the record back. */
+  #noteRecordGone(runner: ShardRunner): void {
     if (this.#isClosed) return;
     this.#parts.catchUp();
     const place = this.#place;
@@ -321,17 +353,7 @@ export class NodeShard {
     if (place.isLeaving && !shards.some(({ id }) => id === place.shard)) {
       // All have left it, and the last one has removed the record.
       this.#goOnAlone(place);
-      return;
     }
-    this.#parts.log.cluster.warning(
-      "The cluster's store has lost the record of this node's shard",
-    );
-    this.#end(runner);
-    const record = this.#record;
-    // Its copy is of no use in another shard, even if it is to go there.
-    this.#enter(this.#ownCopy(), place.shard);
-    this.#record = record;
-    if (place.isLeaving) this.follow();
   }
 
   #removeRecord(shard: string): void {
@@ -342,8 +364,6 @@ export class NodeShard {
   }
 
   #newRecord(): ShardState | undefined {
-    const remembered = this.#record && parseRecord(this.#record);
-    if (remembered) return remembered;
     const place = this.#place!;
     if (place.others.size > 0) return undefined;
     const { config: { values }, view } = this.#parts;
@@ -351,33 +371,17 @@ export class NodeShard {
     return foundingState(copy, values.clusterFailoverTimeout);
   }
 
-  #noteRecord(entry: Entry): void {
-    if (entry.value !== this.#record) {
-      this.#record = entry.value;
-      this.#write();
-    }
-    this.#parts.onRecord(entry);
-  }
-
   // ---------------------------------------------------------------------- copies
 
-  /** Data in memory, as a copy that this process goes on with. */
-  #ownCopy(): FoundCopy | undefined {
-    const { offset } = this.#parts.replication.directed;
-    const saved = this.#saved;
-    return saved && { saved, offset, isWhole: true };
-  }
-
   /** Data that the server has loaded. */
-  #foundAtStart(): FoundCopy | undefined {
-    const { replication, view } = this.#parts;
-    const notes = this.#file.read();
-    const isOurs = notes?.shard === view().myShard.id;
-    if (isOurs) this.#record = notes.record;
+  #foundAtStart(notes: ShardNotes | undefined): FoundCopy | undefined {
+    const { replication } = this.#parts;
     const { directed: { offset }, stream } = replication;
     // No data are no others' either.
     const isEmpty = offset === 0 && !this.#hasKeys();
-    if (!isOurs || !(isEmpty || isPartOf(notes, stream.id, offset))) {
+    if (
+      notes === undefined || !(isEmpty || isPartOf(notes, stream.id, offset))
+    ) {
       return this.#foreignCopy();
     }
     const { endOffset, saved } = notes;
@@ -406,7 +410,9 @@ export class NodeShard {
     const saved = this.#saved;
     const shard = this.#place?.shard;
     if (saved === undefined || shard === undefined) return;
-    this.#file.write({ shard, saved, record: this.#record, endOffset });
+    const record = this.#memory && recordText(this.#memory.record);
+    const hasAsked = this.#memory?.hasAsked;
+    this.#file.write({ shard, saved, record, hasAsked, endOffset });
   }
 
   // -------------------------------------------------------------------- settings
@@ -423,12 +429,16 @@ export class NodeShard {
     }));
   }
 
-  #settings(others: readonly string[], isLeaving: boolean): ShardSettings {
+  #settings(
+    { shard, others, isLeaving }: Pick<Place, "shard" | "others" | "isLeaving">,
+  ): ShardSettings {
     const { config: { values }, view } = this.#parts;
     return {
       node: view().me,
-      others,
+      shard,
+      others: [...others.keys()],
       isLeaving,
+      hasDiskError: this.#hasDiskError,
       failoverMs: values.clusterFailoverTimeout,
       minInSync: values.clusterMinInSync,
       priority: values.clusterReplicaNoFailover ? 0 : values.replicaPriority,
@@ -442,7 +452,7 @@ export class NodeShard {
   #tellSettings(): void {
     const place = this.#place;
     if (place === undefined) return;
-    const settings = this.#settings([...place.others.keys()], place.isLeaving);
+    const settings = this.#settings(place);
     place.runner.tell({ kind: "settings", settings });
   }
 

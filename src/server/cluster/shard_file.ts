@@ -3,7 +3,7 @@
  * beside `cluster-config-file`. The data themselves are in the server's own files.
  *
  *     {"format":1,"shard":"<id>","copy":"<id>","acceptedEpoch":3,
- *      "epochs":[{"epoch":3,"offset":120}],"record":"…","endOffset":4000}
+ *      "epochs":[{"epoch":3,"offset":120}],"record":"…","hasAsked":true,"endOffset":4000}
  *
  * `endOffset` is there after an orderly end: data that reach it are all that the copy
  * ever had.
@@ -19,6 +19,8 @@ export interface ShardNotes {
   readonly saved: SavedCopy;
   /** The shard's record as it was known last, for a store that has lost it. */
   readonly record: string | undefined;
+  /** The node has asked for a change of that record, and does not know the outcome. */
+  readonly hasAsked?: boolean;
   readonly endOffset: number | undefined;
 }
 
@@ -53,8 +55,15 @@ export class ShardFile {
   }
 
   /** Replaces the file; what it says is on disk then. */
-  write({ shard, saved, record, endOffset }: ShardNotes): void {
-    const content = { format: FORMAT, shard, ...saved, record, endOffset };
+  write({ shard, saved, record, hasAsked, endOffset }: ShardNotes): void {
+    const content = {
+      format: FORMAT,
+      shard,
+      ...saved,
+      record,
+      hasAsked,
+      endOffset,
+    };
     const temporary = `${this.#path}.new`;
     try {
       const file = this.#files.open(temporary, { mode: "truncate" });
@@ -100,6 +109,7 @@ function parse(text: string): ShardNotes | undefined {
     shard,
     saved: { copy, acceptedEpoch, epochs },
     record: typeof record === "string" ? record : undefined,
+    hasAsked: content.hasAsked === true,
     endOffset: isCount(endOffset) ? endOffset : undefined,
   };
 }

@@ -20,10 +20,17 @@ import { ShardMember } from "../../cluster/shard/member.ts";
 import type { ShardMessage } from "../../cluster/shard/messages.ts";
 import {
   parseRecord,
+  type RecordMemory,
   recordText,
+  type ShardRecord,
   type ShardState,
 } from "../../cluster/shard/record.ts";
-import type { Entry, Store, Watch } from "../../cluster/store/store.ts";
+import type {
+  Entry,
+  Outcome,
+  Store,
+  Watch,
+} from "../../cluster/store/store.ts";
 import { shardKey } from "../../cluster/topology/store_keys.ts";
 import { FailoverStory } from "./failover_story.ts";
 import type { Direction, MasterAddress } from "../../replication/mod.ts";
@@ -41,6 +48,9 @@ export interface ShardRunnerParts {
   newId(): string;
   /** Data that the process starts with, which the replication has loaded. */
   readonly found: FoundCopy | undefined;
+  /** What an earlier process knew of the record, and how to keep that for the next. */
+  readonly memory?: RecordMemory;
+  remember?(memory: RecordMemory): void;
   readonly replication: ShardReplication;
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
@@ -51,6 +61,8 @@ export interface ShardRunnerParts {
   save(copy: SavedCopy): void;
   /** Commands of clients may be executed so far; undefined: this server does not lead. */
   onService(executes: Executable | undefined): void;
+  /** It has stepped down while a command was under way (R23). */
+  onDeposedCommand?(): void;
   /** More of the log is committed. */
   onCommitted?(): void;
   /** This node serves in the place of a master whose last sign is so long ago. */
@@ -59,7 +71,7 @@ export interface ShardRunnerParts {
   onRecord(entry: Entry): void;
   /** The record to begin with if the store has none; undefined: others have to know. */
   newRecord(): ShardState | undefined;
-  /** The store has an older record than this node, or none at all: it has lost something. */
+  /** The record is gone: the store has lost it, or the shard's last node has removed it. */
   onStoreLost(): void;
   /** The node is no longer in the shard. */
   onLeft(): void;
@@ -69,12 +81,17 @@ export interface ShardRunnerParts {
 export interface ShardReplication {
   readonly offset: number;
   readonly startOffset: number;
+  /** Whether a command is under way whose effects are not in the stream yet. */
+  readonly hasRunningCommand: boolean;
+  /** Whether the data are exactly what the stream says up to its offset. */
+  readonly isIntact: boolean;
   /** Called when the stream has more. */
   set onGrown(onGrown: () => void);
   /** The stream stays from the returned offset on. */
   set keepFrom(offset: () => number);
   rest(address: MasterAddress): void;
   follow(address: MasterAddress, direction: Direction): void;
+  restart(offset: number): void;
   lead(historyId: string): void;
   release(committedOffset: number, untilMs: number): void;
 }
@@ -95,8 +112,10 @@ export class ShardRunner {
   #watch: Watch | undefined = undefined;
   /** It did not answer last. */
   #isStoreAway = false;
-  /** Of the latest record that is known. */
-  #revision = 0;
+  /** Texts of records as the store has them. */
+  readonly #texts = new WeakMap<ShardRecord, string>();
+  #knowsRecord: boolean;
+  #hasRunningCommand = false;
   #events: ShardEvent[] = [];
   #isScheduled = false;
   #hasGrown = false;
@@ -110,12 +129,13 @@ export class ShardRunner {
   committedOffset = 0;
 
   constructor(parts: ShardRunnerParts) {
-    const { replication, settings, run, found } = parts;
+    const { replication, settings, run, found, memory } = parts;
+    this.#knowsRecord = memory !== undefined;
     this.#parts = parts;
     this.#recordKey = shardKey(parts.shard);
     this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
     this.#member = new ShardMember(
-      { settings, run, newCopy: () => parts.newId(), found },
+      { settings, run, newCopy: () => parts.newId(), found, memory },
       parts.clock.monotonicMs(),
     );
     replication.rest(NOBODY);
@@ -135,6 +155,11 @@ export class ShardRunner {
   /** Epoch in which this server leads; undefined if it does not. */
   get leadingEpoch(): number | undefined {
     return this.#member.leadingEpoch;
+  }
+
+  /** Whether it waits for other nodes to confirm the record. */
+  get isInDoubt(): boolean {
+    return this.#member.isInDoubt;
   }
 
   /** When this server took the place of a master that it followed, in monotonic time. */
@@ -165,12 +190,32 @@ export class ShardRunner {
   readonly #run = (): void => {
     this.#isScheduled = false;
     while (!this.#isClosed) {
-      const event = this.#events.shift() ?? this.#growth();
+      const event = this.#ownNews() ?? this.#events.shift() ?? this.#growth();
       if (event === undefined) break;
       this.#handle(event);
     }
     this.#awaitTick();
   };
+
+  /**
+   * Whatever may change the role is decided on the log as it is, with the knowledge of
+   * a command that is going to add to it (R23). Acknowledgements change no role.
+   */
+  #ownNews(): ShardEvent | undefined {
+    const [next] = this.#events;
+    if (next === undefined) return undefined;
+    if (next.kind === "message" && next.message.kind === "ack") {
+      return undefined;
+    }
+    const { offset, hasRunningCommand: isRunning } = this.#parts.replication;
+    const isWriter = this.#executes !== undefined || this.#hasRunningCommand;
+    if (isWriter && offset > this.#member.offset) this.#hasGrown = true;
+    const growth = this.#growth();
+    if (growth !== undefined) return growth;
+    if (!isWriter || isRunning === this.#hasRunningCommand) return undefined;
+    this.#hasRunningCommand = isRunning;
+    return { kind: "command", isRunning };
+  }
 
   /** All that has been added to the log, as one event. */
   #growth(): ShardEvent | undefined {
@@ -214,7 +259,11 @@ export class ShardRunner {
       case "read":
         return this.#read();
       case "swap":
-        return this.#swap(action.revision, action.next);
+        return this.#swap(action.base, action.next);
+      case "restore":
+        return this.#restore(action.base, action.next);
+      case "remember":
+        return this.#parts.remember?.(action.memory);
       case "save":
         return save(action.saved);
       case "lead":
@@ -226,6 +275,7 @@ export class ShardRunner {
         return replication.lead(this.#historyOf(action.epoch));
       case "step-down":
         this.#parts.log.notice("This node no longer leads its shard");
+        if (this.#hasRunningCommand) this.#parts.onDeposedCommand?.();
         replication.rest(NOBODY);
         return this.#serve(undefined);
       case "serve":
@@ -265,6 +315,9 @@ export class ShardRunner {
     const { addressOf, replication } = this.#parts;
     const { leader, link, epoch } = action;
     const copy = action.kind === "take-copy" ? action : undefined;
+    const isAsTold = replication.isIntact &&
+      replication.offset === this.#member.offset;
+    if (copy === undefined && !isAsTold) return this.#disown();
     this.#isLoading = copy !== undefined;
     this.#story.noteFollowing();
     replication.follow(addressOf(leader), {
@@ -275,12 +328,23 @@ export class ShardRunner {
     });
   }
 
+  /** A partial resync would be applied to other data than the leader has compared. */
+  #disown(): void {
+    const { log, replication } = this.#parts;
+    log.warning(
+      "This node's data do not match its replication offset; requesting a full sync",
+    );
+    // Offset 0 stands for no data at all.
+    const offset = Math.max(1, replication.offset);
+    replication.restart(offset);
+    this.#events.unshift({ kind: "diverged", offset });
+  }
+
   // ---------------------------------------------------------------- the record
 
   #read(): void {
     const { store, log } = this.#parts;
     const key = this.#recordKey;
-    const known = this.#revision;
     store.read(key).then(({ revision, entries }) => {
       if (this.#isClosed) return;
       if (this.#isStoreAway) log.notice("The cluster's store answers again");
@@ -293,13 +357,13 @@ export class ShardRunner {
         },
         onForgotten: () => {
           this.#watch = undefined;
-          this.#read();
+          this.tell({ kind: "store-interrupted" });
         },
+        onInterrupted: () => this.tell({ kind: "store-interrupted" }),
       });
       const entry = entries.get(key);
-      if (entry !== undefined && entry.revision >= known) {
-        this.#learn(entry.revision, entry.value);
-      } else if (known > 0) this.#parts.onStoreLost();
+      if (entry !== undefined) this.#learn(entry.revision, entry.value);
+      else if (this.#knowsRecord) this.#learn(revision, null);
       else this.#found();
     }, (error) => {
       // The core notices that there is no answer, and asks again, many times a second.
@@ -312,20 +376,15 @@ export class ShardRunner {
   /** Writes the first record; if somebody else does, that is read at the next look. */
   #found(): void {
     const state = this.#parts.newRecord();
-    if (state === undefined) return;
-    const key = this.#recordKey;
-    const value = recordText(state);
-    this.#parts.store.commit({
-      conditions: [{ key, revision: 0 }],
-      changes: [{ key, value }],
-    }).then((outcome) => {
-      if (outcome.kind === "done") this.#learn(outcome.revision, value);
-    });
+    if (state !== undefined) this.#replace(undefined, state);
   }
 
   #learn(revision: number, value: string | null): void {
     if (this.#isClosed) return;
-    if (value === null) return this.#parts.onStoreLost();
+    if (value === null) {
+      this.#parts.onStoreLost();
+      return this.tell({ kind: "no-record" });
+    }
     const state = parseRecord(value);
     if (state === undefined) {
       this.#parts.log.warning(
@@ -333,20 +392,42 @@ export class ShardRunner {
       );
       return;
     }
-    this.#revision = Math.max(this.#revision, revision);
-    this.tell({ kind: "record", record: { ...state, revision } });
+    const record = { ...state, revision };
+    this.#knowsRecord = true;
+    this.#texts.set(record, value);
+    this.tell({ kind: "record", record });
     this.#parts.onRecord({ key: this.#recordKey, value, revision });
   }
 
-  #swap(revision: number, next: ShardState): void {
+  #swap(base: ShardRecord, next: ShardState): void {
+    this.#replace(base, next).then(({ kind }) => {
+      if (kind !== "done") this.tell({ kind: "swap", outcome: kind });
+    });
+  }
+
+  #restore(base: ShardRecord | undefined, next: ShardState): void {
+    this.#replace(base, next).then(({ kind }) => {
+      if (kind !== "done") return;
+      this.#parts.log.warning(
+        `The cluster's store has lost the record of this node's shard, or changes to it; wrote back the record of epoch ${next.epoch}`,
+      );
+    });
+  }
+
+  /** The text is compared, too: a store that was restored gives out revisions again. */
+  async #replace(
+    base: ShardRecord | undefined,
+    next: ShardState,
+  ): Promise<Outcome> {
     const key = this.#recordKey;
     const value = recordText(next);
-    this.#parts.store.commit({
-      conditions: [{ key, revision }],
-      changes: [{ key, value }],
-    }).then((outcome) => {
-      if (outcome.kind === "done") this.#learn(outcome.revision, value);
-      else this.tell({ kind: "swap", outcome: outcome.kind });
-    });
+    const conditions = base === undefined ? [{ key, revision: 0 }] : [
+      { key, revision: base.revision },
+      { key, value: this.#texts.get(base)! },
+    ];
+    const changes = [{ key, value }];
+    const outcome = await this.#parts.store.commit({ conditions, changes });
+    if (outcome.kind === "done") this.#learn(outcome.revision, value);
+    return outcome;
   }
 }

@@ -187,7 +187,7 @@ export class StrayKeys {
     while (this.#due.length > 0 && !isTimeUp()) {
       const [{ onEmpty, slot }] = this.#due;
       const view = this.#parts.view();
-      if (view.isMaster && isElsewhere(view, slot)) {
+      if (this.#parts.leads() && isElsewhere(view, slot)) {
         this.#removal ??= keys.removal(slot);
         if (this.#removal.step(isTimeUp, isLazy)) break;
       }

@@ -181,7 +181,12 @@ export class Replication implements ReplicationControl {
       committed.note(position, offset);
     };
     this.follower = new Follower(parts, ownLog, stream, this.#replicas);
-    this.directed = new DirectedReplication(stream, this.follower, committed);
+    this.directed = new DirectedReplication(
+      stream,
+      this.follower,
+      committed,
+      parts.effects,
+    );
     parts.config.onChange("min-replicas-to-acknowledge", () => {
       this.#configureGate();
       return null;

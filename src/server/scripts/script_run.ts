@@ -20,6 +20,11 @@ export const KILLED = {
     log: "A script that takes long is given up, because the server ends.",
     error: "Script killed because the server is shutting down",
   },
+  deposed: {
+    log:
+      "A script is rolled back: this node is no longer the master of its shard.",
+    error: "Script killed because this node is no longer the master",
+  },
   memory: {
     log: "A script is ended: it takes more memory than there is.",
     error: "not enough memory",

@@ -543,6 +543,13 @@ export class Scripting implements ScriptControl {
     }
   }
 
+  /** Another node leads the shard: no reply to the suspended script could be relied on. */
+  depose(): void {
+    if (this.#run === undefined) return;
+    if (this.#mayKill()) this.#run.killer ??= "deposed";
+    this.#run.client.port.close();
+  }
+
   #interrupt(isYieldable: boolean): InterruptAction {
     const run = this.#run!;
     const nowMs = this.#parts.clock.monotonicMs();

@@ -12,6 +12,7 @@ import { ShardMember } from "../../../../src/cluster/shard/member.ts";
 import type { ShardMessage } from "../../../../src/cluster/shard/messages.ts";
 import type {
   ListedCopy,
+  RecordMemory,
   ShardRecord,
 } from "../../../../src/cluster/shard/record.ts";
 
@@ -36,7 +37,11 @@ export class Probe {
   #offset: number;
   #attempts = 0;
 
-  constructor(settings: Partial<ShardSettings> = {}, found?: FoundCopy) {
+  constructor(
+    settings: Partial<ShardSettings> = {},
+    found?: FoundCopy,
+    memory?: RecordMemory,
+  ) {
     this.#offset = found?.offset ?? 0;
     let copyCount = 0;
     this.member = new ShardMember({
@@ -56,6 +61,7 @@ export class Probe {
       run: "run-a",
       newCopy: () => `copy-a${++copyCount}`,
       found,
+      memory,
     }, this.nowMs);
     this.tell({ kind: "tick" });
   }

@@ -106,3 +106,28 @@ export async function lineOf(
   const text = String(await node.call("CLUSTER", "NODES"));
   return text.split("\n").find((line) => line.startsWith(id)) ?? "";
 }
+
+export const roleOf = async (node: SimulatedServer) =>
+  (await node.call("ROLE") as string[])[0];
+
+export const untilLeads = (world: World, node: SimulatedServer) =>
+  world.until(
+    `${node.name} leads`,
+    async () => await roleOf(node) === "master",
+  );
+
+export const untilLogged = (
+  world: World,
+  node: SimulatedServer,
+  text: RegExp,
+) =>
+  world.until(
+    `${node.name} logs ${text}`,
+    () => node.log.some((line) => text.test(line)),
+  );
+
+/** Ends a node in good order. */
+export async function shutDown(world: World, node: SimulatedServer) {
+  (await node.connect()).post("SHUTDOWN");
+  await world.until(`${node.name} has ended`, () => !node.isAlive);
+}

@@ -4,28 +4,21 @@ import { strict as assert } from "node:assert";
 import {
   simulate,
   type SimulatedServer,
-  type World,
 } from "../../../_support/simulation/mod.ts";
 import {
   addReplicas,
   nodeIdOf,
+  roleOf,
   startCluster,
   startNode,
   untilAgreed,
   untilInSync,
+  untilLeads,
+  untilLogged,
 } from "./_nodes.ts";
 
 const LIBRARY =
   "#!lua name=l\nredis.register_function('f', function() return 7 end)";
-
-const roleOf = async (node: SimulatedServer) =>
-  (await node.call("ROLE") as string[])[0];
-
-const untilLeads = (world: World, node: SimulatedServer) =>
-  world.until(
-    `${node.name} leads`,
-    async () => await roleOf(node) === "master",
-  );
 
 Deno.test("a replica has its master's data, and takes its place when asked", async () => {
   await simulate(async (world) => {
@@ -289,7 +282,7 @@ Deno.test("a replica that was forgotten goes, and its shard goes on", async () =
   });
 });
 
-Deno.test("a shard that has lost its leader and its record is put together again", async () => {
+Deno.test("a shard that has lost its leader and its record is put together again on TAKEOVER", async () => {
   await simulate(async (world) => {
     const [master] = await startCluster(world, 1);
     const [one, two] = await addReplicas(world, master, 2);
@@ -297,15 +290,16 @@ Deno.test("a shard that has lost its leader and its record is put together again
     await world.run(100);
     world.store.lose();
     master.kill();
-    await world.until(
-      "a replica leads",
-      async () =>
-        [await roleOf(one), await roleOf(two)].filter((role) =>
-          role === "master"
-        ).length === 1,
-    );
-    const leader = await roleOf(one) === "master" ? one : two;
-    assert.equal(await leader.call("INCR", "a"), 2);
+    // The master may have gone on without them, and only the lost record said so.
+    await untilLogged(world, one, /CLUSTER FAILOVER TAKEOVER on this node/);
+    assert.deepEqual([await roleOf(one), await roleOf(two)], [
+      "slave",
+      "slave",
+    ]);
+    await one.call("CLUSTER", "FAILOVER", "TAKEOVER");
+    await untilLeads(world, one);
+    assert.equal(await one.call("INCR", "a"), 2);
+    await untilInSync(world, two, 2);
   });
 });
 
