@@ -187,7 +187,8 @@ function failoverHandler(call: Call, cluster: ClusterControl): void {
   }
   // Nobody is as fast as a replica whose master is gone: what is asked for is done.
   if (mode !== undefined && cluster.hasTakenOver) return call.reply.ok();
-  if (cluster.view.isMaster) {
+  const isNeeded = mode !== undefined && cluster.awaitsTakeover;
+  if (cluster.view.isMaster && !isNeeded) {
     return call.reply.error(
       "ERR You should send CLUSTER FAILOVER to a replica",
     );

@@ -133,6 +133,8 @@ export interface ClusterControl {
   meet(call: Call, place: MeetingPlace): void;
   /** Whether this node has taken the place of its master a moment ago. */
   readonly hasTakenOver: boolean;
+  /** Whether it needs a forced failover to serve, although the cluster may name it as the master. */
+  readonly awaitsTakeover: boolean;
   /** Begins to put this replica in the place of its master. */
   failOver(mode: "force" | "takeover" | undefined): void;
   /** Writes the file that tells which node this is; what is wrong, if it cannot. */
