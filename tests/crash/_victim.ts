@@ -88,6 +88,10 @@ export class Victim {
     return RespClient.connect({ port: this.port });
   }
 
+  signal(signal: "SIGSTOP" | "SIGCONT"): void {
+    this.#child!.kill(signal);
+  }
+
   kill(): Promise<void> {
     return this.#end("SIGKILL");
   }

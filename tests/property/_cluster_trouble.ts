@@ -3,6 +3,49 @@
 import type { SeededRandom } from "../_support/mod.ts";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 
+const LONG_SCRIPT = "redis.call('INCR', KEYS[1]) for i = 1, 2e6 do end";
+
+/** A master stands still in the midst of a script that has written. */
+export async function stallInScript(world: World, random: SeededRandom) {
+  const node = random.pick(
+    world.servers.filter(({ server }) => server!.cluster!.view.isMaster),
+  );
+  const client = await node.connect();
+  // One of them is this node's.
+  for (const key of ["{a}long", "{b}long"]) {
+    client.post("EVAL", LONG_SCRIPT, 1, key);
+  }
+  await world.time.runUntil(() => node.server!.scripting.isBusy, 100);
+  node.stop();
+  await world.run(random.integer(0, 3_000));
+  node.goOn();
+  await world.run(500);
+  client.close();
+}
+
+/** The store loses changes while a node is down, and its peers perhaps as well. */
+export async function loseStore(
+  world: World,
+  random: SeededRandom,
+  kill: (node: SimulatedServer) => void,
+) {
+  const restore = world.store.snapshot();
+  for (
+    const node of random.shuffle(world.servers).slice(random.integer(0, 5))
+  ) {
+    kill(node);
+    await world.run(random.integer(0, 1_000));
+  }
+  if (random.chance(0.5)) restore();
+  else world.store.lose();
+  for (const node of random.shuffle(world.servers)) {
+    if (node.isAlive) continue;
+    await node.start();
+    await world.run(random.integer(0, 1_500));
+  }
+  await world.run(2_000);
+}
+
 /**
  * Something goes wrong with one of the nodes, for a while.
  *

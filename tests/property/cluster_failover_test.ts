@@ -1,6 +1,6 @@
 /**
  * Clients of a simulated cluster lose nothing while masters are killed and cut off,
- * replicas take their places, and the store is out of reach or loses everything.
+ * replicas take their places, and the store is out of reach, wiped or rolled back.
  *
  * `AIKV_PROPERTY_RUNS` sets how many worlds a test makes, `AIKV_TEST_SEED` repeats
  * a run.
@@ -13,8 +13,9 @@ import {
   untilAgreed,
   untilInSync,
 } from "../unit/server/cluster/_nodes.ts";
+import type { SimulatedServer } from "../_support/simulation/mod.ts";
 import { ClusterCounter } from "./_cluster_counter.ts";
-import { makeTrouble } from "./_cluster_trouble.ts";
+import { loseStore, makeTrouble, stallInScript } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
 import { test } from "../_support/long_test.ts";
@@ -35,7 +36,8 @@ for (
     let redirections = 0;
     await inWorlds(async (world) => {
       const random = world.random.fork();
-      const common = `cluster-require-full-coverage no\n${settings}`;
+      const common =
+        `cluster-require-full-coverage no\nbusy-reply-threshold 1\nlua-compile no\n${settings}`;
       const masters = await startCluster(world, 2, common);
       for (const master of masters) {
         await addReplicas(world, master, REPLICAS, common);
@@ -53,11 +55,16 @@ for (
       const copies = new CopiesInSync(world);
       const isDurable = settings !== NO_FILES;
       const trouble = random.fork();
+      const kill = (node: SimulatedServer) => {
+        if (isDurable || !copies.isNeeded(node)) node.kill();
+      };
       for (let fault = 0; fault < FAULTS; fault++) {
         await world.run(trouble.integer(0, 1_000));
-        await makeTrouble(world, trouble, (node) => {
-          if (isDurable || !copies.isNeeded(node)) node.kill();
-        });
+        await trouble.pickWeighted([
+          [6, makeTrouble],
+          [1, stallInScript],
+          [isDurable ? 1 : 0, loseStore],
+        ])(world, trouble, kill);
       }
       isOver = true;
       await Promise.all(working);

@@ -1,0 +1,164 @@
+/** Commands that are still under way when their master is replaced. */
+
+import { strict as assert } from "node:assert";
+import {
+  simulate,
+  type SimulatedServer,
+  type World,
+} from "../_support/simulation/mod.ts";
+import {
+  addReplicas,
+  roleOf,
+  startCluster,
+  untilInSync,
+  untilLeads,
+} from "../unit/server/cluster/_nodes.ts";
+
+/** It writes, and runs until a while after its server has become a replica. */
+const SCRIPT = `redis.call('SET', KEYS[1], ARGV[1])
+while string.find(redis.call('INFO', 'replication'), 'role:master') do
+  for i = 1, 1e5 do end
+end
+for i = 1, 2e7 do end`;
+
+async function startShard(world: World, settings = "") {
+  const all = `busy-reply-threshold 1\nlua-compile no\n${settings}`;
+  const [master] = await startCluster(world, 1, all);
+  const [replica] = await addReplicas(world, master, 1, all);
+  return { master, replica };
+}
+
+const untilBusy = (world: World, { server }: SimulatedServer) =>
+  world.time.runUntil(() => server!.scripting.isBusy, 1_000);
+
+/** The former master has to end up with the data of its successor, and to lead with them. */
+async function assertRejoins(
+  world: World,
+  master: SimulatedServer,
+  replica: SimulatedServer,
+) {
+  await untilInSync(world, replica, 2);
+  await world.until("it is idle", () => !master.server!.scripting.isBusy);
+  assert.equal(await master.digest(), await replica.digest());
+  const requests = replica.log.filter((line) => /asks for sync/.test(line));
+  assert(requests.length <= 5, `${requests.length} requests for a resync`);
+  await master.call("CLUSTER", "FAILOVER");
+  await untilLeads(world, master);
+  assert.equal(await master.call("GET", "b"), "1");
+}
+
+const CASES = {
+  "a script": { settings: "", value: "1", isQueued: false },
+  "a script with a longer write": {
+    settings: "",
+    value: "1".repeat(100),
+    isQueued: false,
+  },
+  "a script that cannot be rolled back": {
+    settings: "lua-transactional no",
+    value: "1",
+    isQueued: false,
+  },
+  "a transaction with a script": { settings: "", value: "1", isQueued: true },
+  "a script on an LSM store": {
+    settings: "storage-engine lsm",
+    value: "1",
+    isQueued: false,
+  },
+};
+
+for (const [name, { settings, value, isQueued }] of Object.entries(CASES)) {
+  Deno.test(`a master deposed during ${name} neither answers it nor diverges`, async () => {
+    await simulate(async (world) => {
+      const { master, replica } = await startShard(world, settings);
+      const client = await master.connect();
+      if (isQueued) {
+        await client.call("MULTI");
+        await client.call("SET", "{a}before", 1);
+        await client.call("EVAL", SCRIPT, 1, "a", value);
+        await client.call("SET", "{a}after", 1);
+        client.post("EXEC");
+      } else client.post("EVAL", SCRIPT, 1, "a", value);
+      assert(await untilBusy(world, master));
+      master.stop();
+      await untilLeads(world, replica);
+      await replica.call("SET", "b", 1);
+      master.goOn();
+      await assert.rejects(client.reply(), /closed/i);
+      await assertRejoins(world, master, replica);
+      assert.equal(await master.call("EXISTS", "a"), 0);
+    });
+  });
+}
+
+Deno.test("a master hands over only when its script has ended", async () => {
+  await simulate(async (world) => {
+    const { master, replica } = await startShard(world);
+    const client = await master.connect();
+    const script = "redis.call('SET', 'a', 1) for i = 1, 2e7 do end return 7";
+    client.post("EVAL", script, 1, "a");
+    assert(await untilBusy(world, master));
+    await replica.call("CLUSTER", "FAILOVER");
+    assert.equal(await client.reply(), 7);
+    await untilLeads(world, replica);
+    assert.equal(await replica.call("GET", "a"), "1");
+  });
+});
+
+Deno.test("a master deposed during MIGRATE keeps the key that its successor has", async () => {
+  await simulate(async (world) => {
+    const { master, replica } = await startShard(world);
+    const [target] = await startCluster(world, 1);
+    await master.call("SET", "a", 1);
+    await target.call("CLIENT", "PAUSE", 5_000, "WRITE");
+    const client = await master.connect();
+    client.post("MIGRATE", target.host, 6379, "a", 0, 20_000);
+    await world.run(100);
+    await replica.call("CLUSTER", "FAILOVER");
+    await untilLeads(world, replica);
+    await replica.call("SET", "b", 1);
+    assert.match(String(await client.reply()), /no longer the master/);
+    await assertRejoins(world, master, replica);
+    assert.equal(await master.call("GET", "a"), "1");
+  });
+});
+
+Deno.test("a former master whose full sync is cut short does not continue from its old data", async () => {
+  await simulate(async (world) => {
+    const { master, replica } = await startShard(world);
+    const client = await master.connect();
+    for (const other of [replica, world.store]) {
+      world.network.separate(master.machine, other.machine);
+    }
+    client.post("SET", "a", 1);
+    await untilLeads(world, replica);
+    await replica.call("SET", "b", 1);
+    // The first full sync fails before the old data are dropped.
+    master.server!.config.assign("masterauth", ["wrong"]);
+    await replica.call("CONFIG", "SET", "requirepass", "right");
+    world.network.heal();
+    await world.run(2_000);
+    master.server!.config.assign("masterauth", [""]);
+    await replica.call("CONFIG", "SET", "requirepass", "");
+    await assertRejoins(world, master, replica);
+  });
+});
+
+Deno.test("a master that learns late of its handover is not ahead of its successor by a ping", async () => {
+  await simulate(async (world) => {
+    const settings =
+      "repl-ping-replica-period 1\ncluster-failover-timeout 5000";
+    const { master, replica } = await startShard(world, settings);
+    (await replica.connect()).post("CLUSTER", "FAILOVER");
+    const { table } = world.store.database;
+    const { revision } = table;
+    assert(await world.time.runUntil(() => table.revision > revision, 1_000));
+    world.network.separate(master.machine, world.store.machine);
+    world.network.separate(master.machine, replica.machine);
+    await world.run(1_200);
+    world.network.heal();
+    await world.run(20_000);
+    assert.equal(await roleOf(replica), "master");
+    assert(!replica.log.some((line) => line.includes("Removing node")));
+  });
+});
