@@ -229,6 +229,8 @@ export class ShardWorld {
     const [newest] = this.nodes.flatMap(({ memory }) => memory?.record ?? [])
       .toSorted((one, other) => compareRecords(other, one));
     this.store.lose(snapshot, newest);
+    // The last listed copy may have been listed by a change that no node had read.
+    if (!this.hasListedCopy()) this.canLoseAll = true;
     for (const node of reaching) node.reachesStore = true;
     for (const node of this.nodes) node.tell({ kind: "store-interrupted" });
     for (const node of unaware) node.resume();

@@ -37,7 +37,7 @@ export interface ShardMemberParts {
   newCopy(): string;
   /** Data that the process starts with; undefined: none. */
   readonly found: FoundCopy | undefined;
-  /** What an earlier process of the node knew of the record. */
+  /** The record as an earlier process of the node knew it. */
   readonly memory?: RecordMemory;
 }
 

@@ -46,7 +46,7 @@ export interface ShardRecord extends ShardState {
   readonly revision: number;
 }
 
-/** What a node keeps of the record from one start to the next. */
+/** Facts about the record that a node keeps from one start to the next. */
 export interface RecordMemory {
   /** The newest that it has read. */
   readonly record: ShardState;

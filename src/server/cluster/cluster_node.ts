@@ -81,7 +81,9 @@ interface OwnParts extends UnfinishedParts {
   readonly keyspace: Keyspace;
   readonly lsm: LsmControl | undefined;
   readonly lifecycle: { readonly runId: string };
-  readonly effects: { close(isTransaction: boolean): void };
+  readonly effects: NodeShardParts["effects"] & {
+    close(isTransaction: boolean): void;
+  };
   readonly replication: NodeShardParts["replication"] & {
     readonly stream: { readonly offset: number };
   };

@@ -44,6 +44,7 @@ export interface NodeShardParts extends ServiceHoldParts {
     readonly stream: { readonly id: string };
     readonly directed: ShardReplication & { empty(): Promise<void> };
   };
+  readonly effects: { readonly isInTransaction: boolean };
   readonly scripting: { depose(): void };
   /** Why the disk takes no writes, if so. */
   readonly refusals: { readonly diskText: string | undefined };
@@ -303,6 +304,7 @@ export class NodeShard {
         this.#settle();
       },
       onCommitted: parts.onCommitted,
+      hasRunningCommand: () => parts.effects.isInTransaction,
       onDeposedCommand: () => parts.scripting.depose(),
       newRecord: () => this.#newRecord(),
       onStoreLost: () => this.#noteRecordGone(runner),

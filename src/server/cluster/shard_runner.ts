@@ -48,7 +48,7 @@ export interface ShardRunnerParts {
   newId(): string;
   /** Data that the process starts with, which the replication has loaded. */
   readonly found: FoundCopy | undefined;
-  /** What an earlier process knew of the record, and how to keep that for the next. */
+  /** The record as an earlier process knew it, and how to keep that for the next. */
   readonly memory?: RecordMemory;
   remember?(memory: RecordMemory): void;
   readonly replication: ShardReplication;
@@ -61,6 +61,8 @@ export interface ShardRunnerParts {
   save(copy: SavedCopy): void;
   /** Commands of clients may be executed so far; undefined: this server does not lead. */
   onService(executes: Executable | undefined): void;
+  /** Whether a command is under way whose effects are not in the stream yet. */
+  hasRunningCommand?(): boolean;
   /** It has stepped down while a command was under way (R23). */
   onDeposedCommand?(): void;
   /** More of the log is committed. */
@@ -81,8 +83,6 @@ export interface ShardRunnerParts {
 export interface ShardReplication {
   readonly offset: number;
   readonly startOffset: number;
-  /** Whether a command is under way whose effects are not in the stream yet. */
-  readonly hasRunningCommand: boolean;
   /** Whether the data are exactly what the stream says up to its offset. */
   readonly isIntact: boolean;
   /** Called when the stream has more. */
@@ -207,7 +207,8 @@ export class ShardRunner {
     if (next.kind === "message" && next.message.kind === "ack") {
       return undefined;
     }
-    const { offset, hasRunningCommand: isRunning } = this.#parts.replication;
+    const { offset } = this.#parts.replication;
+    const isRunning = this.#parts.hasRunningCommand?.() === true;
     const isWriter = this.#executes !== undefined || this.#hasRunningCommand;
     if (isWriter && offset > this.#member.offset) this.#hasGrown = true;
     const growth = this.#growth();

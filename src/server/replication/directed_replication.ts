@@ -19,15 +19,12 @@ export class DirectedReplication {
   readonly #stream: ReplicationStream;
   readonly #follower: Follower;
   readonly #replies: CommittedReplies;
-  readonly #effects: { readonly isInTransaction: boolean };
 
   constructor(
     stream: ReplicationStream,
     follower: Follower,
     replies: CommittedReplies,
-    effects: { readonly isInTransaction: boolean },
   ) {
-    this.#effects = effects;
     this.#stream = stream;
     this.#follower = follower;
     this.#replies = replies;
@@ -41,11 +38,6 @@ export class DirectedReplication {
   /** The stream is there from this offset on. */
   get startOffset(): number {
     return this.#stream.backlog?.start ?? this.#stream.offset;
-  }
-
-  /** Whether a command is under way whose effects are not in the stream yet. */
-  get hasRunningCommand(): boolean {
-    return this.#effects.isInTransaction;
   }
 
   /** Whether the data are exactly what the stream says up to its offset. */

@@ -181,12 +181,7 @@ export class Replication implements ReplicationControl {
       committed.note(position, offset);
     };
     this.follower = new Follower(parts, ownLog, stream, this.#replicas);
-    this.directed = new DirectedReplication(
-      stream,
-      this.follower,
-      committed,
-      parts.effects,
-    );
+    this.directed = new DirectedReplication(stream, this.follower, committed);
     parts.config.onChange("min-replicas-to-acknowledge", () => {
       this.#configureGate();
       return null;

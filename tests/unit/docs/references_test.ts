@@ -11,6 +11,7 @@ const FOLDERS = [
   "console",
   "deploy",
   "docs",
+  "model",
   "npm",
   "src",
   "tests",
