@@ -13,6 +13,8 @@ export class MemberState extends Decisions<ShardAction> {
   readonly run: string;
   readonly held: HeldCopy;
   readonly pauses = new LocalPauses();
+  /** A command is under way whose effects are still to come (R23). */
+  hasRunningCommand = false;
 
   constructor(
     settings: ShardSettings,

@@ -64,7 +64,8 @@ import { VoluntaryMoves } from "./voluntary_moves.ts";
 export type ClusterNodeParts = OwnParts & MovingParts;
 
 interface OwnParts extends UnfinishedParts {
-  readonly refusals: RoutingParts["refusals"];
+  readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
+  readonly scripting: NodeShardParts["scripting"];
   readonly access: ForwardingParts["access"] & StandInParts["access"];
   readonly clients: StandInParts["clients"];
   readonly dispatcher:
@@ -85,7 +86,9 @@ interface OwnParts extends UnfinishedParts {
   readonly keyspace: Keyspace;
   readonly lsm: LsmControl | undefined;
   readonly lifecycle: { readonly runId: string };
-  readonly effects: { close(isTransaction: boolean): void };
+  readonly effects: NodeShardParts["effects"] & {
+    close(isTransaction: boolean): void;
+  };
   readonly replication: NodeShardParts["replication"] & {
     readonly stream: { readonly offset: number };
     readonly committed: NodeShardParts["replies"];
@@ -556,6 +559,10 @@ export class ClusterNode implements ClusterControl {
 
   get hasTakenOver(): boolean {
     return this.#shard.hasTakenOver;
+  }
+
+  get awaitsTakeover(): boolean {
+    return this.#shard.awaitsTakeover;
   }
 
   failOver(mode: "force" | "takeover" | undefined): void {
