@@ -30,7 +30,7 @@ typedef struct {
 } State;
 #include "check.h"
 
-enum { WRITE, FOLLOW, READ, STAND, REMOVE, ADD, HANDOVER, CONFIRM, REPEAT, RESTART, LOSE };
+enum { WRITE, FOLLOW, READ, STAND, REMOVE, ADD, HANDOVER, CONFIRM, REPEAT, RESTART, OUTAGE, LOSE };
 
 static int nodes = 3, changesMax = 3, lossesMax = 1, restartsMax = 0;
 #define EACH(n) for (int n = 0; n < nodes; n++)
@@ -46,8 +46,8 @@ static int nodes = 3, changesMax = 3, lossesMax = 1, restartsMax = 0;
   M(R27a, "a node that was away trusts the record") \
   M(R27b, "a node forgets that it has asked for a change") \
   M(R27c, "a candidate that restarts follows the old leader at once") \
-  M(R28, "a restored record is taken as the refusal of a request") \
-  M(unnoticed, "the store is rolled back behind a node that runs, and knows no newer record: no rule covers this")
+  M(R27d, "a node that runs trusts the record after a long time without the store") \
+  M(R28, "a restored record is taken as the refusal of a request")
 #define ID(id, text) id,
 #define ROW(id, text) { #id, text },
 enum { NO_MISTAKE, MISTAKES(ID) MISTAKES_END };
@@ -69,6 +69,7 @@ static bool inDoubt(const Node *x) {
 
 // ---------------------------------------------------------------- what changes together
 static void stepDown(Node *x) { x->leads = x->promised = 0; x->request = (Record){ 0 }; }
+static void missStore(Node *x) { if (KEPT(R27d)) x->absent = 1, x->answered = x->askers = 0; }
 static void learn(State *t, int n) {
   Node *x = &t->node[n]; Record r = t->store;
   if (rank(r) > rank(x->known) || !KEPT(R28)) x->request = (Record){ 0 };
@@ -170,15 +171,15 @@ static void next(const State *s) {
     step(t, (Step){ RESTART, n }, "%c restarts", NAME(n));
   }
   if (s->losses == lossesMax) return;
+  // A long outage that loses nothing looks like a rollback to the nodes, and has to heal like one.
+  *t = *s; t->losses++; EACH(n) missStore(&t->node[n]);
+  step(t, (Step){ OUTAGE }, "the store is away for long");
   *t = *s; t->losses++; t->store = (Record){ 0 }; prune(t);
   step(t, (Step){ LOSE }, "the store is wiped");
-  // A node that knows no newer record cannot tell a snapshot from the present. It is covered if it was away meanwhile.
+  // A node that knows no newer record cannot tell a snapshot from the present, but a restore takes long (R27d).
   for (int i = 0; i < s->changes; i++) if (s->history[i].epoch) {
     *t = *s; t->losses++; t->store = s->history[i]; prune(t);
-    EACH(n) if (rank(s->node[n].known) <= rank(t->store) && KEPT(unnoticed) && KEPT(R27a)) {
-      Node *y = &t->node[n];
-      y->absent = 1; y->answered = y->askers = 0;
-    }
+    EACH(n) if (rank(s->node[n].known) <= rank(t->store)) missStore(&t->node[n]);
     step(t, (Step){ LOSE }, "the store is rolled back");
   }
 }
