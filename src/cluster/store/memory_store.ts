@@ -130,15 +130,23 @@ export class MemoryStore implements Store {
         if (!isClosed) tell();
       });
     };
+    let restoreCount = 0;
     const source = this.#database.table.watch(prefix, after, {
-      onCommit: (commit) => deliver(() => watcher.onCommit(commit)),
+      onCommit: (commit) => {
+        const before = restoreCount;
+        // What has not arrived is lost with the connection.
+        deliver(() => before === restoreCount && watcher.onCommit(commit));
+      },
       onForgotten: () =>
         deliver(() => {
           watch.close();
           watcher.onForgotten();
         }),
     });
-    const interrupt = () => deliver(() => watcher.onInterrupted?.());
+    const interrupt = () => {
+      restoreCount++;
+      deliver(() => watcher.onInterrupted?.());
+    };
     this.#database.onRestored.add(interrupt);
     const watch = {
       close: () => {

@@ -14,10 +14,12 @@ export class SimulatedStore {
   readonly machine: Machine;
   readonly database = new MemoryDatabase();
   readonly #network: SimulatedNetwork;
+  #lossCount = 0;
 
   constructor(network: SimulatedNetwork) {
     this.#network = network;
     this.machine = network.add("store");
+    this.database.onRestored.add(() => this.#lossCount++);
   }
 
   /** The store as a process uses it. */
@@ -26,9 +28,15 @@ export class SimulatedStore {
     const { machine } = this;
     const link = {
       carry: (to: "database" | "process") =>
-        new Promise<void>((resolve) => {
-          if (to === "database") network.send(from, machine, resolve);
-          else {
+        new Promise<void>((resolve, reject) => {
+          if (to === "database") {
+            // A request ends with the store that it was sent to.
+            const sentTo = this.#lossCount;
+            network.send(from, machine, () => {
+              if (sentTo === this.#lossCount) resolve();
+              else reject(new Error("connection reset"));
+            });
+          } else {
             network.send(machine, from, () => {
               network.time.schedule(0, actor, resolve);
             });
