@@ -394,7 +394,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     rule: "R27a",
     text: "a node that was stalled trusts the record",
-    edits: [[RECORD_CHECK, "this.#returnedMs = nowMs; // R27a", ""]],
+    edits: [[RECORD_CHECK, "this.#noteAbsence(); // R27a", ""]],
   },
   {
     rule: "R27b",
@@ -405,6 +405,11 @@ export const MISTAKES: readonly Mistake[] = [
     rule: "R27c",
     text: "a candidate that restarts follows the old leader at once",
     edits: [[REPLICA, "!this.#mayHaveWon(leader)", "true"]],
+  },
+  {
+    rule: "R27d",
+    text: "a node trusts the record after a long outage of the store",
+    edits: [[RECORD_CHECK, "outageCount > this.#outageCount", "false"]],
   },
   {
     rule: "R28",

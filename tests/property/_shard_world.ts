@@ -34,6 +34,9 @@ export interface ShardOptions {
   readonly hasProofs: boolean;
 }
 
+/** A restore takes so many times T: the bound of R27d, on the slowest clock. */
+const RESTORE_TIMEOUTS = 21;
+
 /** See the top of the file. */
 export class ShardWorld {
   readonly random: SeededRandom;
@@ -209,7 +212,8 @@ export class ShardWorld {
 
   /**
    * The store is wiped, or rolled back to a snapshot. A node that knows no newer record
-   * than that can notice only if it is away meanwhile (R27), so it is stalled.
+   * than that can notice only if it is away meanwhile (R27), so it is stalled, or runs
+   * without the store for as long as a restore takes.
    */
   loseStore(snapshot: ShardRecord | undefined): void {
     // What a stalled node has been sent by the store, it is going to read.
@@ -219,13 +223,15 @@ export class ShardWorld {
       compareRecords(memory?.record ?? snapshot, snapshot) <= 0
     );
     const reaching = unaware.filter(({ reachesStore }) => reachesStore);
-    for (const node of unaware) {
+    const stalled = unaware.filter(() => this.random.chance(0.85));
+    for (const node of unaware) node.reachesStore = false;
+    for (const node of stalled) {
       node.pause(Infinity);
-      node.reachesStore = false;
       // It finds its connection ended before it gets any answer.
       node.tell({ kind: "store-interrupted" });
     }
-    if (unaware.length > 0) this.run(5 * this.#options.failoverMs);
+    const timeouts = stalled.length < unaware.length ? RESTORE_TIMEOUTS : 5;
+    if (unaware.length > 0) this.run(timeouts * this.#options.failoverMs);
     const [newest] = this.nodes.flatMap(({ memory }) => memory?.record ?? [])
       .toSorted((one, other) => compareRecords(other, one));
     this.store.lose(snapshot, newest);
@@ -233,7 +239,7 @@ export class ShardWorld {
     if (!this.hasListedCopy()) this.canLoseAll = true;
     for (const node of reaching) node.reachesStore = true;
     for (const node of this.nodes) node.tell({ kind: "store-interrupted" });
-    for (const node of unaware) node.resume();
+    for (const node of stalled) node.resume();
   }
 
   #noteChange(before: ShardRecord): void {

@@ -65,6 +65,55 @@ for (const [how, prepare] of Object.entries(LOSSES)) {
     });
   }
 
+  for (const cut of ["master and store", "store, and later its master"]) {
+    Deno.test(`a stale replica that was cut off from its ${cut} waits (store ${how})`, async () => {
+      await simulate(async (world) => {
+        const { master, replica } = await startShard(world);
+        const lose = prepare(world);
+        world.network.separate(replica.machine, world.store.machine);
+        if (cut !== "master and store") await world.run(10_000);
+        world.network.separate(replica.machine, master.machine);
+        await master.call("SET", "a", "new");
+        // Or the write would arrive when the partition ends.
+        for (const one of world.network.connections(master.machine)) {
+          one.break(0, 0);
+        }
+        master.kill();
+        if (cut === "master and store") await world.run(10_000);
+        lose();
+        world.network.heal();
+        await world.run(5_000);
+        assert.equal(await roleOf(replica), "slave");
+        await untilLogged(world, replica, /CLUSTER FAILOVER TAKEOVER/);
+        await master.start();
+        await untilLeads(world, master);
+        assert.equal(await master.call("GET", "a"), "new");
+      });
+    });
+  }
+
+  Deno.test(`a replaced master that was cut off waits for its successor (store ${how})`, async () => {
+    await simulate(async (world) => {
+      const { master, replica } = await startShard(world);
+      const lose = prepare(world);
+      for (const other of [replica, world.store]) {
+        world.network.separate(master.machine, other.machine);
+      }
+      await untilLeads(world, replica);
+      await replica.call("SET", "a", "new");
+      replica.kill();
+      await world.run(10_000);
+      lose();
+      world.network.heal();
+      await world.run(5_000);
+      await assert.rejects(master.call("GET", "a"), /CLUSTERDOWN/);
+      await replica.start();
+      await untilLeads(world, replica);
+      await untilInSync(world, replica, 2);
+      assert.equal(await replica.call("GET", "a"), "new");
+    });
+  });
+
   Deno.test(`TAKEOVER ends the wait, and holds when the others return (store ${how})`, async () => {
     await simulate(async (world) => {
       const { master, replica } = await startShard(world);
@@ -161,5 +210,33 @@ Deno.test("a master that loses its replica and its store at once goes on after T
     await untilLogged(world, master, /CLUSTER FAILOVER TAKEOVER on this node/);
     assert.equal(await master.call("CLUSTER", "FAILOVER", "TAKEOVER"), "OK");
     assert.equal(await master.call("GET", "a"), "old");
+  });
+});
+
+Deno.test("a replica takes over by itself when its master fails and the store is away for a few seconds", async () => {
+  await simulate(async (world) => {
+    const { master, replica } = await startShard(world);
+    await world.run(15_000);
+    world.network.separate(replica.machine, world.store.machine);
+    master.kill();
+    await world.run(5_000);
+    world.network.heal();
+    await untilLeads(world, replica);
+  });
+});
+
+Deno.test("a shard fails over by itself after a long outage of the store that all its nodes have outlasted", async () => {
+  await simulate(async (world) => {
+    const { master, replica } = await startShard(world);
+    for (const node of [master, replica]) {
+      world.network.separate(node.machine, world.store.machine);
+    }
+    await world.run(15_000);
+    await master.call("SET", "a", "new");
+    world.network.heal();
+    await world.run(5_000);
+    master.kill();
+    await untilLeads(world, replica);
+    assert.equal(await replica.call("GET", "a"), "new");
   });
 });

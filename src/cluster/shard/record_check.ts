@@ -24,6 +24,8 @@ export class RecordCheck {
   /** Mark of the restored record that is known to be the newest. */
   #confirmed: string | undefined = undefined;
   #absenceCount = 0;
+  /** Outages of the store that have counted as absences. */
+  #outageCount = 0;
   #askedMs = -Infinity;
   /** By node; undefined for a node that knows no record of this shard. */
   readonly #answers = new Map<string, KnownRecord | undefined>();
@@ -114,7 +116,11 @@ export class RecordCheck {
   noteInterruption(): void {
     const { nowMs } = this.#state;
     if (nowMs > this.#stalledMs + this.#store.failoverMs) return;
-    this.#returnedMs = nowMs; // R27a
+    this.#noteAbsence(); // R27a
+  }
+
+  #noteAbsence(): void {
+    this.#returnedMs = this.#state.nowMs;
     this.#absenceCount++;
     this.#answers.clear();
   }
@@ -140,6 +146,9 @@ export class RecordCheck {
 
   /** To be called after each event: asks until all have answered. */
   proceed(): void {
+    const { outageCount } = this.#store;
+    if (outageCount > this.#outageCount) this.#noteAbsence(); // R27d
+    this.#outageCount = outageCount;
     if (!this.#needsAnswers) return;
     const state = this.#state;
     const { record, currentMs, pauseMs } = this.#store;

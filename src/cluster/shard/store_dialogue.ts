@@ -21,6 +21,15 @@ export interface RecordRequest {
   readonly next: ShardState;
 }
 
+/**
+ * Time without an answer of the store in which it may have been restored (R27d): this,
+ * or so many times T if that is longer. An election in etcd takes far less.
+ */
+const RESTORE_MS = 10_000;
+const RESTORE_TIMEOUTS = 20;
+/** A watch is silent when it is cut off, so the store is read so often in that time. */
+const POLLS = 5;
+
 /** See the top of the file. */
 export class StoreDialogue {
   readonly #state: MemberState;
@@ -38,6 +47,7 @@ export class StoreDialogue {
   /** The store has an older record than the known one, or none, or may have. */
   #mayBeBehind = false;
   #restoreCount = 0;
+  #outageCount = 0;
 
   /** @param memory what an earlier process of the node knew */
   constructor(state: MemberState, memory: RecordMemory | undefined) {
@@ -75,6 +85,15 @@ export class StoreDialogue {
     return this.#heardMs;
   }
 
+  /** How often it has answered after an outage long enough for a restore (R27d). */
+  get outageCount(): number {
+    return this.#outageCount;
+  }
+
+  get #restoreMs(): number {
+    return Math.max(RESTORE_MS, RESTORE_TIMEOUTS * this.failoverMs);
+  }
+
   /** T. While a change of it is under way, the shorter one. */
   get failoverMs(): number {
     const { failoverMs } = this.#record ?? this.#state.settings;
@@ -104,7 +123,13 @@ export class StoreDialogue {
       (isElection || !isListed(record.inSync, copy))
     );
     if (involvesOthers && !this.#hasAsked) this.#remember(record, true); // R27b
-    this.#swap(this.#request);
+    if (this.#isInTouch) this.#swap(this.#request);
+    else this.#repeatMs = this.#state.nowMs;
+  }
+
+  /** Whether a request would arrive, or be given up, before a restore could end (R27d). */
+  get #isInTouch(): boolean {
+    return this.#state.nowMs < this.#heardMs + this.#restoreMs / 2;
   }
 
   #remember(record: ShardState, hasAsked: boolean): void {
@@ -130,7 +155,13 @@ export class StoreDialogue {
   }
 
   #noteHeard(): void {
-    this.#heardMs = this.#state.nowMs;
+    const state = this.#state;
+    // A stall of this process is no outage: R27a covers that.
+    const isBack = this.#record !== undefined &&
+      state.nowMs >= this.#heardMs + this.#restoreMs &&
+      state.hasListened(this.#unansweredMs ?? state.nowMs, this.failoverMs);
+    if (isBack) this.#outageCount++;
+    this.#heardMs = state.nowMs;
     this.#unansweredMs = undefined;
   }
 
@@ -216,15 +247,18 @@ export class StoreDialogue {
   }
 
   /**
-   * Repeats the request if it is time.
+   * Reads the record, and repeats the request, if it is time.
    *
    * @param isInDoubt the record may not be acted on
    */
   check(isInDoubt: boolean): void {
-    if (this.#mayBeBehind) this.read();
+    const pollMs = Math.max(this.#heardMs, this.#readMs) +
+      this.#restoreMs / POLLS;
+    if (this.#mayBeBehind || this.#state.nowMs >= pollMs) this.read();
     if (isInDoubt) return;
     if (this.#request === undefined || this.#repeatMs === undefined) return;
     if (!this.#state.isPast(this.#repeatMs)) return;
+    if (!this.#isInTouch) return this.read();
     this.#swap(this.#request);
     this.#readNow();
   }
