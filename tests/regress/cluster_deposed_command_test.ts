@@ -162,3 +162,65 @@ Deno.test("a master that learns late of its handover is not ahead of its success
     assert(!replica.log.some((line) => line.includes("Removing node")));
   });
 });
+
+Deno.test("a write that the LSM engine has stalled is redirected when its master is deposed", async () => {
+  await simulate(async (world) => {
+    const settings = "storage-engine lsm\nmaxmemory 4mb";
+    const { master, replica } = await startShard(world, settings);
+    await master.call("CONFIG", "SET", "appendfsync", "no");
+    // No checkpoint ends, so no room is made.
+    const disk = Promise.withResolvers<void>();
+    master.files.syncGate = disk.promise;
+    const client = await master.connect();
+    const value = "x".repeat(50_000);
+    let count = 0;
+    for (;; count++) {
+      assert(count < 1_000, "no write is stalled");
+      client.post("SET", `k${count}`, value);
+      await world.run(20);
+      if (Number(await master.info("lsm_stalled_commands")) > 0) break;
+      assert.equal(await client.reply(), "OK");
+    }
+    await replica.call("CLUSTER", "FAILOVER");
+    await untilLeads(world, replica);
+    await replica.call("SET", "b", 1);
+    disk.resolve();
+    assert.match(String(await client.reply()), /MOVED/);
+    await assertRejoins(world, master, replica);
+    assert.equal(await master.call("EXISTS", `k${count}`), 0);
+    assert.equal(await master.call("DBSIZE"), count + 1);
+  });
+});
+
+Deno.test("a master deposed during a slot import writes nothing more of it", async () => {
+  await simulate(async (world) => {
+    const [source, master] = await startCluster(world, 2);
+    const [replica] = await addReplicas(world, master, 1);
+    const keys = Array.from({ length: 100 }, (_, index) => `{b}${index}`);
+    const value = "x".repeat(20_000);
+    for (const key of keys) await source.call("SET", key, value);
+    world.network.setQuality(source.machine, master.machine, {
+      bytesPerMs: 1_000,
+    });
+    const slot = Number(await source.call("CLUSTER", "KEYSLOT", "b"));
+    const arrived = () => master.server!.keyspace.slots!.count(slot);
+    await master.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+    assert(await world.time.runUntil(() => arrived() > 0, 5_000));
+    // The rest of the import waits in its socket.
+    master.stop();
+    await untilLeads(world, replica);
+    assert(arrived() < keys.length, "the import was over");
+    await world.until(
+      "the slot has moved",
+      () => replica.call("DEL", ...keys.slice(1)).then(() => true, () => false),
+    );
+    master.goOn();
+    await untilInSync(world, replica, 2);
+    await world.run(3_000);
+    assert.equal(await master.digest(), await replica.digest());
+    await master.call("CLUSTER", "FAILOVER");
+    await untilLeads(world, master);
+    assert.deepEqual(await master.call("KEYS", "*"), [keys[0]]);
+    assert.equal(await master.call("GET", keys[0]), value);
+  });
+});
