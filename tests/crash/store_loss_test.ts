@@ -1,15 +1,17 @@
 /**
- * A shard of real processes under load, whose etcd is wiped or restored while nodes are
- * killed, stopped or stalled in a script: no acknowledged write is missing, and the shard
- * returns by itself.
+ * A shard of real processes under load, whose etcd is wiped, restored or away while nodes
+ * are killed, stopped or stalled in a script: no acknowledged write is missing, and the
+ * shard returns by itself.
  *
  * `AIKV_CRASH_ROUNDS` sets how many rounds each engine gets (1), `AIKV_TEST_SEED` repeats
  * the faults.
  */
 
+import { strict as assert } from "node:assert";
 import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import { etcdTest, type TestEtcd } from "../unit/cluster/_etcd.ts";
+import { until } from "../unit/cluster/store_suite.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
@@ -18,8 +20,15 @@ const CLIENTS = 2;
 /** Longer than a failover takes, and than a stall that counts as an absence. */
 const ABSENCE_MS = 2_500;
 const SCRIPT = "redis.call('INCR', KEYS[1]) for i = 1, 2e7 do end";
+/** It writes, and blocks its server for ARGV[1] milliseconds. */
+const BLOCKING_SCRIPT = `redis.call('INCR', KEYS[1])
+local endS = os.clock() + ARGV[1] / 1000
+while os.clock() < endS do end`;
+const BUSY_TIMEOUT_MS = 1_000;
+const PATIENCE_MS = 30_000;
 
 interface Scene {
+  readonly etcd: TestEtcd;
   readonly master: Victim;
   readonly replica: Victim;
   readonly random: SeededRandom;
@@ -61,7 +70,45 @@ const FAULTS: Record<string, (scene: Scene) => Promise<void>> = {
     master.signal("SIGCONT");
     await Promise.all([running, loseStore()]);
   },
+  async "etcd is away while the replica is stopped"({ etcd, replica, random }) {
+    await etcd.killMember(0);
+    replica.signal("SIGSTOP");
+    // The longest outlasts the clients' wait, and counts as a possible restore.
+    await sleep(random.pickWeighted([[5, 1_000], [1, 11_000]]));
+    etcd.startMember(0);
+    await etcd.whenReady();
+    await sleep(random.integer(0, 1_000));
+    replica.signal("SIGCONT");
+  },
+  async "a script outlasts cluster-busy-timeout"({ master, replica }) {
+    using client = await master.connect();
+    // A script that is never suspended lets nothing else run.
+    await setLimits(master, 60_000, BUSY_TIMEOUT_MS);
+    const ms = 3 * BUSY_TIMEOUT_MS;
+    await assert.rejects(client.call("EVAL", BLOCKING_SCRIPT, 1, "long", ms));
+    await untilLeads(replica);
+    await setLimits(master, 10, 15_000);
+  },
+  async "the master is killed"({ master, replica, random }) {
+    await master.kill();
+    await untilLeads(replica);
+    await sleep(random.integer(0, 300));
+    await master.start();
+  },
 };
+
+async function setLimits(node: Victim, replyMs: number, busyMs: number) {
+  using client = await node.connect();
+  await client.call("CONFIG", "SET", "busy-reply-threshold", replyMs);
+  await client.call("CONFIG", "SET", "cluster-busy-timeout", busyMs);
+}
+
+async function untilLeads(node: Victim): Promise<void> {
+  using client = await node.connect();
+  const leads = async () =>
+    (await client.call("ROLE") as unknown[])[0] === "master";
+  await until(leads, "a failover", PATIENCE_MS);
+}
 
 async function round(
   shard: ClusterShard,
@@ -82,7 +129,7 @@ async function round(
     const master = (await shard.leader()) ?? shard.nodes[0];
     const replica = shard.nodes.find((node) => node !== master)!;
     const loseStore = () => etcd.restart(how);
-    await FAULTS[fault]({ master, replica, random, loseStore });
+    await FAULTS[fault]({ etcd, master, replica, random, loseStore });
     await shard.settled();
   } finally {
     for (const client of clients) client.stop();
@@ -98,9 +145,7 @@ for (
   const engine of [["--appendonly", "yes"], ["--storage-engine", "lsm"]]
 ) {
   etcdTest(
-    `a shard whose etcd is wiped or restored loses no write (${
-      engine.join(" ")
-    })`,
+    `a shard whose etcd and nodes fail loses no write (${engine.join(" ")})`,
     async (etcd) => {
       const seed = testSeed();
       const random = new SeededRandom(seed);
@@ -122,6 +167,7 @@ for (
         for (let number = 1; number <= ROUNDS; number++) {
           const fault = random.pick(Object.keys(FAULTS));
           step = `round ${number}, ${fault}`;
+          if (ROUNDS > 1) console.log(`seed ${seed}, ${step}`);
           await round(shard, etcd, fault, random);
         }
       } catch (error) {

@@ -134,7 +134,7 @@ export class MemoryStore implements Store {
     const source = this.#database.table.watch(prefix, after, {
       onCommit: (commit) => {
         const before = restoreCount;
-        // What has not arrived is lost with the connection.
+        // Changes under way are lost with the connection.
         deliver(() => before === restoreCount && watcher.onCommit(commit));
       },
       onForgotten: () =>
