@@ -206,17 +206,19 @@ Deno.test("a master deposed during a slot import writes nothing more of it", asy
     const arrived = () => master.server!.keyspace.slots!.count(slot);
     await master.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
     assert(await world.time.runUntil(() => arrived() > 0, 5_000));
-    // The rest of the import waits in its socket.
-    master.stop();
+    // The source does not learn of the failover, and goes on sending.
+    world.network.separate(source.machine, world.store.machine);
+    await replica.call("CLUSTER", "FAILOVER");
     await untilLeads(world, replica);
     assert(arrived() < keys.length, "the import was over");
+    await world.run(3_000);
+    assert.equal(await master.digest(), await replica.digest());
+    world.network.heal();
     await world.until(
       "the slot has moved",
       () => replica.call("DEL", ...keys.slice(1)).then(() => true, () => false),
     );
-    master.goOn();
     await untilInSync(world, replica, 2);
-    await world.run(3_000);
     assert.equal(await master.digest(), await replica.digest());
     await master.call("CLUSTER", "FAILOVER");
     await untilLeads(world, master);
