@@ -56,6 +56,13 @@ export const CLUSTER_OPTIONS = [
       validate: checkStore,
     },
   ),
+  oneOf(
+    "cluster-store-compaction",
+    "auto",
+    ["auto", "yes", "no"],
+    "Whether AiKv compacts the history of an etcd, which affects all of its keys. `auto`: only while it holds none outside this cluster's prefix; `yes`: also then, keeping five minutes; `no`: somebody else does.",
+    { since: "aikv" },
+  ),
   string(
     "cluster-config-file",
     "nodes.conf",
@@ -94,6 +101,13 @@ export const CLUSTER_OPTIONS = [
     500n,
     [50n, 3_600_000n],
     "Milliseconds without a sign of a master after which a replica takes its place. Nodes of one machine see at once that a process has ended.",
+    { since: "aikv" },
+  ),
+  number(
+    "cluster-busy-timeout",
+    15_000n,
+    [0n, 3_600_000n],
+    "Milliseconds for which the other nodes of its shard wait for this node while one command blocks it; after that it counts as hung. With 0 they do not wait longer than for a dead node.",
     { since: "aikv" },
   ),
   number(

@@ -1,18 +1,34 @@
 /**
  * The dialogue with the store: what the record is, and the change that this member has
- * asked for. No answer is not a refusal (R13a): a request stands until the record's
- * revision has moved, and is repeated unchanged.
+ * asked for. No answer is not a refusal (R13a): a request stands until there is a newer
+ * record, and is repeated unchanged. A store that has an older record than this member
+ * is given the newer one back (R25).
  */
 
 import { strict as assert } from "node:assert";
-import type { ShardRecord, ShardState } from "./record.ts";
+import {
+  compareRecords,
+  isListed,
+  type RecordMemory,
+  recordText,
+  type ShardRecord,
+  type ShardState,
+} from "./record.ts";
 import type { MemberState } from "./state.ts";
 
 /** A change that may be made at any time, or has been. */
 export interface RecordRequest {
-  readonly revision: number;
   readonly next: ShardState;
 }
+
+/**
+ * Time without an answer of the store in which it may have been restored (R27d): this,
+ * or so many times T if that is longer. An election in etcd takes far less.
+ */
+const RESTORE_MS = 10_000;
+const RESTORE_TIMEOUTS = 20;
+/** A watch is silent when it is cut off, so the store is read so often in that time. */
+const POLLS = 5;
 
 /** See the top of the file. */
 export class StoreDialogue {
@@ -25,12 +41,37 @@ export class StoreDialogue {
   #heardMs = -Infinity;
   /** Since when something has been asked without any answer. */
   #unansweredMs: number | undefined = undefined;
+  #known: ShardState | undefined;
+  #hasAsked: boolean;
+  #currentMs = -Infinity;
+  /** The store has an older record than the known one, or none, or may have. */
+  #mayBeBehind = false;
+  #restoreCount = 0;
+  #outageCount = 0;
 
-  constructor(state: MemberState) {
+  /** @param memory what an earlier process of the node knew */
+  constructor(state: MemberState, memory: RecordMemory | undefined) {
     this.#state = state;
+    this.#known = memory?.record;
+    this.#hasAsked = memory?.hasAsked ?? false;
   }
 
-  /** The latest that is known. */
+  /** The newest record, also if only an earlier process has read it. */
+  get known(): ShardState | undefined {
+    return this.#known;
+  }
+
+  /** See {@linkcode RecordMemory.hasAsked}. */
+  get hasAsked(): boolean {
+    return this.#hasAsked;
+  }
+
+  /** When the store last had the newest record that is known. */
+  get currentMs(): number {
+    return this.#currentMs;
+  }
+
+  /** The newest that this process has read. */
   get record(): ShardRecord | undefined {
     return this.#record;
   }
@@ -42,6 +83,15 @@ export class StoreDialogue {
   /** When it was last heard from. */
   get heardMs(): number {
     return this.#heardMs;
+  }
+
+  /** How often it has answered after an outage long enough for a restore (R27d). */
+  get outageCount(): number {
+    return this.#outageCount;
+  }
+
+  get #restoreMs(): number {
+    return Math.max(RESTORE_MS, RESTORE_TIMEOUTS * this.failoverMs);
   }
 
   /** T. While a change of it is under way, the shorter one. */
@@ -64,15 +114,35 @@ export class StoreDialogue {
   ask(next: ShardState): void {
     assert(this.#request === undefined, "two requests at a time"); // R13a
     assert(this.#record !== undefined, "a change of an unknown record");
-    const { revision } = this.#record;
-    this.#request = { revision, next };
-    this.#swap(this.#request);
+    const record = this.#record;
+    const isElection = next.epoch !== record.epoch;
+    const version = (record.version ?? 0) + 1;
+    this.#request = { next: isElection ? next : { ...next, version } };
+    const involvesOthers = next.inSync.some(({ node, copy }) =>
+      node !== this.#state.settings.node &&
+      (isElection || !isListed(record.inSync, copy))
+    );
+    if (involvesOthers && !this.#hasAsked) this.#remember(record, true); // R27b
+    if (this.#isInTouch) this.#swap(this.#request);
+    else this.#repeatMs = this.#state.nowMs;
   }
 
-  #swap({ revision, next }: RecordRequest): void {
+  /** Whether a request would arrive, or be given up, before a restore could end (R27d). */
+  get #isInTouch(): boolean {
+    return this.#state.nowMs < this.#heardMs + this.#restoreMs / 2;
+  }
+
+  #remember(record: ShardState, hasAsked: boolean): void {
+    this.#known = record;
+    this.#hasAsked = hasAsked;
+    this.#state.act({ kind: "remember", memory: { record, hasAsked } });
+  }
+
+  #swap({ next }: RecordRequest): void {
+    const base = this.#record!;
     this.#repeatMs = undefined;
     this.#unansweredMs ??= this.#state.nowMs;
-    this.#state.act({ kind: "swap", revision, next });
+    this.#state.act({ kind: "swap", revision: base.revision, base, next });
   }
 
   /** Reads the record, unless that was done just now. */
@@ -85,21 +155,73 @@ export class StoreDialogue {
   }
 
   #noteHeard(): void {
-    this.#heardMs = this.#state.nowMs;
+    const state = this.#state;
+    // A stall of this process is no outage: R27a covers that.
+    const isBack = this.#record !== undefined &&
+      state.nowMs >= this.#heardMs + this.#restoreMs &&
+      state.hasListened(this.#unansweredMs ?? state.nowMs, this.failoverMs);
+    if (isBack) this.#outageCount++;
+    this.#heardMs = state.nowMs;
     this.#unansweredMs = undefined;
   }
 
   /** Returns whether it is news. */
   learn(record: ShardRecord): boolean {
     this.#noteHeard();
-    if (record.revision <= (this.#record?.revision ?? -1)) return false;
+    const age = this.#ageOf(record);
+    if (age === "older") {
+      this.restore(record); // R25
+      return false;
+    }
+    this.#mayBeBehind = false;
+    this.#currentMs = this.#state.nowMs;
+    if (age === "known") return false;
     this.#record = record;
-    // Whatever was asked for has been done, or never will be.
-    if (record.revision > (this.#request?.revision ?? Infinity)) this.settle();
+    // Whatever was asked for has been done, or never will be. A record that was put
+    // back does not say so: the store may have done it, and lost that (R28).
+    if (age === "newer") this.settle();
+    else this.#repeatMs = this.#state.nowMs;
+    this.#remember(record, age !== "newer" && this.#hasAsked);
     return true;
   }
 
-  /** The request's outcome is known: the record's revision has moved. */
+  /** A record beside the known one. `same`: the same, found in another place. */
+  #ageOf(seen: ShardRecord): "older" | "known" | "same" | "newer" {
+    const known = this.#known;
+    const order = known === undefined ? 1 : compareRecords(seen, known);
+    if (known === undefined || order !== 0) {
+      return order > 0 ? "newer" : "older";
+    }
+    const isSame = isSameState(seen, known);
+    const revision = this.#record?.revision;
+    if (isSame && seen.restored === known.restored) {
+      if (seen.revision === revision) return "known";
+      if (revision === undefined) return "same";
+    }
+    if (seen.restored !== undefined) {
+      // Where changes are not counted, the leader's node knows the last one.
+      const knowsBetter = !isSame &&
+        known.leader?.node === this.#state.settings.node;
+      return knowsBetter ? "older" : "same";
+    }
+    if (isSame && known.restored !== undefined) return "older";
+    return seen.revision > (revision ?? 0) ? "newer" : "older";
+  }
+
+  /**
+   * Puts the known record in the place of an older one, or of none. If that was only
+   * heard of late, the store refuses.
+   */
+  restore(base: ShardRecord | undefined): void {
+    this.#noteHeard();
+    if (this.#known === undefined) return;
+    this.#mayBeBehind = true;
+    const restored = `${this.#state.run}/${++this.#restoreCount}`;
+    const next = { ...this.#known, restored };
+    this.#state.act({ kind: "restore", base, next });
+  }
+
+  /** The request's outcome is known: there is a newer record. */
   settle(): void {
     this.#request = undefined;
   }
@@ -113,16 +235,36 @@ export class StoreDialogue {
     if (outcome === "refused") this.#readNow();
   }
 
+  /** Reads until the store has shown that it still has the known record. */
+  verify(): void {
+    this.#mayBeBehind = true;
+    this.#readNow();
+  }
+
   #readNow(): void {
     this.#readMs = -Infinity;
     this.read();
   }
 
-  /** Repeats the request if it is time. */
-  check(): void {
+  /**
+   * Reads the record, and repeats the request, if it is time.
+   *
+   * @param isInDoubt the record may not be acted on
+   */
+  check(isInDoubt: boolean): void {
+    const pollMs = Math.max(this.#heardMs, this.#readMs) +
+      this.#restoreMs / POLLS;
+    if (this.#mayBeBehind || this.#state.nowMs >= pollMs) this.read();
+    if (isInDoubt) return;
     if (this.#request === undefined || this.#repeatMs === undefined) return;
     if (!this.#state.isPast(this.#repeatMs)) return;
+    if (!this.#isInTouch) return this.read();
     this.#swap(this.#request);
     this.#readNow();
   }
+}
+
+function isSameState(one: ShardState, other: ShardState): boolean {
+  return recordText({ ...one, restored: undefined }) ===
+    recordText({ ...other, restored: undefined });
 }

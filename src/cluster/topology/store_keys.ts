@@ -6,12 +6,19 @@ export const clusterKey = (cluster: string) => `${CLUSTER_PREFIX}${cluster}`;
 export const shardKey = (shard: string) => `${SHARD_PREFIX}${shard}`;
 /** Slots of which a shard may have keys that are to go (src/server/cluster/moves/left_overs.ts). */
 export const leftOversKey = (shard: string) => `left-overs/${shard}`;
+/** Imports that a shard was asked for, by their ids (src/server/cluster/moves/stored_orders.ts). */
+export const importsPrefix = (shard: string) => `imports/${shard}/`;
 /** Facts that a node publishes of itself. */
 export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;
 /** Present as long as the node keeps a lease alive. */
 export const aliveKey = (node: string) => `${ALIVE_PREFIX}${node}`;
 
 export const CLUSTER_PREFIX = "cluster/";
+/** Before the id of a cluster: the base of a document that is stored as a delta. */
+export const BASE_PREFIX = "cluster-base/";
 export const SHARD_PREFIX = "shard/";
 export const NODE_PREFIX = "node/";
 export const ALIVE_PREFIX = "alive/";
+
+/** Value of the `alive/` key of a node that reads documents of format 2. */
+export const READS_DELTAS = "format 2";

@@ -40,6 +40,11 @@ export class DirectedReplication {
     return this.#stream.backlog?.start ?? this.#stream.offset;
   }
 
+  /** Whether the data are exactly what the stream says up to its offset. */
+  get isIntact(): boolean {
+    return this.#follower.position !== undefined;
+  }
+
   /** The stream stays from the returned offset on, however much that is. */
   set keepFrom(offset: () => number) {
     this.#stream.keepFrom = offset;

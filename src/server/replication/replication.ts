@@ -116,6 +116,7 @@ export class Replication implements ReplicationControl {
   readonly catchUp: CatchUp;
   /** For the shard of a cluster that this server is a member of. */
   readonly directed: DirectedReplication;
+  readonly committed: CommittedReplies;
   readonly #parts: ReplicationParts;
   readonly #stream: ReplicationStream;
   readonly #replicas: Replicas;
@@ -178,7 +179,7 @@ export class Replication implements ReplicationControl {
       stream,
       this.#replicas,
     );
-    const committed = new CommittedReplies(parts.replyGate, stream);
+    const committed = this.committed = new CommittedReplies(parts, stream);
     stream.onBatch = ({ offset: position }, offset) => {
       this.#acknowledged.note(position, offset);
       committed.note(position, offset);
@@ -521,10 +522,13 @@ export class Replication implements ReplicationControl {
 
   /** To be called once a second. */
   cron(): void {
+    const { pause } = this.#parts;
+    // A ping during a handover would leave this copy ahead of its successor's.
+    const isHeldByShard = pause.mode !== undefined && !pause.holdsStream;
     this.follower.cron();
     this.#replicas.cron(
       this.follower.master === undefined,
-      this.failover !== "no-failover",
+      this.failover !== "no-failover" || isHeldByShard,
     );
     // Replicas that are silent for too long do not count any more.
     this.#parts.updateLane();

@@ -1,6 +1,7 @@
 /** An etcd of one or more members on this machine, for tests. */
 
 import { strict as assert } from "node:assert";
+import { cpSync, renameSync, rmSync } from "node:fs";
 import { EtcdStore } from "../../../src/cluster/store/etcd/etcd_store.ts";
 import type { EtcdSettings } from "../../../src/cluster/store/etcd/client.ts";
 import type { HttpTrust } from "../../../src/base/interfaces.ts";
@@ -111,6 +112,25 @@ export class TestEtcd {
     await process?.status;
   }
 
+  /** Copies the data of the only member, for {@linkcode restart}. */
+  backUp(): void {
+    const backup = `${this.#directory}/backup`;
+    rmSync(backup, { recursive: true, force: true });
+    this.signal(0, "SIGSTOP");
+    cpSync(`${this.#directory}/member0`, backup, { recursive: true });
+    this.signal(0, "SIGCONT");
+  }
+
+  /** Starts the only member again, with no data or with those of the last backup. */
+  async restart(how: "wiped" | "restored"): Promise<void> {
+    const data = `${this.#directory}/member0`;
+    await this.killMember(0);
+    rmSync(data, { recursive: true });
+    if (how === "restored") renameSync(`${this.#directory}/backup`, data);
+    this.startMember(0);
+    await this.whenReady();
+  }
+
   async whenReady(): Promise<void> {
     await until(() => this.#isReady(), "an etcd that answers", 30_000);
   }
@@ -137,6 +157,29 @@ export class TestEtcd {
     const answer = await response.text();
     assert.equal(response.status, 200, answer);
     return JSON.parse(answer);
+  }
+
+  /** Makes the first member raise its alarm, with keys outside of every store's prefix. */
+  async exceedQuota(): Promise<void> {
+    const put = { key: btoa("filler"), value: btoa("x".repeat(500_000)) };
+    await assert.rejects(async () => {
+      for (let count = 0; count < 100; count++) await this.ask("kv/put", put);
+    }, /database space exceeded/);
+  }
+
+  /** Does what an operator is told to do about that. */
+  async freeSpace(): Promise<void> {
+    const { header } = await this.ask("kv/range", { key: btoa("none") }) as {
+      header: { revision: string; member_id: string };
+    };
+    const { revision, member_id: memberID } = header;
+    await this.ask("kv/compaction", { revision, physical: true });
+    await this.ask("maintenance/defragment", {});
+    await this.ask("maintenance/alarm", {
+      action: "DEACTIVATE",
+      alarm: "NOSPACE",
+      memberID,
+    });
   }
 
   /** The member that leads. */
