@@ -15,7 +15,8 @@ const CLOCK_DRIFT_MAX = 0.05;
 
 /** A copy that has acknowledged something in this epoch. */
 export interface AcknowledgedCopy extends ListedCopy {
-  readonly run: string;
+  /** The process that acknowledged last: a copy outlives an orderly restart. */
+  run: string;
   offset: number;
   /** Sending time of the latest heartbeat that it has answered. */
   sentMs: number;
@@ -124,6 +125,7 @@ export class Leadership {
       one.offset = ack.offset;
       one.progressMs = nowMs;
     }
+    one.run = run;
     one.sentMs = Math.max(ack.sentMs, one.sentMs); // R11
   }
 

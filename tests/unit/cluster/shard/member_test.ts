@@ -233,3 +233,29 @@ Deno.test("a leader whose T is another puts it into the record", () => {
   assert.equal(next.failoverMs, 400);
   assert.equal(next.epoch, 2);
 });
+
+Deno.test("a leader hands over to the present process of a replica that has restarted", () => {
+  const probe = newLeader();
+  probe.wait(10);
+  probe.acknowledge("copy-b", 0);
+  probe.learn(probe.take("swap")[0].next);
+  const restarted = { link: "run-b2/1", run: "run-b2", copy: "copy-b" };
+  probe.receive("b", {
+    kind: "follow",
+    ...restarted,
+    attempt: 1,
+    acceptedEpoch: 2,
+    position: { offset: 0, epoch: 0 },
+  });
+  probe.receive("b", {
+    kind: "ack",
+    ...restarted,
+    epoch: 2,
+    offset: 0,
+    sentMs: probe.nowMs,
+  });
+  probe.receive("b", { kind: "hand-over", timeoutMs: 5000 });
+  probe.wait(10);
+  const [{ next }] = probe.take("swap");
+  assert.deepEqual(next.leader, { node: "b", run: "run-b2" });
+});
