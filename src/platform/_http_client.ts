@@ -42,9 +42,9 @@ export class NodeHttpClient implements HttpClient {
       let isConnected = false;
       const request = (isSecure ? https() : http()).request(url, options);
       request.on("socket", (socket) => {
-        if (request.reusedSocket) isConnected = true;
         const event = isSecure ? "secureConnect" : "connect";
-        socket.once(event, () => isConnected = true);
+        if (request.reusedSocket) isConnected = true;
+        else socket.once(event, () => isConnected = true);
       });
       request.on("response", (response) => {
         resolve({

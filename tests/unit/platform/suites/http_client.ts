@@ -8,6 +8,7 @@ import {
   type Server,
   type Socket,
 } from "node:net";
+import process from "node:process";
 import { ConnectError } from "../../../../src/base/connect_error.ts";
 import type { HttpClient } from "../../../../src/base/interfaces.ts";
 import type { Test } from "./support.ts";
@@ -98,4 +99,26 @@ export function httpClientSuite(test: Test, make: () => HttpClient): void {
       }
     });
   }
+
+  test("requests leave no listeners on a connection that stays open", async () => {
+    const server = new MortalServer(false);
+    const url = await server.listen();
+    const client = make();
+    const warnings: string[] = [];
+    const note = ({ message }: Error) => warnings.push(message);
+    process.on("warning", note);
+    try {
+      for (let i = 0; i < 30; i++) {
+        const { signal } = new AbortController();
+        const request = { url, headers: {}, body: "<more>", signal };
+        for await (const _ of (await client.post(request)).body);
+      }
+      assert.equal(server.connectionCount, 1);
+      assert.deepEqual(warnings, []);
+    } finally {
+      process.off("warning", note);
+      client.close();
+      await server.close();
+    }
+  });
 }
