@@ -36,6 +36,8 @@ export class Candidacy {
   #readySinceMs: number | undefined = undefined;
   /** Since then it would take over, if nobody were absent. */
   #aloneSinceMs: number | undefined = undefined;
+  /** The latest epoch that it has considered standing against, and since when. */
+  #opposed = { epoch: -1, sinceMs: -Infinity };
 
   constructor(parts: CandidacyParts) {
     this.#parts = parts;
@@ -79,13 +81,16 @@ export class Candidacy {
 
   /** Whether to stand for election now, with a listed copy. */
   mayStand(record: ShardRecord, mode: FailoverMode | undefined): boolean {
+    const { state, store } = this.#parts;
+    if (record.epoch !== this.#opposed.epoch) {
+      this.#opposed = { epoch: record.epoch, sinceMs: state.nowMs };
+    }
     const isDue = this.#isFree(record) && this.#isLeaderless(record) &&
       this.#isUseful(record, mode !== undefined);
     if (!isDue) {
       this.#readySinceMs = undefined;
       return false;
     }
-    const { state, store } = this.#parts;
     const isNew = this.#readySinceMs === undefined;
     this.#readySinceMs ??= state.nowMs;
     if (mode !== undefined) return true;
@@ -110,9 +115,13 @@ export class Candidacy {
   #isLeaderless(record: ShardRecord): boolean {
     const { state, store, following: { heardMs, aheadOfEpoch } } = this.#parts;
     const { isDoubted } = this.#parts.following;
-    return this.hasEnded(record) || aheadOfEpoch === record.epoch || // R20
-      // A closed connection is not explained by a pause of this process.
-      (isDoubted && state.isPast(heardMs + store.failoverMs)) ||
+    if (this.hasEnded(record) || aheadOfEpoch === record.epoch) return true; // R20
+    // The silence was a former leader's: one that has just been elected gets its own T.
+    const isUntried = state.held.acceptedEpoch < record.epoch &&
+      !state.isPast(this.#opposed.sinceMs + store.failoverMs);
+    if (isUntried) return false;
+    // A closed connection is not explained by a pause of this process.
+    return (isDoubted && state.isPast(heardMs + store.failoverMs)) ||
       state.hasListened(heardMs, store.failoverMs); // R16
   }
 

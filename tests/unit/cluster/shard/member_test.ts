@@ -259,3 +259,17 @@ Deno.test("a leader hands over to the present process of a replica that has rest
   const [{ next }] = probe.take("swap");
   assert.deepEqual(next.leader, { node: "b", run: "run-b2" });
 });
+
+Deno.test("a replica that loses an election gives the winner T to be heard", () => {
+  const probe = new Probe();
+  const inSync = [probe.own, { node: "c", copy: "copy-c" }];
+  probe.learn({ inSync });
+  probe.follow("b", 1);
+  probe.wait(FAILOVER_MS + 50);
+  assert.equal(probe.take("swap")[0].next.epoch, 2);
+  probe.learn({ epoch: 2, leader: { node: "c", run: "run-c" } });
+  probe.wait(FAILOVER_MS - 50);
+  assert.deepEqual(probe.take("swap"), []);
+  probe.wait(100);
+  assert.equal(probe.take("swap")[0].next.epoch, 3);
+});
