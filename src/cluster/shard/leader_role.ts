@@ -61,7 +61,9 @@ export class LeaderRole {
       return { kind: "unconfirmed", nodes, best: undefined };
     }
     const heard = [...this.#leadership.acknowledged.values()]
-      .filter(({ sentMs }) => nowMs < sentMs + failoverMs);
+      .filter(({ node, sentMs }) =>
+        nowMs < sentMs + failoverMs || this.#changes.isBusy(node)
+      );
     const count = heard.length + 1;
     return count < needed ? { kind: "too-few", count, needed } : undefined;
   }

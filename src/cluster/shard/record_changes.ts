@@ -80,6 +80,12 @@ export class RecordChanges {
     this.#busyMs.set(node, this.#state.nowMs);
   }
 
+  /** Whether a member has been excused for being busy within T. */
+  isBusy(node: string): boolean {
+    const busyMs = this.#busyMs.get(node) ?? -Infinity;
+    return this.#state.nowMs < busyMs + this.#store.failoverMs;
+  }
+
   /** To be called with each heartbeat. */
   noteBeat(): void {
     this.#nearOffset = this.#nextNearOffset;

@@ -181,7 +181,10 @@ export class ClusterNode implements ClusterControl {
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.#shard.doubt(node);
       },
-      onBusy: (busy) => this.#shard.noteBusy(busy),
+      onBusy: (busy) => {
+        this.health.noteBusy();
+        this.#shard.noteBusy(busy);
+      },
     });
     this.keys = new NodeSlotKeys(parts, (slot) => this.#hasLeftOvers(slot));
     this.health = new NodeHealth({ ...parts, store, view: () => this.view });

@@ -3,6 +3,7 @@
  * metrics. The store is probed at intervals, since an idle shard has no need to ask it.
  */
 
+import type { Clock } from "../../base/interfaces.ts";
 import {
   probeRead,
   type Store,
@@ -18,6 +19,7 @@ import type { Logs } from "../../observability/log.ts";
 
 /** Dependencies of {@linkcode NodeHealth}. */
 export interface NodeHealthParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
   readonly config: Config;
   readonly log: Logs;
   readonly store: Store;
@@ -31,6 +33,8 @@ const PROBES_PER_WRITE = 5;
 /** A leader that is able to remove a member has so long for it, and so many times T behind a busy one's limit. */
 const REMOVAL_MS_MAX = 30_000;
 const REMOVAL_TIMEOUTS = 5;
+/** A node counts as busy for so long after the latest heartbeat that says so. */
+const BUSY_MS = 1000;
 
 const CONSEQUENCE =
   "Until that is over no master can be replaced, no slot can move, and a shard that loses a node is down";
@@ -44,6 +48,7 @@ export class NodeHealth implements ClusterHealth {
   #isOutageLogged = false;
   #isWriteInDoubt = false;
   #probeCount = 0;
+  #busyUntilMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #isClosed = false;
 
@@ -60,9 +65,16 @@ export class NodeHealth implements ClusterHealth {
     return !view().isMaster && master?.state !== "connected";
   }
 
-  /** How long a leader may wait for a member; 0 if it could not remove one anyway. */
+  /** Another node of the shard is stalled, and is going to answer. */
+  noteBusy(): void {
+    this.#busyUntilMs = this.#parts.clock.monotonicMs() + BUSY_MS;
+  }
+
+  /** How long a leader may wait for a member; 0 if none is busy, and none could be removed. */
   get stallMsMax(): number {
-    if (this.storeState !== "available" || this.#isAtMinimum) return 0;
+    const isAnyBusy = this.#parts.clock.monotonicMs() < this.#busyUntilMs;
+    const canRemove = this.storeState === "available" && !this.#isAtMinimum;
+    if (!isAnyBusy && !canRemove) return 0;
     const { clusterBusyTimeout, clusterFailoverTimeout } =
       this.#parts.config.values;
     const removalMs = REMOVAL_TIMEOUTS * clusterFailoverTimeout;

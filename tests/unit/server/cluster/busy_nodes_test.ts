@@ -91,6 +91,20 @@ Deno.test("a busy replica stays in sync, and replies wait for it", () =>
     assert.equal(await replica.digest(), await master.digest());
   }));
 
+Deno.test("a busy replica that cluster-min-in-sync requires is waited for, up to its limit", () =>
+  withShard(1, "cluster-min-in-sync 2", async (world, master, replica) => {
+    const client = await master.connect();
+    await assertUndisturbed(world, async () => {
+      client.post("SET", "a", 1);
+      await stall(world, replica, 14_000);
+      assert.equal(await client.reply(), "OK");
+    });
+    replica.stall();
+    const isDown = () => master.log.some((line) => /CLUSTERDOWN/.test(line));
+    assertBetween(await timeUntil(world, isDown), 15_000, 17_000);
+    replica.goOn();
+  }));
+
 Deno.test("stalls of any length, on all nodes at once, disturb nothing", () =>
   withShard(2, "", (world) =>
     assertUndisturbed(world, async () => {
