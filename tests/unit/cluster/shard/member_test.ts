@@ -273,3 +273,26 @@ Deno.test("a replica that loses an election gives the winner T to be heard", () 
   probe.wait(100);
   assert.equal(probe.take("swap")[0].next.epoch, 3);
 });
+
+Deno.test("a process that starts keeps for T whatever its predecessor promised", () => {
+  const epochs = [{ epoch: 1, offset: 0 }];
+  const saved = { copy: "copy-a0", acceptedEpoch: 1, epochs };
+  const probe = new Probe({}, { saved, offset: 10, isWhole: true });
+  probe.learn({ inSync: [probe.own, { node: "b", copy: "copy-b" }] });
+  probe.wait(FAILOVER_MS - 20);
+  assert.deepEqual(probe.take("swap"), []);
+  probe.wait(100);
+  assert.equal(probe.take("swap").length, 1);
+});
+
+Deno.test("a candidate does not follow the former leader while the store owes it an answer", () => {
+  const probe = new Probe();
+  probe.learn({ inSync: [probe.own, { node: "b", copy: "copy-b" }] });
+  probe.follow("b", 1);
+  probe.wait(FAILOVER_MS + 50);
+  assert.equal(probe.take("swap").length, 1);
+  probe.take("send");
+  probe.wait(2 * FAILOVER_MS);
+  const kinds = probe.take("send").map(({ message }) => message.kind);
+  assert.deepEqual([...new Set(kinds)], ["where"]);
+});
