@@ -233,3 +233,66 @@ Deno.test("a leader whose T is another puts it into the record", () => {
   assert.equal(next.failoverMs, 400);
   assert.equal(next.epoch, 2);
 });
+
+Deno.test("a leader hands over to the present process of a replica that has restarted", () => {
+  const probe = newLeader();
+  probe.wait(10);
+  probe.acknowledge("copy-b", 0);
+  probe.learn(probe.take("swap")[0].next);
+  const restarted = { link: "run-b2/1", run: "run-b2", copy: "copy-b" };
+  probe.receive("b", {
+    kind: "follow",
+    ...restarted,
+    attempt: 1,
+    acceptedEpoch: 2,
+    position: { offset: 0, epoch: 0 },
+  });
+  probe.receive("b", {
+    kind: "ack",
+    ...restarted,
+    epoch: 2,
+    offset: 0,
+    sentMs: probe.nowMs,
+  });
+  probe.receive("b", { kind: "hand-over", timeoutMs: 5000 });
+  probe.wait(10);
+  const [{ next }] = probe.take("swap");
+  assert.deepEqual(next.leader, { node: "b", run: "run-b2" });
+});
+
+Deno.test("a replica that loses an election gives the winner T to be heard", () => {
+  const probe = new Probe();
+  const inSync = [probe.own, { node: "c", copy: "copy-c" }];
+  probe.learn({ inSync });
+  probe.follow("b", 1);
+  probe.wait(FAILOVER_MS + 50);
+  assert.equal(probe.take("swap")[0].next.epoch, 2);
+  probe.learn({ epoch: 2, leader: { node: "c", run: "run-c" } });
+  probe.wait(FAILOVER_MS - 50);
+  assert.deepEqual(probe.take("swap"), []);
+  probe.wait(100);
+  assert.equal(probe.take("swap")[0].next.epoch, 3);
+});
+
+Deno.test("a process that starts keeps for T whatever its predecessor promised", () => {
+  const epochs = [{ epoch: 1, offset: 0 }];
+  const saved = { copy: "copy-a0", acceptedEpoch: 1, epochs };
+  const probe = new Probe({}, { saved, offset: 10, isWhole: true });
+  probe.learn({ inSync: [probe.own, { node: "b", copy: "copy-b" }] });
+  probe.wait(FAILOVER_MS - 20);
+  assert.deepEqual(probe.take("swap"), []);
+  probe.wait(100);
+  assert.equal(probe.take("swap").length, 1);
+});
+
+Deno.test("a candidate does not follow the former leader while the store owes it an answer", () => {
+  const probe = new Probe();
+  probe.learn({ inSync: [probe.own, { node: "b", copy: "copy-b" }] });
+  probe.follow("b", 1);
+  probe.wait(FAILOVER_MS + 50);
+  assert.equal(probe.take("swap").length, 1);
+  probe.take("send");
+  probe.wait(2 * FAILOVER_MS);
+  const kinds = probe.take("send").map(({ message }) => message.kind);
+  assert.deepEqual([...new Set(kinds)], ["where"]);
+});
