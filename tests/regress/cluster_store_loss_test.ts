@@ -53,7 +53,13 @@ for (const [how, prepare] of Object.entries(LOSSES)) {
         lose();
         if (absence === "stopped") replica.goOn();
         else await replica.start();
-        await world.run(60_000);
+        await world.run(4_000);
+        // Long before the master counts as failed.
+        assert.match(
+          await replica.call("CLUSTER", "INFO"),
+          /cluster_state:fail/,
+        );
+        await world.run(56_000);
         assert.equal(await roleOf(replica), "slave");
         await untilLogged(world, replica, /CLUSTER FAILOVER TAKEOVER/);
         await master.start();
@@ -61,6 +67,7 @@ for (const [how, prepare] of Object.entries(LOSSES)) {
         await untilInSync(world, master, 2);
         assert.equal(await master.call("GET", "a"), "new");
         assert.equal(await replica.digest(), await master.digest());
+        assert.match(await replica.call("CLUSTER", "INFO"), /cluster_state:ok/);
       });
     });
   }

@@ -87,6 +87,11 @@ export class ShardMember {
     return this.#check.isInDoubt;
   }
 
+  /** Whether it has reported why the shard is down, and that still holds. */
+  get isObstructed(): boolean {
+    return this.#outage.isReported;
+  }
+
   /** From here on the stream should be kept for the other members (R5b). */
   get neededOffset(): number {
     return this.#state.held.neededOffset;

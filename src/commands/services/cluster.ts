@@ -101,7 +101,7 @@ export type StoreState = "available" | "unreachable" | "unwritable";
 /** Faults that a node's view does not show, since that comes from the store. */
 export interface ClusterHealth {
   readonly storeState: StoreState;
-  /** This master refuses commands, or this replica has lost its master and the store. */
+  /** This master refuses commands, or this replica has lost its master and cannot replace it. */
   readonly isShardDown: boolean;
 }
 

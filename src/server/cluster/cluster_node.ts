@@ -187,7 +187,12 @@ export class ClusterNode implements ClusterControl {
       },
     });
     this.keys = new NodeSlotKeys(parts, (slot) => this.#hasLeftOvers(slot));
-    this.health = new NodeHealth({ ...parts, store, view: () => this.view });
+    this.health = new NodeHealth({
+      ...parts,
+      store,
+      view: () => this.view,
+      isObstructed: () => this.#shard.isObstructed,
+    });
     this.#documents = new DeltaStore(store, parts.clock);
     this.#compactor = newCompactor(parts, store, () => this.view);
     this.#keeper = new ViewKeeper(

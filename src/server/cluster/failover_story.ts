@@ -13,7 +13,8 @@ import type {
 
 const REMOVALS: Readonly<Record<RemovalReason, string>> = {
   disconnected: "its connection was lost",
-  silent: "no acknowledgement for half of cluster-failover-timeout",
+  silent:
+    "no acknowledgement for half of cluster-failover-timeout, or for its cluster-busy-timeout if it was busy",
   stuck: "it answers, but does not advance in the replication stream",
   left: "it has left the shard",
 };

@@ -89,7 +89,7 @@ export class Membership {
     const { identity: { ids }, mirror, log } = this.#parts;
     const entry = mirror.get(clusterKey(ids.cluster));
     if (entry === undefined) {
-      if (this.#document.changes > 0) {
+      if (this.#document.changes > 0 && mirror.isRead) {
         log.cluster.warning(
           "The store lacks the cluster's document: putting it back",
         );

@@ -25,6 +25,8 @@ export interface NodeHealthParts {
   readonly store: Store;
   readonly replication: { readonly master?: { readonly state: string } };
   view(): ClusterView;
+  /** Whether something lasting keeps this node's shard from electing a master. */
+  isObstructed(): boolean;
 }
 
 const PROBE_MS = 2000;
@@ -59,9 +61,9 @@ export class NodeHealth implements ClusterHealth {
 
   get isShardDown(): boolean {
     if (this.isOutage) return true;
-    if (this.storeState === "available") return false;
-    // Without the store nobody is elected, and the view still shows the master as online.
-    const { replication: { master }, view } = this.#parts;
+    const { isObstructed, replication: { master }, view } = this.#parts;
+    if (this.storeState === "available" && !isObstructed()) return false;
+    // Nobody can be elected, and the view may still show the master as online.
     return !view().isMaster && master?.state !== "connected";
   }
 

@@ -245,6 +245,11 @@ export class NodeShard {
       (this.leadingEpoch === undefined || place.runner.isInDoubt);
   }
 
+  /** Whether the log has said why the shard is down, and that still holds. */
+  get isObstructed(): boolean {
+    return this.#place?.runner.isObstructed === true;
+  }
+
   /** How much of its log every copy in sync has, while it leads: bytes. */
   get committedOffset(): number {
     return this.#place?.runner.committedOffset ?? 0;

@@ -162,6 +162,11 @@ export class ShardRunner {
     return this.#member.isInDoubt;
   }
 
+  /** Whether it has logged why the shard is down, and that still holds. */
+  get isObstructed(): boolean {
+    return this.#member.isObstructed;
+  }
+
   /** When this server took the place of a master that it followed, in monotonic time. */
   get takenOverMs(): number {
     return this.#story.takenOverMs;
