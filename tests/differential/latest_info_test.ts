@@ -204,6 +204,8 @@ async function pairFields(binary: string): Promise<Record<string, Fields>> {
   await untilField(toMaster, "sync_partial_ok", "1");
   await untilField(toReplica, "master_link_status", "up");
   await untilField(toMaster, "connected_clients", "1");
+  // Redis notices the end of its child process only in its cron.
+  await untilField(toMaster, "rdb_bgsave_in_progress", "0");
   for (const client of [toMaster, toReplica]) {
     await client.call("CONFIG", "RESETSTAT");
   }
