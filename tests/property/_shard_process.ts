@@ -87,6 +87,8 @@ export class ShardProcess {
   readonly member: ShardMember;
   readonly streams: Streams;
   isAlive = true;
+  /** The other nodes of the shard, as it was last told. */
+  others: readonly string[];
   data = NO_DATA;
   /** Earlier entries are not kept for others. */
   streamStart = 0;
@@ -116,6 +118,7 @@ export class ShardProcess {
     this.#world = world;
     this.#isDurable = settings.isDurable;
     this.run = world.newId();
+    this.others = settings.others;
     this.disk = disk;
     if (disk !== undefined) {
       this.#copies.push(disk.saved.copy);
@@ -155,6 +158,7 @@ export class ShardProcess {
 
   handle(event: ShardEvent): void {
     if (!this.isAlive) return;
+    if (event.kind === "settings") this.others = event.settings.others;
     for (const action of this.member.handle(event, this.#world.nowMs())) {
       this.#carryOut(action);
     }

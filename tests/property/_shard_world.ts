@@ -266,7 +266,8 @@ export class ShardWorld {
     const data = dataOf(node);
     const isWorse = data.entries.length === 0 && !this.isForced &&
       this.nodes.some((other) =>
-        other.isWanted && dataOf(other).entries.length > 0
+        other.isWanted && node.process?.others.includes(other.name) &&
+        dataOf(other).entries.length > 0
       );
     if (isWorse) throw new BrokenHistory("an empty copy takes others' place");
     this.history.lose(data);

@@ -238,6 +238,8 @@ export class StoreDialogue {
   /** Reads until the store has shown that it still has the known record. */
   verify(): void {
     this.#mayBeBehind = true;
+    // The answer to a request may have been lost with the connection.
+    this.#repeatMs ??= this.#state.nowMs + this.pauseMs;
     this.#readNow();
   }
 

@@ -85,6 +85,8 @@ Deno.test("a request outlasts a loss of the store, and is repeated on the record
   probe.acknowledge(B.copy, 0);
   const [asked] = probe.take("swap");
   assert.deepEqual(asked.next.inSync, [A, B]);
+  probe.wait(10);
+  probe.tell({ kind: "unreachable", node: "b" });
   probe.tell({ kind: "no-record" });
   const [{ next }] = probe.take("restore");
   probe.learn({ ...next, revision: 1 });
