@@ -1,4 +1,4 @@
-/** Keeps the figures of each part and writes the generated section of `docs/performance.md`. */
+/** Keeps the figures of each part and writes the generated section of `docs/reference/performance.md`. */
 
 import { fileURLToPath } from "node:url";
 import {
@@ -42,10 +42,10 @@ const PART_NAMES = [
 ] as const;
 const STORE = fileURLToPath(new URL("../.work/bench/", import.meta.url));
 const DOCUMENT = fileURLToPath(
-  new URL("../docs/performance.md", import.meta.url),
+  new URL("../docs/reference/performance.md", import.meta.url),
 );
 const CHART = fileURLToPath(
-  new URL("../docs/performance.svg", import.meta.url),
+  new URL("../docs/reference/performance.svg", import.meta.url),
 );
 const BEGIN = "<!-- bench:begin (written by deno task bench) -->";
 const END = "<!-- bench:end -->";
@@ -72,7 +72,7 @@ export async function writeReport(): Promise<void> {
   const begin = document.indexOf(BEGIN);
   const end = document.indexOf(END);
   if (begin < 0 || end < begin) {
-    throw new Error("docs/performance.md has no generated section");
+    throw new Error("docs/reference/performance.md has no generated section");
   }
   await Deno.writeTextFile(
     DOCUMENT,
@@ -89,7 +89,9 @@ export async function writeReport(): Promise<void> {
   const { success } = await new Deno.Command(Deno.execPath(), {
     args: ["fmt", "--quiet", DOCUMENT],
   }).output();
-  if (!success) throw new Error("deno fmt refused docs/performance.md");
+  if (!success) {
+    throw new Error("deno fmt refused docs/reference/performance.md");
+  }
 }
 
 /** The verdicts as lines for a terminal. */

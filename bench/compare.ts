@@ -1,7 +1,7 @@
 /**
  * `deno task bench`: AiKv beside `redis-server` on the same machine in the same run.
  *
- * A full run writes the generated section of `docs/performance.md` and `docs/performance.svg`;
+ * A full run writes the generated section of `docs/reference/performance.md` and `docs/reference/performance.svg`;
  * the figures of each part are kept under `.work/bench/`, so that parts may be run one by one.
  *
  * @module

@@ -4,7 +4,7 @@
  *     deno run --allow-all bench/stress.ts [--quick] [--only=idle,value,…]
  *
  * Prints a PASS or FAIL line each with what was measured. A full run keeps the outcome for the
- * report in `docs/performance.md`; `deno task bench --report` writes that again.
+ * report in `docs/reference/performance.md`; `deno task bench --report` writes that again.
  *
  * @module
  */

@@ -1,4 +1,4 @@
-// A slot moves between two shards while both may change their leaders. S1 to S8 are rules of docs/cluster-protocol.md.
+// A slot moves between two shards while both may change their leaders. S1 to S8 are rules of docs/internals/cluster-protocol.md.
 //
 // What shard.c shows is taken for granted here: of the processes of a shard only the one elected last answers clients, and
 // it has every effect that the in-sync set had acknowledged, and perhaps some of the others.

@@ -1,4 +1,4 @@
-// A shard whose store is wiped, or rolled back to any record that it ever held. R25 to R28 are rules of docs/cluster-protocol.md.
+// A shard whose store is wiped, or rolled back to any record that it ever held. R25 to R28 are rules of docs/internals/cluster-protocol.md.
 //
 // What shard.c shows is taken for granted here, so a log is one bit: whether the copy has every acknowledged write.
 // As there, a step that comes late or never stands for a lost message or a stall, and a promise ends when its giver stands.

@@ -1,4 +1,4 @@
-// One shard: replication, the in-sync set, failover. R1 to R24 are rules of docs/cluster-protocol.md.
+// One shard: replication, the in-sync set, failover. R1 to R24 are rules of docs/internals/cluster-protocol.md.
 //
 // Read next(): it lists everything that can happen, each with the conditions under which it may.
 //

@@ -2,7 +2,7 @@
  * Keys that are not in memory. With the LSM engine most keys are on disk only,
  * and the databases hold what is in use. Nobody above `find` knows: a look-up
  * that misses has the host fetch the key, so commands, scripts and the fast
- * lane see all keys, whatever is in memory (docs/decisions/0022).
+ * lane see all keys, whatever is in memory (docs/internals/decisions/0022).
  *
  * Each database has a space in the store, numbered anew whenever it is emptied:
  * what the store has of it then is out of sight at once, and dropped later.

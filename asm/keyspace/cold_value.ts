@@ -1,5 +1,5 @@
 /**
- * Keys and values as the LSM store has them (docs/formats/lsm.md):
+ * Keys and values as the LSM store has them (docs/internals/formats/lsm.md):
  *
  *   key     u32 space | u16 slot | u32 hash | name      numbers big-endian
  *   value   u8 type of RDB | u8 flags | u24 access | [i64 expiry, ms] | value

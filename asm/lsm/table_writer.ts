@@ -14,7 +14,7 @@
  *           u32 0, u32 crc32c of what is before, u64 magic
  *
  * Each part but the footer is stored as `stored.ts` draws it. Everything is
- * little-endian. docs/formats/lsm.md says the same.
+ * little-endian. docs/internals/formats/lsm.md says the same.
  */
 import { alloc, free } from "../base/memory";
 import {

@@ -1,4 +1,4 @@
-/** Arrays as RDB, as Redis 8.8 writes them (docs/formats/rdb.md). */
+/** Arrays as RDB, as Redis 8.8 writes them (docs/internals/formats/rdb.md). */
 import {
   ARRAY_CURSOR,
   arrayCount,

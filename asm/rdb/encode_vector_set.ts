@@ -1,6 +1,6 @@
 /**
  * Vector sets as RDB: the value of a module, as Redis 8 writes it
- * (docs/formats/rdb.md), but for what its nodes know of their longest links, which it
+ * (docs/internals/formats/rdb.md), but for what its nodes know of their longest links, which it
  * works out itself.
  */
 import {

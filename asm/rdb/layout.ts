@@ -1,7 +1,7 @@
 /**
  * Numbers of the RDB format, as Redis's rdb.h freezes them. A value in a file,
  * and in the payload of DUMP, is the type and then what the type says
- * (docs/formats/rdb.md).
+ * (docs/internals/formats/rdb.md).
  *
  *   length: 00llllll | 01llllll llllllll | 10000000 u32 | 10000001 u64, big-endian
  *           11eeeeee: no length but a string of encoding e

@@ -1,4 +1,4 @@
-# Alerts for AiKv. docs/metrics.md says how to use them.
+# Alerts for AiKv. docs/operating/monitoring.md says how to use them.
 groups:
   - name: aikv
     rules:

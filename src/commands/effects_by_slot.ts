@@ -1,7 +1,7 @@
 /**
  * Effects while slots are on their way to another node of a cluster, which is sent what
  * happens to their keys, and has no others. A command may have keys of several slots
- * where nodes forward (docs/forwarding.md). Its effects are recorded key by key then.
+ * where nodes forward (docs/operating/forwarding.md). Its effects are recorded key by key then.
  */
 
 import { FORM_AIKV } from "../core/mod.ts";

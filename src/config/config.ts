@@ -401,7 +401,7 @@ export class Config {
 
 const LOADING = "LOADING Redis is loading the dataset in memory";
 
-const AT_DEFAULT = "See docs/configuration.md for the reasons.";
+const AT_DEFAULT = "See docs/reference/options.md for the reasons.";
 
 /** The sentence for the log about options that are ignored. */
 function noEffect(

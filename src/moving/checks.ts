@@ -88,7 +88,7 @@ function checkCommands(from: ServerFacts, to: ServerFacts): Found {
   if (forFollowing.length > 0) {
     found.push(...stop(
       `${tellOf("old", forFollowing)} Nothing can follow it then; ` +
-        "docs/migrating.md has other ways.",
+        "docs/operating/migrating-from-redis.md has other ways.",
     ));
   } else if (forSwitching.length > 0) {
     found.push(...stop(

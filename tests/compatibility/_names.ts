@@ -116,10 +116,10 @@ async function addOptions(
   client: RespClient,
   checkout: string,
 ): Promise<void> {
-  // Hidden options answer to their names only.
+  // Hidden options answer to their names only. Releases keep the list in either page.
   const reference = await Deno.readTextFile(
-    `${checkout}/docs/configuration.md`,
-  );
+    `${checkout}/docs/reference/options.md`,
+  ).catch(() => Deno.readTextFile(`${checkout}/docs/configuration.md`));
   const named = matches(reference, /`([a-z][\w-]+)`/g);
   const all = await client.call("CONFIG", "GET", "*", ...named);
   add("options", (all as Map<string, string>).keys());

@@ -71,7 +71,7 @@ export async function runPropagating(
     : { stepIndex: steps.length, problem };
 }
 
-/** What is left out of a comparison, on purpose; see docs/compatibility.md. */
+/** What is left out of a comparison, on purpose; see docs/reference/differences.md. */
 function comparable(
   expected: readonly LoggedCommand[],
   got: readonly LoggedCommand[],

@@ -102,7 +102,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       redis.extend(2, "l:mine", "l:theirs", "me", 600_000),
       { message: /^LOST l:theirs/ },
     );
-    // Redis would have left both prolonged; see docs/decisions/0014.
+    // Redis would have left both prolonged; see docs/internals/decisions/0014.
     assert(await redis.pttl("l:mine") <= 60_000);
     assert(await redis.pttl("l:theirs") <= 60_000);
   },

@@ -1,4 +1,4 @@
-/** "From one machine to many" of docs/cluster.md, with its own commands, on network namespaces. */
+/** "From one machine to many" of docs/operating/cluster.md, with its own commands, on network namespaces. */
 
 import { strict as assert } from "node:assert";
 import { test } from "../_support/long_test.ts";
@@ -11,7 +11,9 @@ const WAIT_MS_MAX = 60_000;
 
 /** The first code block behind a text of the manual, for the namespaces' network. */
 function blockAfter(text: string): string {
-  const manual = Deno.readTextFileSync(`${repositoryRoot}docs/cluster.md`);
+  const manual = Deno.readTextFileSync(
+    `${repositoryRoot}docs/operating/cluster.md`,
+  );
   const [, block] = /```\w*\n(.*?)```/s.exec(
     manual.slice(manual.indexOf(text)),
   )!;

@@ -1,7 +1,7 @@
 /**
  * Copies in sync of a simulated cluster's shards, and slots for which there was a moment
  * when all of them were gone. Acknowledged writes may be lost then, and at no other time
- * (rule R22 of docs/cluster-protocol.md).
+ * (rule R22 of docs/internals/cluster-protocol.md).
  */
 
 import { parseRecord } from "../../src/cluster/shard/record.ts";

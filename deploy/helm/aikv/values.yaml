@@ -1,5 +1,5 @@
 # The names are those of Valkey's own chart, so that its values files fit; what is
-# different is said here. docs/packages.md tells how to begin.
+# different is said here. docs/operating/install.md tells how to begin.
 
 global:
   # Registry instead of image.registry.

@@ -2,7 +2,7 @@
  * Slots that move from one shard to another, in one step: the decisions of a leader,
  * for as long as it leads. Events go in, actions come out, as with `ShardMember`.
  *
- * The rules S1 to S8 are those of docs/cluster-protocol.md; each is named where it is
+ * The rules S1 to S8 are those of docs/internals/cluster-protocol.md; each is named where it is
  * kept.
  */
 

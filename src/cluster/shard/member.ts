@@ -7,8 +7,8 @@
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
- * The rules R1 to R28 are those of docs/cluster-protocol.md; each is named where it
- * is kept. docs/decisions/0036-shards-decided-by-a-pure-core.md says how to drive it.
+ * The rules R1 to R28 are those of docs/internals/cluster-protocol.md; each is named where it
+ * is kept. docs/internals/decisions/0036-shards-decided-by-a-pure-core.md says how to drive it.
  */
 
 import { strict as assert } from "node:assert";

@@ -2,7 +2,7 @@
  * Commands that Redis 8 and Valkey 9 send to replicas and write to logs during an atomic
  * slot migration. The keys arrive and leave by ordinary commands in the same stream, except
  * that Redis drops those of whole slots by TRIMSLOTS. AiKv's own nodes migrate slots by
- * another protocol (docs/moving-slots.md).
+ * another protocol (docs/operating/slot-migration.md).
  */
 
 import { SLOT_COUNT } from "../../core/mod.ts";

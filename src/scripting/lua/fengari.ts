@@ -2,7 +2,7 @@
  * The modules of fengari that are used, typed: the only importer of
  * `fengari/*`. They are loaded in an order that matters, after what makes them
  * Lua 5.1 with one type of number has been put in place; see
- * docs/decisions/0013-lua-5.1-on-fengari.md.
+ * docs/internals/decisions/0013-lua-5.1-on-fengari.md.
  *
  * Strings are JavaScript strings of bytes (latin1.ts) in `TValue.value`, where
  * fengari has objects of its own. So of fengari's functions only those listed

@@ -2,7 +2,7 @@
  * Connections whose replies are sent together: those whose reads arrived at the
  * same time and asked for no more than the fast lane does. Sending them one after
  * another, when all of them have been executed, costs less than in turn: 5 % of
- * a small request (docs/decisions/0012). As in Redis, where a loop turn ends with
+ * a small request (docs/internals/decisions/0012). As in Redis, where a loop turn ends with
  * all that is to be written.
  */
 

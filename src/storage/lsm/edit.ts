@@ -115,7 +115,7 @@ export function wholeState(state: State): Edit {
   };
 }
 
-// Numbers of fields are part of the format: docs/formats/lsm.md.
+// Numbers of fields are part of the format: docs/internals/formats/lsm.md.
 const ADDED = 1;
 const REMOVED = 2;
 const DROP_ADDED = 3;

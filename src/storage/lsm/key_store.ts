@@ -1,7 +1,7 @@
 /**
  * The store as the floor of the key space: keys that are not in memory are
  * fetched from here in the midst of a look-up, and checkpoints bring here what
- * has changed (docs/decisions/0022-key-space-over-store.md).
+ * has changed (docs/internals/decisions/0022-key-space-over-store.md).
  */
 
 import { FileError } from "../../base/file_error.ts";

@@ -1,5 +1,5 @@
 /**
- * Reads what is left of a corrupt table (docs/formats/lsm.md): the entries of its
+ * Reads what is left of a corrupt table (docs/internals/formats/lsm.md): the entries of its
  * valid blocks, and the key ranges of the others.
  */
 

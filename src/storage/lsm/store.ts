@@ -2,8 +2,8 @@
  * The LSM store: byte strings by byte strings, in order, on disk. What it is
  * given arrives as batches, each of which is there wholly or not at all; it
  * keeps no log and nothing in memory but its cache, because the key space is
- * its memtable and the append-only file its log. docs/formats/lsm.md describes
- * the files, docs/decisions/0021-lsm-store.md says why.
+ * its memtable and the append-only file its log. docs/internals/formats/lsm.md describes
+ * the files, docs/internals/decisions/0021-lsm-store.md says why.
  */
 
 import type { Clock, Files, OpenFile } from "../../base/interfaces.ts";

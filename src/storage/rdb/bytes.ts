@@ -1,4 +1,4 @@
-/** The parts of an RDB file that are not keys (docs/formats/rdb.md). */
+/** The parts of an RDB file that are not keys (docs/internals/formats/rdb.md). */
 
 import {
   OPCODE_AUX,

@@ -85,7 +85,7 @@ const LOG = `
 04b355490bb3d51f 41 {"id":"2","known":2,"wish":{"end":"one"}}
 600eee2246e29933 41 {"id":"3","known":2,"wish":{"seal":true}}`;
 
-Deno.test("a log of format 1 is written and read as docs/formats/cluster-store.md says", () => {
+Deno.test("a log of format 1 is written and read as docs/internals/formats/cluster-store.md says", () => {
   const records = WISHES.map((wish, index) => ({
     id: String(index),
     known: 2,

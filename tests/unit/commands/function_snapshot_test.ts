@@ -1,4 +1,4 @@
-/** Libraries of functions in RDB files (docs/formats/rdb.md). */
+/** Libraries of functions in RDB files (docs/internals/formats/rdb.md). */
 
 import { strict as assert } from "node:assert";
 import { toBytes } from "../../../src/base/byte_string.ts";

@@ -1,4 +1,4 @@
-/** JSON documents in DUMP payloads and RDB files (docs/formats/rdb.md). */
+/** JSON documents in DUMP payloads and RDB files (docs/internals/formats/rdb.md). */
 
 import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../../_support/memory_files.ts";

@@ -21,7 +21,7 @@ Deno.test("every option without effect that a file names is reported", () => {
       "Option 'rdb-version-check' has no effect: AiKv reads the same RDB versions with either value.",
       "Option 'extended-redis-compatibility' has no effect: AiKv always identifies as Redis.",
       "Option 'events-per-io-thread' has no effect: Obsolete in Redis or Valkey, too.",
-      "Options 'lookahead', 'mptcp' have no effect: See docs/configuration.md for the reasons.",
+      "Options 'lookahead', 'mptcp' have no effect: See docs/reference/options.md for the reasons.",
     ],
   );
 });

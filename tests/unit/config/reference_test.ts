@@ -3,11 +3,11 @@ import { newConfig } from "./_support.ts";
 import { OPTION_GROUPS, OPTIONS } from "../../../src/config/mod.ts";
 import { optionReference } from "./_reference.ts";
 
-const DOCUMENT = new URL("../../../docs/configuration.md", import.meta.url);
+const DOCUMENT = new URL("../../../docs/reference/options.md", import.meta.url);
 const BEGIN = "<!-- options: generated, do not edit -->\n\n";
 const END = "\n<!-- options: end -->";
 
-Deno.test("docs/configuration.md lists the options as they are (AIKV_UPDATE_DOCS=1 rewrites it, then deno fmt)", async () => {
+Deno.test("docs/reference/options.md lists the options as they are (AIKV_UPDATE_DOCS=1 rewrites it, then deno fmt)", async () => {
   const text = await Deno.readTextFile(DOCUMENT);
   const begin = text.indexOf(BEGIN) + BEGIN.length;
   const end = text.indexOf(END);

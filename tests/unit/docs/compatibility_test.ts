@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
 import { OPTIONS } from "../../../src/config/mod.ts";
 
-const DOCUMENT = new URL("../../../docs/compatibility.md", import.meta.url);
+const DOCUMENT = new URL(
+  "../../../docs/reference/commands.md",
+  import.meta.url,
+);
 
 /** The commands by group, subcommands after their container. */
 function commandTable(): string {
@@ -41,7 +44,7 @@ function withSection(text: string, name: string, content: string): string {
   return `${text.slice(0, start)}\n${content}\n${text.slice(end)}`;
 }
 
-Deno.test("docs/compatibility.md lists commands and idle options as they are (AIKV_UPDATE_DOCS=1 rewrites it, then deno fmt)", async () => {
+Deno.test("docs/reference/commands.md lists commands and idle options as they are (AIKV_UPDATE_DOCS=1 rewrites it, then deno fmt)", async () => {
   const text = await Deno.readTextFile(DOCUMENT);
   const expected = withSection(
     withSection(text, "commands", commandTable()),

@@ -1,7 +1,7 @@
 /**
  * Keys of slots on their way to another node, as commands, and whatever happens to them
  * meanwhile, in one order. A snapshot serialises a key before anything changes it
- * (docs/decisions/0017), so what it has pending is put before the next effects: then
+ * (docs/internals/decisions/0017), so what it has pending is put before the next effects: then
  * each key comes before the first change of it, and nothing has to wait until all keys
  * are there. Only effects on keys that come from a store on disk have to.
  *

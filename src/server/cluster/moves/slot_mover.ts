@@ -1,7 +1,7 @@
 /**
  * Slots that move in one step, for a node that leads its shard: the core of the moves
  * (src/cluster/migration) is told what happens, and what it decides is done here, in
- * order (docs/decisions/0038).
+ * order (docs/internals/decisions/0038).
  *
  * Events wait until no command, script or transaction is under way: what one of them
  * writes must not get into the midst of a pause.

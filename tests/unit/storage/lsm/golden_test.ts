@@ -1,5 +1,5 @@
 /**
- * The files as docs/formats/lsm.md describes them: read here by a reader that
+ * The files as docs/internals/formats/lsm.md describes them: read here by a reader that
  * shares no code with the store, and compared with files of the past, which
  * must stay readable.
  */
