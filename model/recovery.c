@@ -1,4 +1,4 @@
-// A shard whose store is wiped, or rolled back to any record that it ever held. R25 to R28 are rules of docs/internals/cluster-protocol.md.
+// A shard whose store is wiped, or rolled back to any record that it ever held. R25 to R29 are rules of docs/internals/cluster-protocol.md.
 //
 // What shard.c shows is taken for granted here, so a log is one bit: whether the copy has every acknowledged write.
 // As there, a step that comes late or never stands for a lost message or a stall, and a promise ends when its giver stands.
@@ -11,6 +11,7 @@ typedef struct {
   u8 epoch, version;         // epoch 0: there is no record
   u8 leader, inSync;
   u8 restored;               // 0, or the number of the write that put it back
+  u8 journal;                // R29: it has the entry
 } Record;
 typedef struct {
   Record known;              // on disk: the newest record that it has read
@@ -27,12 +28,15 @@ typedef struct {
   Record store, history[HISTORY_MAX];
   Node node[NODES_MAX];
   u8 changes, losses, restores, restarts;
+  u8 entry;                  // R29: what has become of the one entry that a leader asks to add to the journal
 } State;
 #include "check.h"
 
-enum { WRITE, FOLLOW, READ, STAND, REMOVE, ADD, HANDOVER, CONFIRM, REPEAT, RESTART, OUTAGE, LOSE };
+enum { WRITE, FOLLOW, READ, STAND, REMOVE, ADD, HANDOVER, CONFIRM, REPEAT, RESTART, OUTAGE, LOSE, NOTE, APPLY };
+enum { UNASKED, OPEN, APPLIED, VOID };
 
 static int nodes = 3, changesMax = 3, lossesMax = 1, restartsMax = 0;
+static bool hasJournal = false;
 #define EACH(n) for (int n = 0; n < nodes; n++)
 #define BIT(n) (1 << (n))
 #define HAS(set, n) ((set) >> (n) & 1)
@@ -47,7 +51,8 @@ static int nodes = 3, changesMax = 3, lossesMax = 1, restartsMax = 0;
   M(R27b, "a node forgets that it has asked for a change") \
   M(R27c, "a candidate that restarts follows the old leader at once") \
   M(R27d, "a node that runs trusts the record after a long time without the store") \
-  M(R28, "a restored record is taken as the refusal of a request")
+  M(R28, "a restored record is taken as the refusal of a request") \
+  M(R29, "a leader applies an entry that it has only asked for")
 #define ID(id, text) id,
 #define ROW(id, text) { #id, text },
 enum { NO_MISTAKE, MISTAKES(ID) MISTAKES_END };
@@ -88,7 +93,7 @@ static void execute(State *t, int n) {           // the store compares the whole
 }
 static void ask(State *t, int n, int leader, int inSync, bool isElection) {
   Node *x = &t->node[n];
-  x->request = (Record){ x->known.epoch + isElection, isElection ? 0 : x->known.version + 1, leader, inSync };
+  x->request = (Record){ x->known.epoch + isElection, isElection ? 0 : x->known.version + 1, leader, inSync, 0, x->known.journal };
   if ((inSync & ~x->known.inSync || (isElection && inSync != BIT(n))) && KEPT(R27b)) x->asked = 1;
   execute(t, n);
 }
@@ -135,6 +140,14 @@ static void next(const State *s) {
       }
     }
 
+    // R29: the transaction that applies the journal compares the record.
+    bool isRecorded = x->known.journal && same(s->store, x->known);
+    if (x->leads && s->entry != APPLIED && (isRecorded || (x->request.journal && !KEPT(R29)))) {
+      *t = *s; t->entry = APPLIED;
+      if (s->entry == VOID) violated("an entry is applied after a leader has answered without it");
+      step(t, (Step){ APPLY, n }, "%c applies the entry of the journal", NAME(n));
+    }
+
     if (inDoubt(x) || !mayChange) continue;
     if (x->request.epoch) {                                                               // R13a, R28
       if (!same(s->store, x->known)) continue;
@@ -150,6 +163,11 @@ static void next(const State *s) {
       if (x->known.restored) {
         *t = *s; ask(t, n, n, x->known.inSync, false);
         step(t, (Step){ CONFIRM, n }, "%c asks to clear the mark of the restored record", NAME(n));
+      }
+      if (hasJournal && s->entry == UNASKED) {
+        *t = *s; t->entry = OPEN;
+        y->request = (Record){ x->known.epoch, x->known.version + 1, n, x->known.inSync, 0, 1 }; execute(t, n);
+        step(t, (Step){ NOTE, n }, "%c asks to add an entry to the journal", NAME(n));
       }
       EACH(r) if (r != n) {
         bool listed = HAS(x->known.inSync, r);
@@ -202,6 +220,9 @@ static void settle(State *t) {
     if (!mayAnswer(x, n)) continue;
     answering++;
     if (!x->complete) violated("a read misses an acknowledged write");
+    if (x->known.journal || x->request.journal) continue;
+    if (t->entry == APPLIED) violated("a leader answers without an entry that was applied");
+    if (t->entry == OPEN) t->entry = VOID;
   }
   if (answering > 1) violated("two leaders answer");
   if (t->losses == lossesMax) memset(t->history, 0, sizeof t->history);
@@ -235,7 +256,7 @@ static void showRecord(Record r) {
   if (!r.epoch) { printf("nothing"); return; }
   printf("%d.%d %c [", r.epoch, r.version, NAME(r.leader));
   EACH(n) if (HAS(r.inSync, n)) putchar(NAME(n));
-  printf("]%s", r.restored ? " restored" : "");
+  printf("]%s%s", r.journal ? " with the entry" : "", r.restored ? " restored" : "");
 }
 static void show(const State *s) {
   printf("       etcd: "); showRecord(s->store);
@@ -254,6 +275,7 @@ int main(int count, char **words) {
     else if (!strcmp(w, "--changes")) changesMax = atoi(v), i++;
     else if (!strcmp(w, "--losses")) lossesMax = atoi(v), i++;
     else if (!strcmp(w, "--restarts")) restartsMax = atoi(v), i++;
+    else if (!strcmp(w, "--journal")) hasJournal = true;
     else if (!strcmp(w, "--heals")) heal = true;
     else if (!strcmp(w, "--trace")) keepStates = true;
     else if (!strcmp(w, "--mistake")) {
@@ -267,7 +289,7 @@ int main(int count, char **words) {
   s.store = s.history[0] = (Record){ 1, 0, 0, ALL };
   EACH(n) s.node[n] = (Node){ .known = s.store, .accepted = 1, .complete = 1, .leads = !n, .promised = n ? 0 : ALL & ~1 };
   if (mistake) printf("%s: %s. ", mistakes[mistake].id, mistakes[mistake].text);
-  printf("%d nodes, %d changes of the record, %d losses of the store%s%s", nodes, changesMax, lossesMax, heal ? ", always heals" : "", mistake ? "\n" : ": ");
+  printf("%d nodes, %d changes of the record, %d losses of the store%s%s%s", nodes, changesMax, lossesMax, hasJournal ? ", a journal" : "", heal ? ", always heals" : "", mistake ? "\n" : ": ");
   fflush(stdout);
   return !search(&s, heal ? 0 : -1);
 }
