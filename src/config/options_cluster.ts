@@ -41,13 +41,13 @@ function checkSecret(secret: string): string | null {
 
 /** A node of a cluster. */
 export const CLUSTER_OPTIONS = [
-  bool("cluster-enabled", false, "Run as a node of a cluster.", {
+  bool("cluster-enabled", false, "Run as a cluster node.", {
     isImmutable: true,
   }),
   string(
     "cluster-store",
     "file:",
-    "Where the nodes of a cluster agree. `file:`: in `~/.local/state/aikv-cluster`, for nodes on one machine; `file:/dir`: in this one; `etcd://host:port,host:port/prefix`: in an etcd; `etcds://user:password@host/prefix?cacert=ca.pem&cert=c.pem&key=k.pem`: by TLS.",
+    "Where the cluster keeps its topology. For nodes on one machine: `file:` (in `~/.local/state/aikv-cluster`) or `file:/dir`. For etcd: `etcd://host:port,host:port/prefix`, or with TLS `etcds://user:password@host/prefix?cacert=ca.pem&cert=c.pem&key=k.pem`.",
     {
       form: "path",
       isImmutable: true,
@@ -60,13 +60,13 @@ export const CLUSTER_OPTIONS = [
     "cluster-store-compaction",
     "auto",
     ["auto", "yes", "no"],
-    "Whether AiKv compacts the history of an etcd, which affects all of its keys. `auto`: only while it holds none outside this cluster's prefix; `yes`: also then, keeping five minutes; `no`: somebody else does.",
+    "Whether AiKv compacts etcd's history, which affects all keys in etcd. `auto`: only if etcd has no keys outside this cluster's prefix. `yes`: a shared etcd too, keeping five minutes of history. `no`: never.",
     { since: "aikv" },
   ),
   string(
     "cluster-config-file",
     "nodes.conf",
-    "File that tells which node this is. No two nodes may have the same.",
+    "File that holds this node's identity. Each node needs its own.",
     {
       form: "path",
       isImmutable: true,
@@ -76,83 +76,88 @@ export const CLUSTER_OPTIONS = [
     "cluster-node-timeout",
     15000n,
     [0n, LONG_MAX],
-    "Milliseconds for which a node must be missing before it counts as failed.",
+    "Milliseconds for which a node must be unreachable before it is marked as failed. Failover is governed by `cluster-failover-timeout`.",
   ),
   number(
     "cluster-ping-interval",
     0n,
     [0n, LONG_MAX],
-    "Test aid: milliseconds between pings.",
+    "For tests: milliseconds between gossip pings.",
     {
       since: "7.4",
       isHidden: true,
-      noop: "Nodes do not ping each other: they meet in the cluster's store.",
+      noop: "Nodes do not gossip: they agree through the cluster's store.",
     },
   ),
   number(
     "cluster-port",
     0n,
     [0n, 65535n],
-    "Port for the other nodes; 0 for port + 10000.",
+    "Port of the cluster bus; 0 means the client port plus 10000.",
     { isImmutable: true },
   ),
   number(
     "cluster-failover-timeout",
     500n,
     [50n, 3_600_000n],
-    "Milliseconds without a sign of a master after which a replica takes its place. Nodes of one machine see at once that a process has ended.",
+    "Milliseconds for which a master must be unreachable before a replica takes over. Nodes on the same machine detect a process exit without waiting.",
     { since: "aikv" },
   ),
   number(
     "cluster-busy-timeout",
     15_000n,
     [0n, 3_600_000n],
-    "Milliseconds for which the other nodes of its shard wait for this node while one command blocks it; after that it counts as hung. With 0 they do not wait longer than for a dead node.",
+    "Milliseconds for which the other nodes of the shard wait while a command blocks this node, before they treat it as failed. With 0, they wait no longer than for a dead node.",
     { since: "aikv" },
   ),
   number(
     "cluster-min-in-sync",
     1n,
     [1n, 100n],
-    "So many nodes of a shard have each write before it is acknowledged; with fewer, the shard serves nobody. With 1, a master whose replicas are gone goes on alone.",
+    "Minimum number of nodes, including the master, that must have a write before it is acknowledged. With fewer in sync, the shard is down. With 1, a master continues alone when its replicas fail.",
     { since: "aikv" },
   ),
   oneOf(
     "cluster-acknowledge",
     "replicas",
     ["replicas", "leader"],
-    "Replies wait until all replicas in sync have what they tell of; `leader`: they do not, and a failover loses writes, as in Redis.",
+    "`replicas`: synchronous replication; a reply waits until all in-sync replicas have the writes that it reflects. `leader`: asynchronous replication, as in Redis; a failover can lose acknowledged writes.",
     { since: "aikv" },
   ),
   number(
     "cluster-migration-barrier",
     1n,
     [0n, INT_MAX],
-    "So many replicas stay with a master when another has none left, and is given one.",
+    "Number of replicas that a master must keep when one of its replicas migrates to a master that has none.",
   ),
   bool(
     "cluster-allow-replica-migration",
     true,
-    "A replica that can be spared moves to a master that has lost all of its own, and a master that has lost its last slot to another follows that.",
+    "Let a spare replica migrate to a master that has lost all of its replicas, and let a master that loses its last slot become a replica of the new owner.",
   ),
   number(
     "cluster-replica-validity-factor",
     10n,
     [0n, INT_MAX],
-    "How old a failing-over replica may be.",
+    "Limit on how long a replica may have been disconnected and still be promoted.",
     {
       alias: "cluster-slave-validity-factor",
       noop:
-        "A replica takes over if it has all that was acknowledged, however long its link was down.",
+        "A replica takes over if it has every acknowledged write, however long its link was down.",
     },
   ),
-  bool("cluster-replica-no-failover", false, "Never fail over to this node.", {
-    alias: "cluster-slave-no-failover",
-  }),
+  bool(
+    "cluster-replica-no-failover",
+    false,
+    "Do not promote this replica automatically, unless no other node has the data.",
+    {
+      alias: "cluster-slave-no-failover",
+    },
+  ),
   bool(
     "cluster-require-full-coverage",
     true,
-    "Serve keys only while all slots are served.",
+    "Stop serving all keys while any slot is unavailable.",
   ),
   bool(
     "cluster-allow-reads-when-down",
@@ -162,13 +167,13 @@ export const CLUSTER_OPTIONS = [
   bool(
     "cluster-allow-pubsubshard-when-down",
     true,
-    "Serve shard channels while the cluster is down.",
+    "Serve sharded pub/sub while the cluster is down.",
   ),
   number(
     "cluster-link-sendbuf-limit",
     0n,
     [0n, ULONG_MAX],
-    "Bytes of published messages that may wait for another node; beyond that they are lost, and its link is made anew. 0 is 256 MB.",
+    "Maximum size in bytes of the pub/sub messages queued for another node. Beyond it, they are dropped and the connection is reopened. 0 means 256 MiB.",
     {
       form: "memory",
       isUnsigned: true,
@@ -177,15 +182,20 @@ export const CLUSTER_OPTIONS = [
   string(
     "cluster-announce-ip",
     null,
-    "Address at which others reach this node, if not that by which it was met.",
+    "Address that this node advertises; by default, the address at which it was met.",
   ),
-  string("cluster-announce-hostname", null, "Host name shown to clients.", {
-    validate: checkHostname,
-  }),
+  string(
+    "cluster-announce-hostname",
+    null,
+    "Host name that this node advertises to clients.",
+    {
+      validate: checkHostname,
+    },
+  ),
   string(
     "cluster-announce-human-nodename",
     null,
-    "Name for this node in the logs of the others.",
+    "Name of this node in the logs of other nodes.",
     {
       since: "7.2",
       validate: checkNodename,
@@ -195,29 +205,29 @@ export const CLUSTER_OPTIONS = [
     "cluster-announce-port",
     0n,
     [0n, 65535n],
-    "Port at which others reach this node, if not its own; 0 is its own.",
+    "Client port that this node advertises; 0 means the port it listens on.",
   ),
   number(
     "cluster-announce-tls-port",
     0n,
     [0n, 65535n],
-    "The same for TLS.",
+    "TLS client port that this node advertises; 0 means the port it listens on.",
   ),
   number(
     "cluster-announce-bus-port",
     0n,
     [0n, 65535n],
-    "The same for the other nodes.",
+    "Cluster bus port that this node advertises; 0 means the port it listens on.",
   ),
   oneOf(
     "cluster-preferred-endpoint-type",
     "ip",
     ["ip", "hostname", "unknown-endpoint"],
-    "How this node names others to clients; `unknown-endpoint`: by a port at the address that they know.",
+    "How redirections and `CLUSTER SLOTS` identify nodes. With `unknown-endpoint` they give only a port, and clients reuse the address they connected to.",
   ),
   special(
     "cluster-slot-stats-enabled",
-    "Metrics of each slot for `CLUSTER SLOT-STATS`: `no`, any of `cpu`, `net` and `mem`, or `yes` for all. `cpu` and `net` cost speed: every command is looked at.",
+    "Per-slot metrics to collect for `CLUSTER SLOT-STATS`: `no`, any of `cpu`, `net` and `mem`, or `yes` for all. `cpu` and `net` reduce throughput, because every command is measured.",
     {
       isMultiArgument: true,
       default: (): number => 0,
@@ -233,26 +243,26 @@ export const CLUSTER_OPTIONS = [
   string(
     "availability-zone",
     "",
-    "Zone that the server is in, for clients that prefer near ones.",
-    { since: "aikv" },
+    "Availability zone that the server reports, for clients that prefer nearby nodes.",
+    { since: "valkey" },
   ),
   bool(
     "cluster-forward",
     false,
-    "Answer for the keys of other shards, too: their nodes are asked.",
+    "Forward commands for the keys of other shards to their nodes, instead of replying with `MOVED`.",
     { since: "aikv" },
   ),
   number(
     "cluster-direct-port-offset",
     0n,
     [0n, 32767n],
-    "With `cluster-forward`, also listen this far above `port` and `tls-port` (below, if that exceeds 65535), and advertise those ports to cluster-aware clients: there a node answers for its own shard. 0 opens none.",
+    "With `cluster-forward`, open direct ports this far above `port` and `tls-port` (below, if that would exceed 65535) and advertise them to cluster-aware clients. On a direct port, a node answers only for its own shard. 0 disables them.",
     { since: "aikv" },
   ),
   string(
     "cluster-secret",
     null,
-    "Secret of the cluster's nodes, at least 16 characters. Nodes of one machine make their own if it is not set.",
+    "Shared secret with which cluster nodes authenticate each other, at least 16 characters long. Nodes on one machine generate one if it is not set.",
     {
       isImmutable: true,
       isSensitive: true,

@@ -20,8 +20,9 @@ const NO_GOSSIP =
 const ONE_ADDRESS =
   "Clients and nodes are given the same address and port. Use `cluster-announce-hostname` for a name that only clients use.";
 const NO_REPLY_REFERENCES = "AiKv always copies values into replies.";
-const NO_MPTCP = "Deno has no Multipath TCP sockets; plain TCP is used.";
-const NO_RDMA = "Deno has no RDMA; clients must use TCP or the Unix socket.";
+const NO_MPTCP = "Multipath TCP is not supported; plain TCP is used.";
+const NO_RDMA =
+  "RDMA is not supported; clients must use TCP or the Unix socket.";
 
 const PORTS = [0n, 65535n] as const;
 
@@ -31,22 +32,24 @@ const REDIS_OPTIONS = [
     "lookahead",
     16n,
     [1n, INT_MAX],
-    "Pipelined commands that are parsed ahead.",
+    "Number of pipelined commands to parse ahead.",
     redis(OWN_PREFETCH),
   ),
   number(
     "prefetch-batch-max-size",
     16n,
     [0n, 128n],
-    "Commands whose keys are prefetched together.",
+    "Maximum number of commands whose keys are prefetched together.",
     redis(OWN_PREFETCH),
   ),
   number(
     "aof-load-corrupt-tail-max-size",
     0n,
     [0n, LONG_MAX],
-    "Corrupt bytes at the end of the AOF that are cut off at start.",
-    redis("A corrupt AOF stops the start; repair it with `aikv-check`."),
+    "Maximum size of a corrupt AOF tail that is truncated at startup.",
+    redis(
+      "The server does not start with a corrupt AOF. Repair it with `aikv-check`.",
+    ),
   ),
   bool(
     "key-memory-histograms",
@@ -101,17 +104,23 @@ const REDIS_OPTIONS = [
     "cluster-slot-migration-max-archived-tasks",
     32n,
     [1n, INT_MAX],
-    "Finished slot migrations that are kept.",
+    "Number of finished slot migrations to keep.",
     { ...redis(OWN_TASK_LOG), isHidden: true },
   ),
 ] as const;
 
 /** Valkey's options for clusters. */
 const VALKEY_CLUSTER_OPTIONS = [
-  number("cluster-databases", 1n, [1n, INT_MAX], "Databases in a cluster.", {
-    ...valkey("`databases` applies to a cluster, too."),
-    isImmutable: true,
-  }),
+  number(
+    "cluster-databases",
+    1n,
+    [1n, INT_MAX],
+    "Number of databases in a cluster.",
+    {
+      ...valkey("`databases` applies to a cluster, too."),
+      isImmutable: true,
+    },
+  ),
   string(
     "cluster-announce-client-ipv4",
     null,
@@ -170,7 +179,7 @@ const VALKEY_CLUSTER_OPTIONS = [
     "cluster-slot-migration-log-max-len",
     1000n,
     [0n, LONG_MAX],
-    "Finished slot migrations that are kept.",
+    "Number of finished slot migrations to keep.",
     valkey(OWN_TASK_LOG),
   ),
   number(
@@ -186,7 +195,7 @@ const VALKEY_CLUSTER_OPTIONS = [
 const VALKEY_NETWORK_OPTIONS = [
   string("unixsocketgroup", null, "Group that owns the Unix socket.", {
     ...valkey(
-      "The socket belongs to the server's group. The start is refused if that group could get access that is meant for this one.",
+      "The socket belongs to the server's group. The server refuses to start if that would give the wrong group access.",
     ),
     isImmutable: true,
   }),
@@ -195,16 +204,21 @@ const VALKEY_NETWORK_OPTIONS = [
     0n,
     [0n, INT_MAX],
     "Seconds between checks for renewed certificates.",
-    valkey("After renewing one, reload it with `CONFIG SET tls-cert-file`."),
+    valkey("Reload a renewed certificate with `CONFIG SET tls-cert-file`."),
   ),
   bool("mptcp", false, "Accept Multipath TCP connections.", {
     ...valkey(NO_MPTCP),
     isImmutable: true,
   }),
-  bool("repl-mptcp", false, "Use Multipath TCP towards the master.", {
-    ...valkey(NO_MPTCP),
-    isImmutable: true,
-  }),
+  bool(
+    "repl-mptcp",
+    false,
+    "Use Multipath TCP for the connection to the master.",
+    {
+      ...valkey(NO_MPTCP),
+      isImmutable: true,
+    },
+  ),
   number("rdma-port", 0n, PORTS, "Port for RDMA.", valkey(NO_RDMA)),
   special("rdma-bind", "Addresses for RDMA.", {
     isMultiArgument: true,
@@ -239,21 +253,21 @@ const VALKEY_NETWORK_OPTIONS = [
     "min-io-threads-avoid-copy-reply",
     7n,
     [0n, INT_MAX],
-    "I/O threads from which replies refer to values.",
+    "Number of I/O threads from which values are sent without copying.",
     { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
   ),
   number(
     "min-string-size-avoid-copy-reply",
     16384n,
     [0n, INT_MAX],
-    "Size from which replies refer to a value.",
+    "Minimum size of a value that is sent without copying.",
     { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
   ),
   number(
     "min-string-size-avoid-copy-reply-threaded",
     65536n,
     [0n, INT_MAX],
-    "Size from which replies refer to a value, with I/O threads.",
+    "Minimum size of a value that is sent without copying when I/O threads are used.",
     { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
   ),
 ] as const;
@@ -295,11 +309,11 @@ const VALKEY_OPTIONS = [
     "Microseconds of one defragmentation cycle.",
     valkey("AiKv does not defragment memory."),
   ),
-  string("debug-context", "", "Test aid: text for crash reports.", {
+  string("debug-context", "", "For tests: text to include in crash reports.", {
     ...valkey("Crash reports do not include it."),
     isHidden: true,
   }),
-  bool("enable-debug-assert", false, "Test aid: run expensive assertions.", {
+  bool("enable-debug-assert", false, "For tests: run expensive assertions.", {
     ...valkey("AiKv has no assertions that an option turns on."),
     isHidden: true,
     isImmutable: true,

@@ -8,33 +8,33 @@ export const NETWORK_OPTIONS = [
   bool(
     "protected-mode",
     true,
-    "Serve only loopback clients while the default user needs no password, whatever bind says.",
+    "Accept only loopback and Unix socket clients while the default user has no password, regardless of `bind`.",
   ),
-  number("port", 6379n, [0n, 65535n], "TCP port; 0 listens on none."),
+  number("port", 6379n, [0n, 65535n], "TCP port; 0 disables it."),
   number(
     "tcp-backlog",
     511n,
     [0n, INT_MAX],
-    "Connections the kernel queues for each listener.",
+    "Length of the kernel's accept queue for each listener.",
     { isImmutable: true },
   ),
   number(
     "console-port",
     0n,
     [0n, 65535n],
-    "HTTP port of the console, a page for browsers; 0 serves none.",
+    "HTTP port of the web console; 0 disables it.",
     { since: "aikv" },
   ),
   string(
     "console-bind",
     "127.0.0.1",
-    "Address on which the console is served. It has no TLS of its own.",
+    "Address that the web console listens on. The console does not support TLS.",
     { since: "aikv" },
   ),
   string(
     "console-hosts",
     "",
-    "Host names under which browsers may open the console, besides localhost and IP addresses.",
+    "Host names by which browsers may open the web console, separated by spaces. `localhost` and IP addresses are always allowed.",
     { since: "aikv" },
   ),
   string("unixsocket", null, "Path of a Unix socket to listen on.", {
@@ -45,14 +45,14 @@ export const NETWORK_OPTIONS = [
     "unixsocketperm",
     0n,
     [0n, 0o777n],
-    "Permissions of the Unix socket; 0 leaves them to the umask.",
+    "Permissions of the Unix socket; with 0 the umask decides.",
     { form: "octal", isUnsigned: true, isImmutable: true },
   ),
   string(
     "bind-source-addr",
     null,
-    "Local address of outgoing connections.",
-    { noop: "Deno chooses the local address of connections itself." },
+    "Source address of outgoing connections.",
+    { noop: "The operating system chooses the source address." },
   ),
   number(
     "socket-mark-id",
@@ -62,76 +62,76 @@ export const NETWORK_OPTIONS = [
     {
       isUnsigned: true,
       isImmutable: true,
-      noop: "Deno gives no access to this socket option.",
+      noop: "The runtime does not expose this socket option.",
     },
   ),
   number(
     "timeout",
     0n,
     [0n, INT_MAX],
-    "Seconds after which an idle client is closed; 0 never does.",
+    "Seconds after which an idle client is disconnected; 0 disables the timeout.",
   ),
   number(
     "tcp-keepalive",
     300n,
     [0n, INT_MAX],
-    "Seconds between TCP keepalive probes; 0 sends none. Deno can only switch probing on or off.",
+    "Any value above 0 enables TCP keepalive. Unlike in Redis, the value does not set the interval between probes.",
   ),
   number(
     "maxclients",
     10000n,
     [1n, UINT_MAX],
-    "Clients connected at the same time.",
+    "Maximum number of connected clients. It is lowered at startup if the open file limit is too low.",
     { isUnsigned: true },
   ),
   number(
     "max-new-connections-per-cycle",
     10n,
     [1n, 1000n],
-    "Connections accepted in one turn of the event loop.",
+    "Maximum number of connections accepted per event loop iteration.",
     {
       isUnsigned: true,
       since: "7.4",
-      noop: "Deno's event loop decides how many connections it accepts.",
+      noop: "The runtime's event loop decides how many connections to accept.",
     },
   ),
   number(
     "max-new-tls-connections-per-cycle",
     1n,
     [1n, 1000n],
-    "TLS connections accepted in one turn of the event loop.",
+    "Maximum number of TLS connections accepted per event loop iteration.",
     {
       isUnsigned: true,
       since: "7.4",
-      noop: "Deno's event loop decides how many connections it accepts.",
+      noop: "The runtime's event loop decides how many connections to accept.",
     },
   ),
   number(
     "proto-max-bulk-len",
     512n * MIB,
     [MIB, LONG_MAX],
-    "Longest bulk string a client may send.",
+    "Maximum size of one argument of a command, and of a string value.",
     { form: "memory" },
   ),
   number(
     "client-query-buffer-limit",
     1024n * MIB,
     [MIB, LONG_MAX],
-    "Longest query buffer of a client.",
+    "Maximum size of a client's query buffer. A client that exceeds it is disconnected.",
     { form: "memory", isUnsigned: true },
   ),
   number(
     "tracking-table-max-keys",
     1000000n,
     [0n, LONG_MAX],
-    "Keys remembered for client-side caching.",
+    "Maximum number of keys tracked for client-side caching; the oldest are invalidated first. 0 means no limit.",
     { isUnsigned: true },
   ),
   string("requirepass", null, "Password of the default user.", {
     form: "bytes",
     isSensitive: true,
   }),
-  string("aclfile", "", "File the users are loaded from.", {
+  string("aclfile", "", "File from which ACL users are loaded.", {
     form: "path",
     isImmutable: true,
   }),
@@ -139,58 +139,58 @@ export const NETWORK_OPTIONS = [
     "acllog-max-len",
     128n,
     [0n, LONG_MAX],
-    "Entries the ACL log keeps.",
+    "Maximum number of entries in `ACL LOG`.",
   ),
   oneOf(
     "acl-pubsub-default",
     "resetchannels",
     ["allchannels", "resetchannels"],
-    "Channels a new user may use.",
+    "Pub/sub channel permissions of a new user.",
   ),
   number(
     "metrics-port",
     0n,
     [0n, 65535n],
-    "HTTP port for Prometheus (`/metrics`) and for probes (`/livez`, `/readyz`); 0 listens on none.",
+    "HTTP port for Prometheus metrics (`/metrics`) and health probes (`/livez`, `/readyz`); 0 disables it.",
     { since: "aikv" },
   ),
   string(
     "metrics-bind",
     "127.0.0.1",
-    "Address that `metrics-port` is on. Anybody who reaches it can read the metrics.",
+    "Address that `metrics-port` listens on. The metrics need no authentication.",
     { since: "aikv" },
   ),
   string(
     "metrics-hosts",
     "",
-    "Names with a dot by which others ask for metrics, separated by spaces. IP addresses and names without a dot need not be told.",
+    "Host names by which the metrics may be requested, separated by spaces. IP addresses and names without a dot are always allowed.",
     { since: "aikv" },
   ),
   string(
     "metrics-streams",
     "",
-    "Streams whose consumer groups are among the metrics, separated by commas; `db1=jobs` is one of database 1.",
+    "Streams whose consumer groups are reported in the metrics, separated by commas. `db1=jobs` names a stream in database 1.",
     { since: "aikv" },
   ),
 ] as const;
 
 const TLS_FILE = { form: "path", isVolatile: true } as const;
 const NOT_IN_DENO =
-  "Deno's TLS (rustls) chooses protocols, ciphers and session caching itself.";
+  "The runtime's TLS library chooses protocol versions, ciphers and session caching.";
 
 /** TLS. */
 export const TLS_OPTIONS = [
-  number("tls-port", 0n, [0n, 65535n], "TCP port for TLS; 0 listens on none."),
+  number("tls-port", 0n, [0n, 65535n], "TCP port for TLS; 0 disables it."),
   string("tls-cert-file", null, "Certificate of the server (PEM).", TLS_FILE),
   string("tls-key-file", null, "Private key of the server (PEM).", TLS_FILE),
-  string("tls-key-file-pass", null, "Password of the private key.", {
+  string("tls-key-file-pass", null, "Passphrase of `tls-key-file`.", {
     isSensitive: true,
-    noop: "Deno reads only private keys that are not encrypted.",
+    noop: "Encrypted private keys are not supported.",
   }),
   string(
     "tls-ca-cert-file",
     null,
-    "Authorities that clients and other servers are verified with, instead of the public roots.",
+    "CA certificates (PEM) for verifying clients and other servers. They replace the public root certificates.",
     {
       ...TLS_FILE,
     },
@@ -198,41 +198,41 @@ export const TLS_OPTIONS = [
   string(
     "tls-ca-cert-dir",
     null,
-    "Directory of more such authorities.",
+    "Directory of CA certificates, used in addition to `tls-ca-cert-file`.",
     TLS_FILE,
   ),
   oneOf(
     "tls-auth-clients",
     "yes",
     ["no", "yes", "optional"],
-    "Whether clients must show a certificate.",
+    "Whether clients must present a certificate.",
   ),
   oneOf(
     "tls-auth-clients-user",
     "off",
     ["CN", "URI", "off"],
-    "Name in a client's certificate by which it is logged in: the Common Name, or a URI among the alternative names.",
+    "Field of the client certificate that names the ACL user to authenticate as: the Common Name (`CN`), or a URI among the subject alternative names (`URI`).",
     { since: "8.6" },
   ),
   string(
     "tls-client-cert-file",
     null,
-    "Certificate used towards other servers.",
+    "Certificate presented on connections to other servers; by default `tls-cert-file`.",
     TLS_FILE,
   ),
   string(
     "tls-client-key-file",
     null,
-    "Private key used towards other servers.",
+    "Private key of `tls-client-cert-file`.",
     TLS_FILE,
   ),
   string(
     "tls-client-key-file-pass",
     null,
-    "Password of the private key used towards other servers.",
+    "Passphrase of `tls-client-key-file`.",
     {
       isSensitive: true,
-      noop: "Deno reads only private keys that are not encrypted.",
+      noop: "Encrypted private keys are not supported.",
     },
   ),
   string("tls-dh-params-file", null, "Diffie-Hellman parameters.", {
@@ -242,43 +242,45 @@ export const TLS_OPTIONS = [
   string("tls-protocols", null, "TLS versions to offer.", {
     noop: NOT_IN_DENO,
   }),
-  string("tls-ciphers", null, "Ciphers up to TLS 1.2.", { noop: NOT_IN_DENO }),
-  string("tls-ciphersuites", null, "Cipher suites of TLS 1.3.", {
+  string("tls-ciphers", null, "Ciphers for TLS 1.2 and earlier.", {
+    noop: NOT_IN_DENO,
+  }),
+  string("tls-ciphersuites", null, "Cipher suites for TLS 1.3.", {
     noop: NOT_IN_DENO,
   }),
   bool(
     "tls-prefer-server-ciphers",
     false,
-    "Use the server's order of ciphers.",
+    "Prefer the server's cipher order to the client's.",
     { noop: NOT_IN_DENO },
   ),
-  bool("tls-session-caching", true, "Keep TLS sessions for resumption.", {
+  bool("tls-session-caching", true, "Cache TLS sessions for resumption.", {
     noop: NOT_IN_DENO,
   }),
   number(
     "tls-session-cache-size",
     20480n,
     [0n, INT_MAX],
-    "TLS sessions kept.",
+    "Maximum number of cached TLS sessions.",
     { noop: NOT_IN_DENO },
   ),
   number(
     "tls-session-cache-timeout",
     300n,
     [0n, INT_MAX],
-    "Seconds a TLS session is kept.",
+    "Seconds for which a TLS session is cached.",
     { noop: NOT_IN_DENO },
   ),
-  bool("tls-cluster", false, "Use TLS between cluster nodes, and for MIGRATE."),
+  bool("tls-cluster", false, "Use TLS on the cluster bus and for `MIGRATE`."),
   bool(
     "tls-replication",
     false,
-    "Use TLS towards the master.",
+    "Use TLS for the connection to the master.",
   ),
   bool(
     "tls-verify-hostname",
     true,
-    "Whether the certificate of a master, another node or a target of MIGRATE must name the host that was connected to. Redis does not check that.",
+    "Require the certificate of a master, a cluster node or a `MIGRATE` target to match the host that AiKv connected to. Redis does not check this.",
     { since: "aikv" },
   ),
 ] as const;

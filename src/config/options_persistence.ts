@@ -31,13 +31,13 @@ export const PERSISTENCE_OPTIONS = [
     "storage-engine",
     "memory",
     ["memory", "lsm"],
-    "Where the data lives: in memory only, or in an LSM tree on disk.",
+    "`memory` keeps all data in memory. `lsm` keeps it in an LSM tree on disk, with the keys in use in memory.",
     { isImmutable: true, since: "aikv" },
   ),
   string(
     "lsm-dir",
     "lsm",
-    "Directory of the LSM store and its log, in dir.",
+    "Directory of the LSM store and its write-ahead log, relative to `dir`.",
     {
       form: "path",
       isImmutable: true,
@@ -49,36 +49,41 @@ export const PERSISTENCE_OPTIONS = [
     "lsm-block-cache-size",
     64n << 20n,
     [1n << 20n, 3n << 30n],
-    "Bytes of the LSM store's blocks kept in memory, beside maxmemory.",
+    "Size of the LSM engine's block cache. It counts towards `maxmemory`.",
     { form: "memory", isImmutable: true, since: "aikv" },
   ),
   bool(
     "lsm-churn",
     false,
-    "For tests: keys leave memory before every command, and checkpoints never end.",
+    "For tests: evict keys from memory before every command, and run checkpoints continuously.",
     { since: "aikv" },
   ),
-  string("dbfilename", "dump.rdb", "Name of the RDB file, in dir.", {
+  string("dbfilename", "dump.rdb", "Name of the RDB file in `dir`.", {
     form: "path",
     isProtected: true,
     validate: checkDbFilename,
   }),
-  bool("rdbcompression", true, "Compress strings in the RDB file."),
+  bool("rdbcompression", true, "Compress strings in RDB files with LZF."),
   oneOf(
     "json-export-format",
     "aikv",
     ["aikv", "redisjson"],
-    "How JSON documents are written to RDB files, DUMP payloads and replicas. With `aikv`, a Redis replica gets them as strings. With `redisjson` they are values of the RedisJSON module, which every Redis that reads them must have.",
+    "Format of JSON documents in RDB files, `DUMP` payloads and replication. With `aikv`, a Redis replica receives them as strings. With `redisjson` they are RedisJSON values, which Redis can load only with that module.",
     { since: "aikv" },
   ),
-  bool("rdbchecksum", true, "Write and check the RDB file's CRC64.", {
-    isImmutable: true,
-  }),
+  bool(
+    "rdbchecksum",
+    true,
+    "Write and verify the CRC-64 checksum of RDB files.",
+    {
+      isImmutable: true,
+    },
+  ),
   oneOf(
     "rdb-version-check",
     "strict",
     ["strict", "relaxed"],
-    "Whether RDB files of unknown versions are tried.",
+    "Whether to try loading RDB files of unknown versions.",
     {
       since: "valkey",
       noop: "AiKv reads the same RDB versions with either value.",
@@ -87,12 +92,12 @@ export const PERSISTENCE_OPTIONS = [
   bool(
     "rdb-del-sync-files",
     false,
-    "Delete RDB files that only served replication.",
+    "On a replica, delete the RDB file of a full sync after loading it, if neither save points nor the AOF are enabled.",
   ),
   bool(
     "rdb-save-incremental-fsync",
     true,
-    "Sync the RDB file while it is written.",
+    "Sync the RDB file to disk incrementally while writing it.",
   ),
   bool(
     "stop-writes-on-bgsave-error",
@@ -103,12 +108,17 @@ export const PERSISTENCE_OPTIONS = [
     "sanitize-dump-payload",
     "no",
     ["no", "yes", "clients"],
-    "When RDB and RESTORE payloads are checked in depth.",
-    { noop: "AiKv checks them in depth always." },
+    "When to validate RDB files and `RESTORE` payloads fully.",
+    { noop: "AiKv always validates them fully." },
   ),
-  bool("appendonly", false, "Keep an append-only file.", {
-    isDeniedLoading: true,
-  }),
+  bool(
+    "appendonly",
+    false,
+    "Log every write to the append-only file (AOF). The LSM engine always keeps its own write-ahead log.",
+    {
+      isDeniedLoading: true,
+    },
+  ),
   string("appendfilename", "appendonly.aof", "Base name of the AOF files.", {
     form: "path",
     isImmutable: true,
@@ -117,7 +127,7 @@ export const PERSISTENCE_OPTIONS = [
   string(
     "appenddirname",
     "appendonlydir",
-    "Directory of the AOF files, in dir.",
+    "Directory of the AOF files in `dir`.",
     {
       form: "path",
       isImmutable: true,
@@ -128,37 +138,49 @@ export const PERSISTENCE_OPTIONS = [
     "appendfsync",
     "everysec",
     ["everysec", "always", "no"],
-    "When the AOF is synced to the disk.",
+    "When to sync the AOF, or the LSM engine's write-ahead log, to disk: every second, before each reply to a write (`always`), or when the operating system decides (`no`).",
   ),
   bool(
     "no-appendfsync-on-rewrite",
     false,
-    "Do not sync the AOF while it is rewritten.",
+    "Do not sync the AOF during a rewrite or a background save.",
   ),
   number(
     "auto-aof-rewrite-percentage",
     100n,
     [0n, INT_MAX],
-    "Growth in percent after which the AOF is rewritten; 0 never.",
+    "Rewrite the AOF when it has grown by this percentage since the last rewrite; 0 disables automatic rewrites.",
   ),
   number(
     "auto-aof-rewrite-min-size",
     64n << 20n,
     [0n, LONG_MAX],
-    "Size below which the AOF is not rewritten.",
+    "Minimum size of the AOF for an automatic rewrite.",
     { form: "memory" },
   ),
-  bool("aof-load-truncated", true, "Load an AOF whose end is missing."),
-  bool("aof-use-rdb-preamble", true, "Begin a rewritten AOF with an RDB."),
-  bool("aof-timestamp-enabled", false, "Write times into the AOF."),
+  bool(
+    "aof-load-truncated",
+    true,
+    "Load an AOF that ends in an incomplete command or transaction, and truncate it there. With `no`, the server refuses to start.",
+  ),
+  bool(
+    "aof-use-rdb-preamble",
+    true,
+    "Write the base file of the AOF in RDB format rather than as commands.",
+  ),
+  bool(
+    "aof-timestamp-enabled",
+    false,
+    "Write timestamp annotations to the AOF.",
+  ),
   bool(
     "aof-rewrite-incremental-fsync",
     true,
-    "Sync the AOF while it is rewritten.",
+    "Sync the new base file to disk incrementally during an AOF rewrite.",
   ),
   bool(
     "aof-disable-auto-gc",
     false,
-    "Keep AOF files that are no longer needed.",
+    "Keep the AOF files that a rewrite has superseded.",
   ),
 ] as const;

@@ -4,19 +4,29 @@ import { bool, number, oneOf, string } from "./option_types.ts";
 /** Masters and replicas. */
 export const REPLICATION_OPTIONS = [
   // The other names are Valkey's.
-  string("masterauth", null, "Password towards the master.", {
-    alias: "primaryauth",
-    form: "bytes",
-    isSensitive: true,
-  }),
-  string("masteruser", null, "User towards the master.", {
-    alias: "primaryuser",
-    isSensitive: true,
-  }),
+  string(
+    "masterauth",
+    null,
+    "Password with which a replica authenticates to its master.",
+    {
+      alias: "primaryauth",
+      form: "bytes",
+      isSensitive: true,
+    },
+  ),
+  string(
+    "masteruser",
+    null,
+    "ACL user as which a replica authenticates to its master.",
+    {
+      alias: "primaryuser",
+      isSensitive: true,
+    },
+  ),
   bool(
     "replica-serve-stale-data",
     true,
-    "Serve reads, maybe of old data, while the master cannot be reached.",
+    "Let a replica serve reads, which may be stale, while its link to the master is down.",
     {
       alias: "slave-serve-stale-data",
     },
@@ -27,7 +37,7 @@ export const REPLICATION_OPTIONS = [
   bool(
     "replica-ignore-maxmemory",
     true,
-    "Evict nothing on a replica: its master does, and sends the deletions.",
+    "Do not evict keys on a replica; it applies the master's evictions instead.",
     {
       alias: "slave-ignore-maxmemory",
     },
@@ -35,22 +45,26 @@ export const REPLICATION_OPTIONS = [
   bool(
     "replica-lazy-flush",
     false,
-    "Free the old data later, in slices, when a full sync replaces them.",
+    "Free the old data in the background when a full sync replaces it.",
     {
       alias: "slave-lazy-flush",
     },
   ),
-  bool("replica-announced", true, "Whether Sentinel learns of this replica."),
+  bool(
+    "replica-announced",
+    true,
+    "Whether Sentinel reports this replica to clients.",
+  ),
   bool(
     "replica-ignore-disk-write-errors",
     false,
-    "Let a replica go on when it cannot write to disk; otherwise it ends.",
+    "Keep a replica running when it cannot write to disk. With `no`, it exits.",
   ),
   number(
     "replica-priority",
     100n,
     [0n, INT_MAX],
-    "Sentinel prefers the replica with the lowest; 0 is never promoted.",
+    "Priority for promotion: Sentinel prefers the replica with the lowest value, and never promotes one with 0.",
     {
       alias: "slave-priority",
     },
@@ -58,7 +72,7 @@ export const REPLICATION_OPTIONS = [
   string(
     "replica-announce-ip",
     null,
-    "Address at which others reach this replica, if the master sees another one.",
+    "Address that this replica reports to its master, for use behind NAT.",
     {
       alias: "slave-announce-ip",
     },
@@ -67,7 +81,7 @@ export const REPLICATION_OPTIONS = [
     "replica-announce-port",
     0n,
     [0n, 65535n],
-    "Port at which others reach this replica, if not its own; 0 is its own.",
+    "Port that this replica reports to its master; 0 means the port it listens on.",
     {
       alias: "slave-announce-port",
     },
@@ -75,61 +89,67 @@ export const REPLICATION_OPTIONS = [
   bool(
     "repl-diskless-sync",
     true,
-    "Send the snapshot of a full sync straight to the replicas, without a file.",
+    "Stream the snapshot of a full sync directly to the replicas, without writing a file.",
   ),
   number(
     "repl-diskless-sync-delay",
     5n,
     [0n, INT_MAX],
-    "Seconds that a full sync without a file waits for more replicas, which share its snapshot.",
+    "Seconds that a diskless full sync waits, so that more replicas can share its snapshot.",
   ),
   number(
     "repl-diskless-sync-max-replicas",
     0n,
     [0n, INT_MAX],
-    "Begin as soon as so many replicas wait; 0 always waits for the whole delay.",
+    "Start a diskless full sync as soon as this many replicas are waiting; 0 always waits for the whole delay.",
   ),
   oneOf(
     "repl-diskless-load",
     "disabled",
     ["disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load"],
-    "How a replica takes the snapshot: `disabled` by way of a file, `on-empty-db` without one if it has no data, `swapdb` without one, beside the old data, which stay until the new ones are whole; `flushdb` (Valkey: `flush-before-load`) without one, after deleting the old data.",
+    "How a replica loads the snapshot of a full sync. `disabled`: through a file. `on-empty-db`: from the socket if the replica has no data. `swapdb`: from the socket, keeping the old data until the load completes. `flushdb` (in Valkey, `flush-before-load`): from the socket, after deleting the old data.",
     { isDeniedLoading: true },
   ),
   number(
     "replica-full-sync-buffer-limit",
     0n,
     [0n, LONG_MAX],
-    "Bytes of changes that a replica buffers during a full sync by two connections; 0 is the hard client-output-buffer-limit for replicas.",
+    "Maximum size of the writes that a replica buffers during a dual-channel full sync; 0 uses the hard `client-output-buffer-limit` for replicas.",
     { form: "memory", since: "8" },
   ),
   bool(
     "dual-channel-replication-enabled",
     true,
-    "Full syncs by two connections, if master and replica have it so and repl-diskless-sync is on: the changes behind a snapshot wait in the replica's memory, up to replica-full-sync-buffer-limit.",
-    { since: "aikv", alias: "repl-rdb-channel" },
+    "Send the snapshot of a full sync over a second connection, so that concurrent writes are buffered on the replica rather than the master. Both servers must enable it, and the master needs `repl-diskless-sync`.",
+    { since: "valkey", alias: "repl-rdb-channel" },
   ),
-  bool("repl-disable-tcp-nodelay", false, "Send fewer, larger packets.", {
-    noop: "A replica is sent all that has gathered in one write.",
-  }),
+  bool(
+    "repl-disable-tcp-nodelay",
+    false,
+    "Send fewer, larger packets to replicas.",
+    {
+      noop:
+        "AiKv always batches the pending data for a replica into one write.",
+    },
+  ),
   number(
     "repl-timeout",
     60n,
     [1n, INT_MAX],
-    "Seconds of silence after which master and replica take the link for broken.",
+    "Seconds without data after which a master or replica drops the replication link.",
   ),
   number(
     "repl-ping-replica-period",
     10n,
     [1n, INT_MAX],
-    "Seconds between two pings to replicas.",
+    "Seconds between the master's pings to its replicas.",
     { alias: "repl-ping-slave-period" },
   ),
   number(
     "repl-backlog-size",
     1n << 20n,
     [1n, LONG_MAX],
-    "How much of the stream is kept for replicas that come back: one that has missed more needs a full sync.",
+    "Size of the replication backlog. A replica that has missed more than this needs a full sync.",
     {
       form: "memory",
       clampTo: [16384n, LONG_MAX],
@@ -139,27 +159,27 @@ export const REPLICATION_OPTIONS = [
     "repl-backlog-ttl",
     3600n,
     [0n, LONG_MAX],
-    "Seconds the backlog outlives the last replica; 0 for ever.",
+    "Seconds for which a master keeps the backlog after its last replica disconnects; 0 keeps it forever.",
   ),
   number(
     "min-replicas-to-write",
     0n,
     [0n, INT_MAX],
-    "Refuse writes unless so many replicas are connected and heard of.",
+    "Refuse writes unless this many replicas are connected and within `min-replicas-max-lag`; 0 disables the check.",
     { alias: "min-slaves-to-write" },
   ),
   number(
     "min-replicas-max-lag",
     10n,
     [0n, INT_MAX],
-    "Seconds of silence after which a replica does not count for min-replicas-to-write; 0 switches that off.",
+    "Seconds since its last acknowledgement after which a replica does not count for `min-replicas-to-write`; 0 disables the check.",
     { alias: "min-slaves-max-lag" },
   ),
   number(
     "min-replicas-to-acknowledge",
     0n,
     [0n, 64n],
-    "Replicas that must have executed everything that a reply tells of before it is sent.",
+    "Synchronous replication: hold each reply until this many replicas have applied every write that it reflects; 0 replicates asynchronously.",
     { since: "aikv" },
   ),
 ] as const;

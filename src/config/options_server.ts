@@ -52,11 +52,11 @@ function checkProcTitleTemplate(template: string): string | null {
 }
 
 const NO_SYSLOG =
-  "Deno has no syslog; a warning is logged. Collect standard output instead.";
-const NO_PROC_TITLE = "Deno cannot change its process title.";
-const NO_AFFINITY = "Deno cannot set CPU affinity; use taskset or a cgroup.";
-const NO_CRASH_LOG =
-  "AiKv has no native crash handler; Deno reports what V8 reports.";
+  "Syslog is not supported. Collect standard output or use `logfile`.";
+const NO_PROC_TITLE = "AiKv does not change its process title.";
+const NO_AFFINITY =
+  "The runtime cannot set CPU affinity. Use taskset or a cgroup.";
+const NO_CRASH_LOG = "AiKv has no native crash handler.";
 
 const PROTECTED_ACTION = ["no", "yes", "local"] as const;
 
@@ -64,36 +64,41 @@ const PROTECTED_ACTION = ["no", "yes", "local"] as const;
 export const SERVER_OPTIONS = [
   bool("daemonize", false, "Run in the background.", {
     isImmutable: true,
-    noop:
-      "Deno cannot fork; a warning is logged. Use a service manager, or the shell's `&`.",
+    noop: "The runtime cannot fork. Use a service manager, or the shell's `&`.",
   }),
   oneOf(
     "supervised",
     "no",
     ["upstart", "systemd", "auto", "no"],
-    "Service manager that is told when the server is ready and when it ends: `auto` finds out whether it is systemd (`Type=notify`); `upstart` cannot be told, and is warned of.",
+    "Service manager to notify of startup and shutdown. `auto` detects systemd (`Type=notify`). `upstart` is not supported and logs a warning.",
     { isImmutable: true },
   ),
-  string("pidfile", null, "File the process id is written to.", {
+  string("pidfile", null, "File to write the process ID to.", {
     form: "path",
     isImmutable: true,
   }),
   number("databases", 16n, [1n, INT_MAX], "Number of databases.", {
     isImmutable: true,
   }),
-  number("hz", 10n, [0n, INT_MAX], "Runs of background work a second.", {
-    clampTo: [1n, 500n],
-  }),
+  number(
+    "hz",
+    10n,
+    [0n, INT_MAX],
+    "How many times per second background tasks run. Values outside 1 to 500 are clamped.",
+    {
+      clampTo: [1n, 500n],
+    },
+  ),
   bool(
     "dynamic-hz",
     true,
-    "Run background work more often when there are many clients.",
+    "Run background tasks more often when many clients are connected.",
   ),
   oneOf(
     "loglevel",
     "notice",
     LOG_THRESHOLDS,
-    "Least important messages that are logged.",
+    "Minimum level of the messages that are logged.",
   ),
   string("logfile", "", "File to log to; empty for standard output.", {
     form: "path",
@@ -103,48 +108,48 @@ export const SERVER_OPTIONS = [
     "log-format",
     "legacy",
     ["legacy", "logfmt", "json", "redis"],
-    "Redis's log lines, or names and values: as logfmt or one JSON object a line.",
+    "Format of log lines: Redis's (`legacy` or `redis`), logfmt, or one JSON object per line.",
     { since: "valkey", synonyms: { redis: "legacy" } },
   ),
   oneOf(
     "log-timestamp-format",
     "legacy",
     ["legacy", "iso8601", "milliseconds"],
-    "Time in log lines: Redis's, ISO 8601 with the time zone, or Unix time.",
+    "Format of timestamps in the log: Redis's (`legacy`), ISO 8601 with the time zone, or Unix time in milliseconds.",
     { since: "valkey" },
   ),
   number(
     "log-rotate-size",
     0n,
     [0n, LONG_MAX],
-    "Size that the log file does not grow beyond: it is moved aside, and a new one begins. 0 sets no limit.",
+    "Rotate the log file before it exceeds this size; 0 disables rotation by size.",
     { form: "memory", since: "aikv" },
   ),
   number(
     "log-rotate-age",
     0n,
     [0n, INT_MAX],
-    "Seconds after which a new log file begins, counted from midnight: 3600 is a file an hour, 86400 one a day. 0 never does.",
+    "Rotate the log file at this interval in seconds, aligned to midnight: 3600 is hourly and 86400 daily. 0 disables rotation by age.",
     { since: "aikv" },
   ),
   number(
     "log-rotate-keep",
     7n,
     [0n, INT_MAX],
-    "Log files that were moved aside and are kept; older ones are deleted.",
+    "Number of rotated log files to keep; older ones are deleted.",
     { since: "aikv" },
   ),
   bool(
     "log-rotate-compress",
     true,
-    "Compress log files that were moved aside (gzip).",
+    "Compress rotated log files with gzip.",
     { since: "aikv" },
   ),
-  bool("syslog-enabled", false, "Log to the system log.", {
+  bool("syslog-enabled", false, "Log to syslog.", {
     isImmutable: true,
     noop: NO_SYSLOG,
   }),
-  string("syslog-ident", "redis", "Identity in the system log.", {
+  string("syslog-ident", "redis", "Syslog identity.", {
     isImmutable: true,
     noop: NO_SYSLOG,
   }),
@@ -162,13 +167,18 @@ export const SERVER_OPTIONS = [
       "local6",
       "local7",
     ],
-    "Facility in the system log.",
+    "Syslog facility.",
     { isImmutable: true, noop: NO_SYSLOG },
   ),
-  bool("hide-user-data-from-log", false, "Keep keys and values out of logs.", {
-    since: "7.4",
-  }),
-  bool("always-show-logo", false, "Show the logo in the log at start.", {
+  bool(
+    "hide-user-data-from-log",
+    false,
+    "Keep keys and values out of the log.",
+    {
+      since: "7.4",
+    },
+  ),
+  bool("always-show-logo", false, "Print the logo in the log at startup.", {
     isImmutable: true,
   }),
   bool("set-proc-title", true, "Set the process title.", {
@@ -183,49 +193,49 @@ export const SERVER_OPTIONS = [
   ),
   string("locale-collate", "", "Locale used to compare strings.", {
     since: "7.4",
-    noop: "AiKv compares bytes.",
+    noop: "AiKv always compares strings byte by byte.",
   }),
   flags(
     "shutdown-on-sigint",
     SHUTDOWN_FLAGS,
-    "How SIGINT shuts the server down.",
+    "`SHUTDOWN` options to apply on SIGINT.",
     { validate: checkShutdownFlags },
   ),
   flags(
     "shutdown-on-sigterm",
     SHUTDOWN_FLAGS,
-    "How SIGTERM shuts the server down.",
+    "`SHUTDOWN` options to apply on SIGTERM.",
     { validate: checkShutdownFlags },
   ),
   number(
     "shutdown-timeout",
     10n,
     [0n, INT_MAX],
-    "Seconds a shutdown waits for replicas.",
+    "Maximum number of seconds that a shutdown waits for replicas to catch up.",
   ),
   oneOf(
     "enable-protected-configs",
     "no",
     PROTECTED_ACTION,
-    "Who may set protected options with CONFIG SET.",
+    "Who may change protected options with `CONFIG SET`, and run `LSM BACKUP`: nobody, everybody, or local clients.",
     { isImmutable: true },
   ),
   oneOf(
     "enable-debug-command",
     "no",
     PROTECTED_ACTION,
-    "Who may use DEBUG.",
+    "Who may run `DEBUG`: nobody, everybody, or local clients.",
     { isImmutable: true },
   ),
   oneOf(
     "enable-module-command",
     "no",
     PROTECTED_ACTION,
-    "Who may use MODULE.",
+    "Who may run `MODULE LOAD`, `LOADEX` and `UNLOAD`. They fail in any case, because AiKv does not support modules.",
     { isImmutable: true },
   ),
-  string("ignore-warnings", "", "Warnings at start to leave out.", {
-    noop: "AiKv has none of the warnings this names.",
+  string("ignore-warnings", "", "Startup warnings to suppress.", {
+    noop: "AiKv has none of the warnings that this option suppresses.",
   }),
   bool("disable-thp", true, "Disable transparent huge pages.", {
     isImmutable: true,
@@ -235,19 +245,24 @@ export const SERVER_OPTIONS = [
     "io-threads",
     1n,
     [1n, 256n],
-    "Threads that read and write clients' sockets; with 1, the one that executes does it.",
+    "Number of I/O threads that serve client sockets, in addition to the main thread. With 1, the main thread does all I/O.",
     { isImmutable: true },
   ),
-  bool("io-threads-do-reads", false, "Read sockets on I/O threads too.", {
-    isImmutable: true,
-    noop: "Threads that write sockets always read them, too.",
-  }),
+  bool(
+    "io-threads-do-reads",
+    false,
+    "Use I/O threads for reads as well as writes.",
+    {
+      isImmutable: true,
+      noop: "I/O threads always handle both reads and writes.",
+    },
+  ),
   bool(
     "crash-log-enabled",
     true,
-    "Log a report with a stack trace when a bug ends the server.",
+    "Log a report with a stack trace when the server crashes.",
   ),
-  bool("crash-memcheck-enabled", true, "Check memory on a crash.", {
+  bool("crash-memcheck-enabled", true, "Run a memory test after a crash.", {
     noop: NO_CRASH_LOG,
   }),
   bool("use-exit-on-panic", false, "Exit instead of aborting on a panic.", {
@@ -258,25 +273,25 @@ export const SERVER_OPTIONS = [
     "watchdog-period",
     0n,
     [0n, INT_MAX],
-    "Milliseconds after which the software watchdog reports.",
+    "Milliseconds after which the software watchdog logs a stack trace.",
     { isHidden: true, noop: "AiKv has no signal-driven watchdog." },
   ),
-  string("server-cpulist", null, "CPUs of the main thread.", {
+  string("server-cpulist", null, "CPU affinity of the main thread.", {
     alias: "server_cpulist",
     isImmutable: true,
     noop: NO_AFFINITY,
   }),
-  string("bio-cpulist", null, "CPUs of background threads.", {
+  string("bio-cpulist", null, "CPU affinity of background threads.", {
     alias: "bio_cpulist",
     isImmutable: true,
     noop: NO_AFFINITY,
   }),
-  string("aof-rewrite-cpulist", null, "CPUs of AOF rewrites.", {
+  string("aof-rewrite-cpulist", null, "CPU affinity of AOF rewrites.", {
     alias: "aof_rewrite_cpulist",
     isImmutable: true,
     noop: NO_AFFINITY,
   }),
-  string("bgsave-cpulist", null, "CPUs of background saves.", {
+  string("bgsave-cpulist", null, "CPU affinity of background saves.", {
     alias: "bgsave_cpulist",
     isImmutable: true,
     noop: NO_AFFINITY,
@@ -288,138 +303,145 @@ export const SERVER_OPTIONS = [
     "Whether to adjust the kernel's OOM score.",
     {
       synonyms: { relative: "yes" },
-      noop: "Deno may not write to /proc; use the service manager.",
+      noop:
+        "AiKv does not write to /proc. Set the OOM score in the service manager.",
     },
   ),
   number(
     "slowlog-log-slower-than",
     10000n,
     [-1n, LONG_MAX],
-    "Microseconds from which a command enters SLOWLOG; -1 logs none.",
+    "Execution time in microseconds from which a command is recorded in the slow log; -1 disables the log.",
     { alias: "commandlog-execution-slower-than" },
   ),
-  number("slowlog-max-len", 128n, [0n, LONG_MAX], "Entries SLOWLOG keeps.", {
-    alias: "commandlog-slow-execution-max-len",
-  }),
+  number(
+    "slowlog-max-len",
+    128n,
+    [0n, LONG_MAX],
+    "Maximum number of entries in the slow log.",
+    {
+      alias: "commandlog-slow-execution-max-len",
+    },
+  ),
   number(
     "slowlog-entry-max-argc",
     32n,
     [2n, INT_MAX],
-    "Arguments of a command that SLOWLOG and COMMANDLOG keep.",
+    "Maximum number of arguments kept in an entry of `SLOWLOG` or `COMMANDLOG`.",
     { since: "8.8" },
   ),
   number(
     "slowlog-entry-max-string-len",
     128n,
     [1n, LONG_MAX],
-    "Bytes of an argument that SLOWLOG and COMMANDLOG keep.",
+    "Maximum number of bytes kept of each argument in `SLOWLOG` and `COMMANDLOG`.",
     { since: "8.8" },
   ),
   bool(
     "off-cpu-tracking",
     false,
-    "SLOWLOG GET also tells how many arguments commands had, and how much CPU time.",
+    "Add each command's argument count and CPU time to the reply of `SLOWLOG GET`.",
     { since: "8.12" },
   ),
   number(
     "commandlog-request-larger-than",
     1048576n,
     [-1n, LONG_MAX],
-    "Bytes from which a command enters COMMANDLOG as a large request; -1 logs none.",
+    "Request size in bytes from which a command is recorded in `COMMANDLOG`; -1 disables this log.",
     { since: "valkey" },
   ),
   number(
     "commandlog-large-request-max-len",
     128n,
     [0n, LONG_MAX],
-    "Large requests that COMMANDLOG keeps.",
+    "Maximum number of large requests in `COMMANDLOG`.",
     { since: "valkey" },
   ),
   number(
     "commandlog-reply-larger-than",
     1048576n,
     [-1n, LONG_MAX],
-    "Bytes of a reply from which its command enters COMMANDLOG; -1 logs none.",
+    "Reply size in bytes from which a command is recorded in `COMMANDLOG`; -1 disables this log.",
     { since: "valkey" },
   ),
   number(
     "commandlog-large-reply-max-len",
     128n,
     [0n, LONG_MAX],
-    "Commands with large replies that COMMANDLOG keeps.",
+    "Maximum number of large replies in `COMMANDLOG`.",
     { since: "valkey" },
   ),
   number(
     "hotkeys-top-k",
     0n,
     [0n, 1000n],
-    "Keys that HOTKEYS GET tells of with their accesses a second; 0 counts none.",
+    "Number of most accessed keys that `HOTKEYS GET` reports, with their accesses per second; 0 disables this tracking.",
     { since: "valkey" },
   ),
   number(
     "hotkeys-sampling-percentage",
     1n,
     [1n, 100n],
-    "Part of the accesses that `hotkeys-top-k` looks at.",
+    "Percentage of accesses sampled for `hotkeys-top-k`.",
     { since: "valkey" },
   ),
   number(
     "hotkeys-window-seconds",
     1n,
     [1n, 300n],
-    "Time of which `hotkeys-top-k` tells.",
+    "Length in seconds of the window that `hotkeys-top-k` reports on.",
     { since: "valkey" },
   ),
   number(
     "latency-monitor-threshold",
     0n,
     [0n, LONG_MAX],
-    "Milliseconds from which LATENCY records an event; 0 records none.",
+    "Duration in milliseconds from which the latency monitor records an event; 0 disables it.",
   ),
   bool(
     "telemetry-arguments",
     false,
-    "Tell OpenTelemetry the arguments of slow commands, as SLOWLOG shows them: keys and values.",
+    "Include the arguments of slow commands in OpenTelemetry spans. Arguments contain keys and values.",
     { since: "aikv" },
   ),
-  bool("latency-tracking", true, "Keep a latency histogram of each command."),
+  bool("latency-tracking", true, "Keep a latency histogram for each command."),
   number(
     "busy-reply-threshold",
     5000n,
     [0n, LONG_MAX],
-    "Milliseconds after which a script is reported as busy.",
+    "Milliseconds that a script may run before other clients get `BUSY` errors and can kill it.",
     { alias: "lua-time-limit" },
   ),
   bool(
     "lua-transactional",
     true,
-    "Undo everything that a script has done when it fails or is killed. With `no`, what it did before stays, as in Redis.",
+    "Roll back a script that fails or is killed. With `no`, its earlier writes remain, as in Redis.",
     { since: "aikv" },
   ),
   oneOf(
     "lua-compile",
     "yes",
     ["yes", "no", "always"],
-    "Compile a script when it runs for the second time; `always`: the first time, which is for tests.",
+    "Compile a script to JavaScript on its second run. `always` compiles it on the first run and is meant for tests.",
     { since: "aikv" },
   ),
   bool(
     "lua-enable-deprecated-api",
     false,
-    "Offer deprecated functions to scripts.",
+    "Make `getfenv`, `setfenv` and `newproxy` available to scripts.",
     { alias: "lua-enable-insecure-api", isImmutable: true, isHidden: true },
   ),
   oneOf(
     "propagation-error-behavior",
     "stop",
     ["ignore", "panic", "panic-on-replicas", "stop"],
-    "What happens when a command from a master or an AOF fails. stop: loading is refused, and a replica drops its link and resynchronizes. ignore, Redis's default: the command is skipped, unless memory or the store is at fault. panic: the server exits.",
+    "What to do when a command from the master or the AOF fails. `stop`: abort loading; a replica drops its link and resynchronizes. `ignore` (Redis's default): skip the command, unless it failed for lack of memory or on a corrupt SSTable. `panic`: exit. `panic-on-replicas`: exit if the command came from the master.",
   ),
   number(
     "rdb-key-save-delay",
     0n,
     [INT_MIN, INT_MAX],
-    "Test aid: delay while saving.",
+    "For tests: microseconds of delay per key saved.",
     {
       isHidden: true,
     },
@@ -428,7 +450,7 @@ export const SERVER_OPTIONS = [
     "key-load-delay",
     0n,
     [INT_MIN, INT_MAX],
-    "Test aid: delay while loading.",
+    "For tests: microseconds of delay per key loaded.",
     {
       isHidden: true,
     },
@@ -437,7 +459,7 @@ export const SERVER_OPTIONS = [
     "loading-process-events-interval-bytes",
     2097152n,
     [1024n, INT_MAX],
-    "Bytes loaded between two looks at the clients.",
+    "While loading, answer clients each time this many bytes have been read.",
     { isHidden: true },
   ),
 ] as const;

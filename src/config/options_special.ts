@@ -216,7 +216,7 @@ function parseBind(args: readonly string[]): Parsed<readonly string[]> {
 
 /** Options with a format of their own. */
 export const SPECIAL_OPTIONS = [
-  special("dir", "Working directory: where data files are.", {
+  special("dir", "Working directory, which holds the data files.", {
     isMultiArgument: false,
     default: (): string => ".",
     parse: (args, context) => {
@@ -230,28 +230,32 @@ export const SPECIAL_OPTIONS = [
       isForced: true,
     }],
   }, { isProtected: true, isDeniedLoading: true }),
-  special("save", "Pairs of seconds and changes after which data is saved.", {
-    isMultiArgument: true,
-    default: (): readonly SavePoint[] => [
-      { seconds: 3600, changes: 1 },
-      { seconds: 300, changes: 100 },
-      { seconds: 60, changes: 10000 },
-    ],
-    parse: (args, { isAppending, current }) =>
-      parseSave(args, isAppending ? current : []),
-    format: (points) =>
-      points.map((p) => `${p.seconds} ${p.changes}`).join(" "),
-    rewrite: (points) =>
-      points.length === 0
-        ? [{ line: 'save ""', isForced: true }]
-        : points.map((p) => ({
-          line: `save ${p.seconds} ${p.changes}`,
-          isForced: true,
-        })),
-  }),
+  special(
+    "save",
+    "Save points, as pairs of seconds and changes: an RDB snapshot is saved once that much time has passed and at least that many changes were made. An empty string disables them.",
+    {
+      isMultiArgument: true,
+      default: (): readonly SavePoint[] => [
+        { seconds: 3600, changes: 1 },
+        { seconds: 300, changes: 100 },
+        { seconds: 60, changes: 10000 },
+      ],
+      parse: (args, { isAppending, current }) =>
+        parseSave(args, isAppending ? current : []),
+      format: (points) =>
+        points.map((p) => `${p.seconds} ${p.changes}`).join(" "),
+      rewrite: (points) =>
+        points.length === 0
+          ? [{ line: 'save ""', isForced: true }]
+          : points.map((p) => ({
+            line: `save ${p.seconds} ${p.changes}`,
+            isForced: true,
+          })),
+    },
+  ),
   special(
     "client-output-buffer-limit",
-    "For each class of clients (normal, replica, pubsub): hard limit, soft limit, and seconds the soft limit may be exceeded.",
+    "Output buffer limits for a class of clients (`normal`, `replica` or `pubsub`): the class, a hard limit, a soft limit, and the seconds for which the soft limit may be exceeded. A client over its limit is disconnected; 0 means no limit.",
     {
       isMultiArgument: true,
       default: () => DEFAULT_OUTPUT_LIMITS,
@@ -266,32 +270,44 @@ export const SPECIAL_OPTIONS = [
       rewrite: rewriteOutputLimits,
     },
   ),
-  special("oom-score-adj-values", "OOM scores of master, replica and child.", {
-    isMultiArgument: true,
-    default: () => DEFAULT_OOM_SCORES,
-    parse: (args, context) => parseOomScores(args, context.warn),
-    format: (values) => values.join(" "),
-    rewrite: (values) => [{
-      line: `oom-score-adj-values ${values.join(" ")}`,
-      isForced: !sameList(values, DEFAULT_OOM_SCORES),
-    }],
-    isUnchanged: sameList,
-  }, { noop: "Deno may not write to /proc; use the service manager." }),
-  special("notify-keyspace-events", "Classes of events that are published.", {
-    isMultiArgument: false,
-    default: () => 0,
-    parse: parseEvents,
-    format: formatKeyspaceEvents,
-    rewrite: (bits) => [{
-      line: `notify-keyspace-events ${
-        quoteArgument(formatKeyspaceEvents(bits, true))
-      }`,
-      isForced: bits !== 0,
-    }],
-  }),
+  special(
+    "oom-score-adj-values",
+    "OOM scores of a master, a replica and a child process.",
+    {
+      isMultiArgument: true,
+      default: () => DEFAULT_OOM_SCORES,
+      parse: (args, context) => parseOomScores(args, context.warn),
+      format: (values) => values.join(" "),
+      rewrite: (values) => [{
+        line: `oom-score-adj-values ${values.join(" ")}`,
+        isForced: !sameList(values, DEFAULT_OOM_SCORES),
+      }],
+      isUnchanged: sameList,
+    },
+    {
+      noop:
+        "AiKv does not write to /proc. Set the OOM score in the service manager.",
+    },
+  ),
+  special(
+    "notify-keyspace-events",
+    "Classes of keyspace notifications to publish, one letter per class.",
+    {
+      isMultiArgument: false,
+      default: () => 0,
+      parse: parseEvents,
+      format: formatKeyspaceEvents,
+      rewrite: (bits) => [{
+        line: `notify-keyspace-events ${
+          quoteArgument(formatKeyspaceEvents(bits, true))
+        }`,
+        isForced: bits !== 0,
+      }],
+    },
+  ),
   special(
     "log-levels",
-    "Least important messages that are logged of single subsystems, such as `cluster=debug storage=warning`; for the others, loglevel holds.",
+    "Log levels of individual subsystems, such as `cluster=debug storage=warning`. Other subsystems use `loglevel`.",
     {
       isMultiArgument: true,
       default: (): LogLevels => ({}),
@@ -306,7 +322,7 @@ export const SPECIAL_OPTIONS = [
   ),
   special(
     "bind",
-    "Addresses to listen on; one that begins with `-` may be missing.",
+    "Addresses to listen on. An address prefixed with `-` is skipped if it is unavailable.",
     {
       isMultiArgument: true,
       default: () => DEFAULT_BIND,
@@ -319,22 +335,27 @@ export const SPECIAL_OPTIONS = [
         }],
     },
   ),
-  special("replicaof", "Master to follow: host and port.", {
-    isMultiArgument: true,
-    default: (): MasterAddress | null => null,
-    parse: (args) => parseReplicaOf(args),
-    format: (master) => master ? `${master.host} ${master.port}` : "",
-    rewrite: (master) =>
-      master
-        ? [{
-          line: `replicaof ${master.host} ${master.port}`,
-          isForced: true,
-        }]
-        : [],
-  }, { alias: "slaveof", isImmutable: true }),
+  special(
+    "replicaof",
+    "Host and port of the master to replicate from. At run time, use the `REPLICAOF` command.",
+    {
+      isMultiArgument: true,
+      default: (): MasterAddress | null => null,
+      parse: (args) => parseReplicaOf(args),
+      format: (master) => master ? `${master.host} ${master.port}` : "",
+      rewrite: (master) =>
+        master
+          ? [{
+            line: `replicaof ${master.host} ${master.port}`,
+            isForced: true,
+          }]
+          : [],
+    },
+    { alias: "slaveof", isImmutable: true },
+  ),
   special(
     "latency-tracking-info-percentiles",
-    "Percentiles INFO shows of each command's latency.",
+    "Percentiles of each command's latency that `INFO latencystats` reports.",
     {
       isMultiArgument: true,
       default: () => DEFAULT_PERCENTILES,

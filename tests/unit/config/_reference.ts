@@ -1,4 +1,5 @@
-import { OPTION_GROUPS } from "../../../src/config/mod.ts";
+import { OPTION_GROUPS, OPTIONS } from "../../../src/config/mod.ts";
+import { LONG_MAX } from "../../../src/config/numbers.ts";
 import type { Option } from "../../../src/config/option_types.ts";
 import {
   defaultRawValue,
@@ -15,9 +16,10 @@ function describeKind(option: Option): string {
       const form = option.form === "memory-or-percent"
         ? "memory or percentage"
         : option.form;
-      return `${form}, \`${option.min.toString(radix)}\` to \`${
-        option.max.toString(radix)
-      }\``;
+      const [min, max] = [option.min, option.max].map((n) => n.toString(radix));
+      return option.max >= LONG_MAX
+        ? `${form}, at least \`${min}\``
+        : `${form}, \`${min}\` to \`${max}\``;
     }
     case "string":
       return option.form === "path" ? "path" : "string";
@@ -34,8 +36,8 @@ function describeKind(option: Option): string {
 }
 
 const ORIGINS: Readonly<Record<string, string>> = {
-  aikv: "AiKv's own",
-  valkey: "as in Valkey",
+  aikv: "AiKv only",
+  valkey: "from Valkey",
 };
 
 function describe(option: Option): string {
@@ -44,7 +46,7 @@ function describe(option: Option): string {
     describeKind(option),
     text === "" ? "empty by default" : `default \`${text}\``,
   ];
-  if (option.isImmutable) facts.push("only at start");
+  if (option.isImmutable) facts.push("startup only");
   if (option.isProtected) facts.push("protected");
   if (option.isHidden) facts.push("hidden");
   if (option.alias) facts.push(`alias \`${option.alias}\``);
@@ -57,9 +59,21 @@ function describe(option: Option): string {
   })${state}`;
 }
 
-/** The reference of all options, as Markdown. */
+function section(title: string, options: readonly Option[]): string[] {
+  return options.length === 0
+    ? []
+    : [`## ${title}\n\n${options.map(describe).join("\n")}\n`];
+}
+
+/** The reference of all options, as Markdown. Those without an effect come last. */
 export function optionReference(): string {
-  return OPTION_GROUPS.map(({ title, options }) =>
-    `### ${title}\n\n${options.map(describe).join("\n")}\n`
-  ).join("\n");
+  return [
+    ...OPTION_GROUPS.flatMap(({ title, options }) =>
+      section(title, options.filter(({ noop }) => !noop))
+    ),
+    ...section(
+      "Options that are accepted but have no effect",
+      OPTIONS.filter(({ noop }) => noop),
+    ),
+  ].join("\n");
 }
