@@ -1,59 +1,64 @@
 import assert from "node:assert/strict";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
-import { OPTIONS } from "../../../src/config/mod.ts";
 
 const DOCUMENT = new URL(
   "../../../docs/reference/commands.md",
   import.meta.url,
 );
+const BEGIN = "<!-- commands: generated, do not edit -->\n\n";
+const END = "\n<!-- commands: end -->";
 
-/** The commands by group, subcommands after their container. */
-function commandTable(): string {
-  const lines = [
-    "| command | group | since | complexity |",
-    "| - | - | - | - |",
-  ];
+/** The heading of each group of commands, in the order of the page. */
+const HEADINGS = new Map([
+  ["generic", "Keys"],
+  ["string", "Strings"],
+  ["list", "Lists"],
+  ["hash", "Hashes"],
+  ["set", "Sets"],
+  ["sorted-set", "Sorted sets"],
+  ["stream", "Streams"],
+  ["bitmap", "Bitmaps"],
+  ["hyperloglog", "HyperLogLog"],
+  ["geo", "Geospatial indexes"],
+  ["json", "JSON"],
+  ["array", "Arrays"],
+  ["vector_set", "Vector sets"],
+  ["pubsub", "Pub/sub"],
+  ["transactions", "Transactions"],
+  ["scripting", "Scripts and functions"],
+  ["connection", "Connections"],
+  ["server", "Server"],
+  ["cluster", "Cluster"],
+  ["lsm", "LSM engine"],
+]);
+
+/** The commands by group, with subcommands in the place of their container. */
+function commandReference(): string {
+  const lines = new Map<string, string[]>(
+    [...HEADINGS.keys()].map((group) => [group, []]),
+  );
   for (const entry of COMMAND_TABLE.commands) {
-    for (const one of [entry, ...entry.subcommands]) {
-      if (one.spec.handler === undefined) continue;
-      const name = one.fullName.replace("|", " ").toUpperCase();
-      const { group, since, complexity } = one.spec;
-      lines.push(
-        `| \`${name}\` | ${group} | ${since} | ${
-          (complexity ?? "").replaceAll("|", "\\|")
-        } |`,
-      );
+    for (const { fullName, spec } of [entry, ...entry.subcommands]) {
+      if (spec.handler === undefined) continue;
+      const name = fullName.replace("|", " ").toUpperCase();
+      const summary = spec.summary.replace(/\.?$/, ".");
+      assert(lines.has(spec.group), `the group ${spec.group} has a heading`);
+      lines.get(spec.group)!.push(`- \`${name}\` (${spec.since}): ${summary}`);
     }
   }
-  return lines.join("\n");
+  return [...HEADINGS].map(([group, heading]) =>
+    `## ${heading}\n\n${lines.get(group)!.join("\n")}\n`
+  ).join("\n");
 }
 
-function noopTable(): string {
-  const lines = ["| option | why |", "| - | - |"];
-  for (const { name, noop } of OPTIONS) {
-    if (noop !== undefined) lines.push(`| \`${name}\` | ${noop} |`);
-  }
-  return lines.join("\n");
-}
-
-function withSection(text: string, name: string, content: string): string {
-  const begin = `<!-- ${name}: generated, do not edit -->\n`;
-  const start = text.indexOf(begin) + begin.length;
-  const end = text.indexOf(`\n<!-- ${name}: end -->`);
-  assert(start >= begin.length && end > 0, `the markers of ${name} are there`);
-  return `${text.slice(0, start)}\n${content}\n${text.slice(end)}`;
-}
-
-Deno.test("docs/reference/commands.md lists commands and idle options as they are (AIKV_UPDATE_DOCS=1 rewrites it, then deno fmt)", async () => {
+Deno.test("docs/reference/commands.md lists the commands as they are (AIKV_UPDATE_DOCS=1 rewrites it, then deno fmt)", async () => {
   const text = await Deno.readTextFile(DOCUMENT);
-  const expected = withSection(
-    withSection(text, "commands", commandTable()),
-    "noop options",
-    noopTable(),
-  );
-  // The formatter pads cells and rules.
-  const words = (markdown: string) =>
-    markdown.replace(/-+/g, "-").split(/[\s]+/).filter((word) => word !== "");
+  const begin = text.indexOf(BEGIN) + BEGIN.length;
+  const end = text.indexOf(END);
+  assert(begin >= BEGIN.length && end > 0, "the markers are there");
+  const expected = text.slice(0, begin) + commandReference() + text.slice(end);
+  // The formatter may break lines elsewhere.
+  const words = (markdown: string) => markdown.split(/\s+/);
   if (Deno.env.get("AIKV_UPDATE_DOCS")) {
     await Deno.writeTextFile(DOCUMENT, expected);
   } else assert.deepEqual(words(text), words(expected));
