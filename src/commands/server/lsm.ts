@@ -106,7 +106,7 @@ const HELP = [
 /** `LSM` */
 export const lsm: CommandSpec = {
   name: "lsm",
-  summary: "A container for commands of the LSM store",
+  summary: "A container for LSM engine commands.",
   since: "0.1.0",
   group: "lsm",
   complexity: "Depends on subcommand.",
@@ -115,7 +115,7 @@ export const lsm: CommandSpec = {
   subcommands: [
     subcommand(
       "backup",
-      "Copies the store in the background, links where that is possible",
+      "Backs up the LSM store in the background, using hard links where possible.",
       lsmBackup,
       {
         complexity: "O(N) where N is the number of tables",
@@ -125,23 +125,23 @@ export const lsm: CommandSpec = {
     ),
     subcommand(
       "checkpoint",
-      "Writes what has changed to the store in the background",
+      "Writes all changed keys to the LSM store in the background.",
       lsmCheckpoint,
     ),
     subcommand(
       "compact",
-      "Merges all tables of the store in the background",
+      "Compacts all SSTables in the background.",
       lsmCompact,
     ),
     subcommand(
       "evict",
-      "Takes all keys out of memory that the store has as they are",
+      "Removes from memory all keys that are unchanged since they were stored.",
       (call, control) => call.reply.integer(control.evictAll()),
       { complexity: "O(N) where N is the number of keys in memory" },
     ),
     subcommand(
       "help",
-      "Returns helpful text about the different subcommands",
+      "Returns helpful text about the different subcommands.",
       () => {},
       {
         flags: ["loading", "stale"],
@@ -150,10 +150,10 @@ export const lsm: CommandSpec = {
     ),
     subcommand(
       "scrub",
-      "Verifies all tables of the store in the background",
+      "Verifies the checksums of all SSTables in the background.",
       lsmScrub,
     ),
-    subcommand("stats", "Returns figures of the store", lsmStats, {
+    subcommand("stats", "Returns statistics of the LSM store.", lsmStats, {
       tips: ["nondeterministic_output"],
     }),
   ],
