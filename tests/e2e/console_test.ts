@@ -75,7 +75,7 @@ browserTest(
     using client = await server.connect();
     const { page, problems } = await newPage(browser);
     await page.goto(`http://${address}/#/configuration`);
-    await page.getByText("TCP port; 0 listens on none").first().waitFor();
+    await page.getByText("TCP port; 0 disables it").first().waitFor();
     await client.call("CLIENT", "KILL", "TYPE", "normal");
     await page.getByText("Connecting again").waitFor();
     await page.getByText("Connecting again").waitFor({ state: "hidden" });
@@ -227,7 +227,7 @@ browserTest("options are explained, found and changed", async (browser) => {
   const { page, problems } = await newPage(browser);
   await page.goto(`http://${address}/#/configuration`);
   await page.getByLabel("Find options").fill("idle client");
-  await page.getByText("Seconds after which an idle client is closed")
+  await page.getByText("Seconds after which an idle client is disconnected")
     .waitFor();
   await page.getByRole("button", { name: "Change timeout" }).click();
   const field = page.getByRole("textbox", { name: "timeout" });
