@@ -67,6 +67,11 @@ export class ClusterCounter {
     }
   }
 
+  /** Gives up on a node that will never close the connection. */
+  disconnect(node: SimulatedServer): void {
+    this.#clients.get(node)?.close();
+  }
+
   #anyNode(): SimulatedServer {
     return this.#world.random.pick(this.#world.servers);
   }

@@ -47,6 +47,36 @@ export async function loseStore(
 }
 
 /**
+ * Nodes end within milliseconds of a change of the store, such as a step of a slot's move,
+ * and it is wiped or restored to any time since this was called.
+ */
+export async function loseLatestChanges(
+  world: World,
+  random: SeededRandom,
+  kill: (node: SimulatedServer) => void,
+) {
+  const { store, time } = world;
+  const revisionOf = () => store.database.table.read("none").revision;
+  const losses = [() => store.lose(), store.snapshot()];
+  for (let count = random.integer(1, 6); count > 0; count--) {
+    const revision = revisionOf();
+    await time.runUntil(() => revisionOf() !== revision, 500);
+    losses.push(store.snapshot());
+  }
+  for (const node of random.shuffle(world.servers)) {
+    if (random.chance(0.8)) kill(node);
+    await world.run(random.pick([0, 0, 1, 5, 50]));
+  }
+  random.pick(losses)();
+  for (const node of random.shuffle(world.servers)) {
+    if (node.isAlive) continue;
+    await node.start();
+    await world.run(random.integer(0, 2_000));
+  }
+  await world.run(3_000);
+}
+
+/**
  * Something goes wrong with one of the nodes, for a while.
  *
  * @param kill ends a node's process, or leaves it alone; others may end with it

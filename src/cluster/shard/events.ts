@@ -94,6 +94,8 @@ export type ShardEvent =
   | { readonly kind: "ended"; readonly run: string }
   /** More time may have passed than the clock has counted. */
   | { readonly kind: "clock-stopped" }
+  /** The leader of this epoch is to put a text into the record's journal (R29). */
+  | { readonly kind: "journal"; readonly epoch: number; readonly text: string }
   | { readonly kind: "settings"; readonly settings: ShardSettings }
   /**
    * CLUSTER FAILOVER. A leader hands over to the target, or to anyone. A replica asks

@@ -96,6 +96,11 @@ export class LeaderRole {
     this.#changes.handOver(to, this.#state.nowMs + timeoutMs);
   }
 
+  /** Asks for this journal until the record has it (R29). */
+  writeJournal(text: string): void {
+    this.#changes.journal = text;
+  }
+
   /** Offers to hand over, to one member or all. */
   offer(timeoutMs: number, target?: string): void {
     this.#offeredMs = this.#state.nowMs;

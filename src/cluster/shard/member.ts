@@ -7,7 +7,7 @@
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
- * The rules R1 to R28 are those of docs/internals/cluster-protocol.md; each is named where it
+ * The rules R1 to R29 are those of docs/internals/cluster-protocol.md; each is named where it
  * is kept. docs/internals/decisions/0036-shards-decided-by-a-pure-core.md says how to drive it.
  */
 
@@ -176,6 +176,9 @@ export class ShardMember {
       }
       case "clock-stopped":
         return this.#leader?.distrustClock();
+      case "journal":
+        if (event.epoch !== this.#leader?.epoch) return;
+        return this.#leader.writeJournal(event.text);
       case "settings":
         this.#state.settings = event.settings;
         return;

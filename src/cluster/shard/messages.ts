@@ -91,6 +91,7 @@ export interface KnownRecord extends RecordVersion {
   /** A listed node may be in another shard by now. */
   readonly shard?: string;
   readonly hasAsked: boolean;
+  readonly askedFor?: readonly string[];
 }
 
 export interface LeaderName {

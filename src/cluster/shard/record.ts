@@ -3,7 +3,8 @@
  * its revision and its text only.
  *
  *     {"format":1,"epoch":3,"leader":{"node":"…","run":"…"},
- *      "inSync":[{"node":"…","copy":"…"}],"failoverMs":500,"version":2,"restored":"…"}
+ *      "inSync":[{"node":"…","copy":"…"}],"failoverMs":500,"version":2,"restored":"…",
+ *      "journal":"…"}
  */
 
 /** One start of a node's program; its run number is no other's. */
@@ -38,6 +39,8 @@ export interface ShardState extends RecordVersion {
    * on it, whatever their options say.
    */
   readonly failoverMs: number;
+  /** Text that a leader has left for itself and all later ones (R29). */
+  readonly journal?: string;
 }
 
 /** See the top of the file. */
@@ -52,6 +55,8 @@ export interface RecordMemory {
   readonly record: ShardState;
   /** It has asked for a change of that record that gives another node a say (R27b). */
   readonly hasAsked: boolean;
+  /** The nodes of that change, which a document that has lost changes may not name. */
+  readonly askedFor?: readonly string[];
 }
 
 /** Positive if the first is the newer one, 0 if neither is. */
@@ -97,7 +102,7 @@ const FORMAT = 1;
 export function recordText(state: ShardState): string {
   const { epoch, leader, inSync, failoverMs, version, restored } = state;
   const content = { epoch, leader, inSync, failoverMs, version, restored };
-  return JSON.stringify({ format: FORMAT, ...content });
+  return JSON.stringify({ format: FORMAT, ...content, journal: state.journal });
 }
 
 /** Reads a text of the store; undefined if this version cannot have written it. */
@@ -108,12 +113,21 @@ export function parseRecord(text: string): ShardState | undefined {
   } catch {
     return undefined;
   }
-  const { format, epoch, leader, inSync, failoverMs, version, restored } =
-    content;
+  const {
+    format,
+    epoch,
+    leader,
+    inSync,
+    failoverMs,
+    version,
+    restored,
+    journal,
+  } = content;
   const isSound = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
     (leader === undefined || hasTexts(leader, "node", "run")) &&
     (version === undefined || isCount(version)) &&
     (restored === undefined || typeof restored === "string") &&
+    (journal === undefined || typeof journal === "string") &&
     Array.isArray(inSync) && inSync.length > 0 &&
     inSync.every((one) => hasTexts(one, "node", "copy"));
   if (!isSound) return undefined;
@@ -121,6 +135,7 @@ export function parseRecord(text: string): ShardState | undefined {
     ...{ epoch, leader, inSync, failoverMs },
     ...version !== undefined && { version },
     ...restored !== undefined && { restored },
+    ...journal !== undefined && { journal },
   };
 }
 

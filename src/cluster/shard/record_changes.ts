@@ -1,6 +1,6 @@
 /**
  * The changes of the record that a leader asks for, one at a time: who joins the
- * in-sync set, who leaves it, who leads next.
+ * in-sync set, who leaves it, who leads next, what the journal says.
  */
 
 import type { RemovalReason } from "./events.ts";
@@ -28,6 +28,8 @@ interface Handover {
 
 /** See the top of the file. */
 export class RecordChanges {
+  /** The journal that the record is to have; undefined: the one that it has. */
+  journal: string | undefined = undefined;
   readonly #state: MemberState;
   readonly #store: StoreDialogue;
   readonly #leadership: Leadership;
@@ -128,15 +130,18 @@ export class RecordChanges {
     }
     const set = this.#joined(inSync) ?? this.#reduced(inSync);
     const { settings } = this.#state;
+    const { journal } = this;
     // Any change takes the mark off a record that was put back.
     const isAsWanted = set === undefined && restored === undefined &&
-      settings.failoverMs === failoverMs;
+      settings.failoverMs === failoverMs &&
+      (journal === undefined || journal === this.#leadership.record.journal);
     if (isAsWanted) return undefined;
     return {
       epoch,
       leader,
       inSync: set ?? inSync,
       failoverMs: settings.failoverMs,
+      ...journal !== undefined && { journal },
     };
   }
 

@@ -5,13 +5,19 @@
  * been away (R27), until the other nodes have said that they know no newer one.
  */
 
-import type { Here, KnownRecord } from "./messages.ts";
+import type { Here, KnownRecord, Where } from "./messages.ts";
 import { compareRecords, type ShardRecord } from "./record.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
 /** A stall of so many times T is long enough for a restore of the store. */
 const LONG_STALL = 4;
+const RECORD_QUESTION = "/record/";
+
+/** Whether a `where` comes from a node that doubts the record. */
+export function isRecordCheck({ question }: Where): boolean {
+  return question.includes(RECORD_QUESTION);
+}
 
 /** See the top of the file. */
 export class RecordCheck {
@@ -63,11 +69,11 @@ export class RecordCheck {
 
   /** This node's answer to the others. */
   get own(): KnownRecord | undefined {
-    const { known, hasAsked } = this.#store;
+    const { known, hasAsked, askedFor } = this.#store;
     if (known === undefined) return undefined;
     const { epoch, version, restored } = known;
     const { shard } = this.#state.settings;
-    return { shard, epoch, version, restored, hasAsked };
+    return { shard, epoch, version, restored, hasAsked, askedFor };
   }
 
   /** Nodes whose answer is still needed. */
@@ -85,12 +91,13 @@ export class RecordCheck {
    */
   #neededFor(record: ShardRecord): readonly string[] {
     const { node, others } = this.#state.settings;
-    const isOpen = record.restored !== undefined ||
-      [this.own, ...this.#answers.values()].some((known) =>
-        known?.hasAsked && compareRecords(known, record) === 0
-      ); // R27b
+    const askers = [this.own, ...this.#answers.values()].filter((known) =>
+      known?.hasAsked && compareRecords(known, record) === 0
+    ); // R27b
+    const isOpen = record.restored !== undefined || askers.length > 0;
     const listed = record.inSync.map((one) => one.node);
-    return [...new Set(isOpen ? [...listed, ...others] : listed)]
+    const askedFor = askers.flatMap((known) => known?.askedFor ?? []);
+    return [...new Set(isOpen ? [...listed, ...others, ...askedFor] : listed)]
       .filter((name) => name !== node);
   }
 
@@ -141,7 +148,7 @@ export class RecordCheck {
   }
 
   get #question(): string {
-    return `${this.#state.run}/record/${this.#absenceCount}`;
+    return `${this.#state.run}${RECORD_QUESTION}${this.#absenceCount}`;
   }
 
   /** To be called after each event: asks until all have answered. */

@@ -42,7 +42,8 @@ export class StoreDialogue {
   /** Since when something has been asked without any answer. */
   #unansweredMs: number | undefined = undefined;
   #known: ShardState | undefined;
-  #hasAsked: boolean;
+  /** Present if it has asked for a change that gives these nodes a say (R27b). */
+  #askedFor: readonly string[] | undefined;
   #currentMs = -Infinity;
   /** The store has an older record than the known one, or none, or may have. */
   #mayBeBehind = false;
@@ -53,7 +54,7 @@ export class StoreDialogue {
   constructor(state: MemberState, memory: RecordMemory | undefined) {
     this.#state = state;
     this.#known = memory?.record;
-    this.#hasAsked = memory?.hasAsked ?? false;
+    this.#askedFor = memory?.hasAsked ? memory.askedFor ?? [] : undefined;
   }
 
   /** The newest record, also if only an earlier process has read it. */
@@ -63,7 +64,12 @@ export class StoreDialogue {
 
   /** See {@linkcode RecordMemory.hasAsked}. */
   get hasAsked(): boolean {
-    return this.#hasAsked;
+    return this.#askedFor !== undefined;
+  }
+
+  /** See {@linkcode RecordMemory.askedFor}. */
+  get askedFor(): readonly string[] | undefined {
+    return this.#askedFor;
   }
 
   /** When the store last had the newest record that is known. */
@@ -117,12 +123,22 @@ export class StoreDialogue {
     const record = this.#record;
     const isElection = next.epoch !== record.epoch;
     const version = (record.version ?? 0) + 1;
-    this.#request = { next: isElection ? next : { ...next, version } };
+    const journal = next.journal ?? record.journal; // R29
+    this.#request = {
+      next: {
+        ...next,
+        ...!isElection && { version },
+        ...journal !== undefined && { journal },
+      },
+    };
     const involvesOthers = next.inSync.some(({ node, copy }) =>
       node !== this.#state.settings.node &&
       (isElection || !isListed(record.inSync, copy))
     );
-    if (involvesOthers && !this.#hasAsked) this.#remember(record, true); // R27b
+    if (involvesOthers) {
+      const nodes = next.inSync.map(({ node }) => node);
+      this.#remember(record, [...new Set([...this.#askedFor ?? [], ...nodes])]); // R27b
+    }
     if (this.#isInTouch) this.#swap(this.#request);
     else this.#repeatMs = this.#state.nowMs;
   }
@@ -132,10 +148,12 @@ export class StoreDialogue {
     return this.#state.nowMs < this.#heardMs + this.#restoreMs / 2;
   }
 
-  #remember(record: ShardState, hasAsked: boolean): void {
+  #remember(record: ShardState, askedFor: readonly string[] | undefined): void {
     this.#known = record;
-    this.#hasAsked = hasAsked;
-    this.#state.act({ kind: "remember", memory: { record, hasAsked } });
+    this.#askedFor = askedFor;
+    const { hasAsked } = this;
+    const memory = { record, hasAsked, ...hasAsked && { askedFor } };
+    this.#state.act({ kind: "remember", memory });
   }
 
   #swap({ next }: RecordRequest): void {
@@ -181,7 +199,7 @@ export class StoreDialogue {
     // back does not say so: the store may have done it, and lost that (R28).
     if (age === "newer") this.settle();
     else this.#repeatMs = this.#state.nowMs;
-    this.#remember(record, age !== "newer" && this.#hasAsked);
+    this.#remember(record, age === "newer" ? undefined : this.#askedFor);
     return true;
   }
 

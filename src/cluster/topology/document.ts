@@ -5,7 +5,8 @@
  *
  *     {"format":1,"changes":12,"epoch":3,"shards":{"<shard id>":{
  *       "nodes":["<node id>"],"epoch":1,"slots":"0-5460,7000",
- *       "migrating":{"7000":"<node id>"},"importing":{},"wantsReplicas":true}}}
+ *       "migrating":{"7000":"<node id>"},"importing":{},"wantsReplicas":true}},
+ *       "generations":{"1":"0-5460","2":"7000"}}
  *
  * A cluster that has joined another leaves `{"format":1,"mergedInto":"<id>"}`, so
  * that its nodes find their way, also those that did not run meanwhile.
@@ -17,6 +18,7 @@ import {
   rangesText,
   SLOT_COUNT,
   type SlotOwners,
+  type SlotRange,
 } from "./slots.ts";
 
 /** A replication group: one of its nodes leads. */
@@ -47,6 +49,8 @@ export interface ClusterDocument {
   readonly shards: ReadonlyMap<string, Shard>;
   /** Ids of the shards that own the slots, {@linkcode SLOT_COUNT} of them. */
   readonly owners: SlotOwners;
+  /** By slot; never changed in place. Absent if a release without them has written it. */
+  readonly generations?: Uint32Array;
 }
 
 /** A text of the store, read. */
@@ -83,7 +87,17 @@ export function foundCluster(
     epoch: epochs.cluster,
     shards: new Map([[shard, founded]]),
     owners: new Array(SLOT_COUNT).fill(undefined),
+    generations: new Uint32Array(SLOT_COUNT),
   };
+}
+
+/**
+ * The generations of a document's slots (generations.ts). Where it has none, any slot may
+ * have changed with its last change, and no earlier document has a higher generation.
+ */
+export function generationsOf(document: ClusterDocument): Uint32Array {
+  return document.generations ??
+    new Uint32Array(SLOT_COUNT).fill(document.changes);
 }
 
 /** A shard that begins with one node. */
@@ -113,7 +127,7 @@ export function shardOf(
 
 /** The document as the store keeps it. */
 export function documentText(document: ClusterDocument): string {
-  const { changes, epoch, shards, owners } = document;
+  const { changes, epoch, shards, owners, generations } = document;
   const { ranges } = ownedSlotsOf(owners);
   const entries = [...shards.values()].map((shard) => [shard.id, {
     nodes: shard.nodes,
@@ -128,7 +142,25 @@ export function documentText(document: ClusterDocument): string {
     changes,
     epoch,
     shards: Object.fromEntries(entries),
+    generations: generations && rangesByGeneration(generations),
   });
+}
+
+/** Generation 0 is left out. */
+function rangesByGeneration(generations: Uint32Array): Record<string, string> {
+  const ranges = new Map<number, SlotRange[]>();
+  for (let first = 0, last = 0; first < SLOT_COUNT; first = ++last) {
+    const generation = generations[first];
+    while (last + 1 < SLOT_COUNT && generations[last + 1] === generation) {
+      last++;
+    }
+    if (!ranges.has(generation)) ranges.set(generation, []);
+    ranges.get(generation)!.push({ first, last });
+  }
+  ranges.delete(0);
+  return Object.fromEntries(
+    [...ranges].map(([generation, all]) => [generation, rangesText(all)]),
+  );
 }
 
 /** The rest of a cluster that has joined another. */
@@ -210,7 +242,29 @@ function documentOf(
     epoch: countOf(content.epoch),
     shards,
     owners,
+    ...content.generations !== undefined &&
+      { generations: parseGenerations(content.generations) },
   };
+}
+
+function parseGenerations(value: unknown): Uint32Array {
+  const generations = new Uint32Array(SLOT_COUNT);
+  for (const [name, text] of Object.entries(objectOf(value, "generations"))) {
+    const generation = Number(name) >>> 0;
+    if (name !== String(generation)) {
+      throw new Damage(`'${name.slice(0, SHOWN_LENGTH)}' is no generation`);
+    }
+    for (const { first, last } of rangesIn(text)) {
+      generations.fill(generation, first, last + 1);
+    }
+  }
+  return generations;
+}
+
+function rangesIn(text: unknown): readonly SlotRange[] {
+  const ranges = typeof text === "string" ? parseRanges(text) : undefined;
+  if (ranges !== undefined) return ranges;
+  throw new Damage(`'${String(text).slice(0, SHOWN_LENGTH)}' are no slots`);
 }
 
 function ownersOf(
@@ -232,11 +286,7 @@ function own(
   text: unknown,
   shard: string,
 ): void {
-  const ranges = typeof text === "string" ? parseRanges(text) : undefined;
-  if (ranges === undefined) {
-    throw new Damage(`'${String(text).slice(0, SHOWN_LENGTH)}' are no slots`);
-  }
-  for (const { first, last } of ranges) {
+  for (const { first, last } of rangesIn(text)) {
     for (let slot = first; slot <= last; slot++) {
       if (owners[slot] !== undefined) {
         throw new Damage(`slot ${slot} has two owners`);

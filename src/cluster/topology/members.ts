@@ -1,7 +1,12 @@
 /** Changes of a cluster's document that concern its nodes: who comes, goes, and moves. */
 
 import type { Standing } from "./changes.ts";
-import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
+import {
+  type ClusterDocument,
+  generationsOf,
+  type Shard,
+  shardOf,
+} from "./document.ts";
 import { withOwners } from "./edits.ts";
 
 /** CLUSTER FORGET: the cluster goes on without a node. An error text if that may not be. */
@@ -94,7 +99,16 @@ export function joined(
   if (slot >= 0) {
     return `ERR Slot ${slot} is served in both clusters: it must be given up in one of them first`;
   }
+  const [ofFirst, ofSecond] = [generationsOf(first), generationsOf(second)];
+  // An owner has to outrank whatever the journals of the other cluster say of its slot.
+  const generations = ofFirst.map((generation, slot) =>
+    Math.max(
+      generation + Number(second.owners[slot] !== undefined),
+      ofSecond[slot] + Number(first.owners[slot] !== undefined),
+    )
+  );
   return {
+    generations,
     changes: Math.max(first.changes, second.changes),
     epoch: Math.max(first.epoch, second.epoch),
     shards: new Map([...first.shards, ...second.shards]),

@@ -18,6 +18,10 @@ import {
   parseDocument,
   shardOf,
 } from "../../cluster/topology/document.ts";
+import {
+  migrationTarget,
+  successor,
+} from "../../cluster/topology/generations.ts";
 import { joined, withoutNode } from "../../cluster/topology/members.ts";
 import { factsText, parseFacts } from "../../cluster/topology/node_facts.ts";
 import {
@@ -28,6 +32,7 @@ import {
 } from "../../cluster/topology/store_keys.ts";
 import type { Identity } from "./identity.ts";
 import type { Membership, StoredDocument } from "./membership.ts";
+import type { SlotJournal } from "./slot_journal.ts";
 import type { StoreMirror, Swap } from "./store_mirror.ts";
 
 /** An answer to a client: a simple string, or an error text. */
@@ -38,8 +43,11 @@ export interface ChangeParts {
   readonly identity: Identity;
   readonly membership: Membership;
   readonly mirror: StoreMirror;
+  readonly journal: SlotJournal;
   readonly random: Random;
   readonly health: { readonly storeState: string };
+  /** Whether this node leads its shard. */
+  leads(): boolean;
   /** Facts that changes depend on, besides the document. */
   standing(): Standing;
   /** Has the node look at what others have changed. */
@@ -80,6 +88,10 @@ const STILL_NEEDED: Answer = {
 
 const UNWRITABLE: Answer = {
   error: "ERR The cluster's store takes no changes at the moment: see the log",
+};
+
+const NOT_LEADING: Answer = {
+  error: "TRYAGAIN This node does not lead its shard at the moment",
 };
 
 const UNCONFIRMED: Answer = {
@@ -129,19 +141,37 @@ export class ClusterChanges {
   async #change(
     requests: readonly DocumentRequest[],
   ): Promise<readonly Answer[]> {
-    const { membership, mirror } = this.#parts;
+    const { journal, membership, mirror } = this.#parts;
+    // Answers of the requests whose slots have left through the journal.
+    let journaled: readonly Answer[] = [];
     for (let isFresh = false;;) {
       await membership.moving;
       this.#parts.catchUp();
+      if (!journal.isSettled) {
+        if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
+        await journal.settled();
+        continue;
+      }
       const { stored } = membership;
-      const { document, answers } = this.#evaluate(stored?.document, requests);
+      const { document, answers: found } = this.#evaluate(
+        stored?.document,
+        requests,
+      );
+      const answers = found.map((answer, index) =>
+        requests[index].kind === "delete slots" && journaled[index] || answer
+      );
       if (!isFresh && answers.some((answer) => "error" in answer)) {
         // It may be possible by now.
         await mirror.refresh();
       } else if (document === stored?.document || document === undefined) {
         return answers;
       } else if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
-      else if (await this.#swap(stored!, document)) return answers;
+      else {
+        const outcome = await this.#swap(stored!, document);
+        if (outcome === "done") return answers;
+        if (outcome === "not leading") return requests.map(() => NOT_LEADING);
+        if (outcome === "journaled") journaled = answers;
+      }
       isFresh = true;
     }
   }
@@ -161,24 +191,40 @@ export class ClusterChanges {
     return { document, answers };
   }
 
-  /** Replaces the document; false if somebody was faster. */
+  /**
+   * Replaces the document, unless somebody was faster. Slots that the shard gives away go
+   * through its journal instead (S10), and the rest of the change remains to be made.
+   */
   async #swap(
     { key, revision, document: before }: StoredDocument,
     after: ClusterDocument,
-  ): Promise<boolean> {
-    const { hold, identity: { ids }, mirror } = this.#parts;
+  ): Promise<"done" | "refused" | "journaled" | "not leading"> {
+    const { hold, identity: { ids }, journal, leads, mirror } = this.#parts;
     const mine = shardOf(before, ids.node);
     const lost = before.owners.flatMap((owner, slot) =>
       owner === mine?.id && after.owners[slot] !== owner ? [slot] : []
     );
     // Keys that cannot leave must not come into a slot just before it is opened.
     const opened = [...shardOf(after, ids.node)?.migrating.keys() ?? []]
-      .filter((slot) => !mine?.migrating.has(slot));
+      .filter((slot) =>
+        after.owners[slot] === mine?.id &&
+        migrationTarget(before, slot) === undefined
+      );
+    // Only a leader knows that the journal has not given the slot away.
+    if (opened.length > 0 && !leads()) {
+      await this.#parts.settled();
+      return leads() ? "refused" : "not leading";
+    }
     const release = hold([...lost, ...opened]);
     try {
-      return await mirror.swap([
-        { key, revision, value: changedText(after) },
-      ]);
+      if (lost.length > 0 && journal.isInUse) {
+        await journal.giveAway(before, after, lost);
+        return "journaled";
+      }
+      const value = changedText(before, after);
+      if (!await mirror.swap([{ key, revision, value }])) return "refused";
+      await journal.settled();
+      return "done";
     } finally {
       release();
     }
@@ -271,7 +317,7 @@ export class ClusterChanges {
       if (this.#isUnwritable) return UNWRITABLE;
       const { key, revision, document } = stored;
       const rest = withoutNode(document, ids.node);
-      const value = rest.shards.size === 0 ? null : changedText(rest);
+      const value = rest.shards.size === 0 ? null : changedText(document, rest);
       const former = isSame ? [] : [nodeKey(ids.node), aliveKey(ids.node)];
       const swaps = [
         { key, revision, value },
@@ -301,8 +347,11 @@ function inTime<Result>(
 }
 
 /** The document as the store is to have it next. */
-export function changedText(document: ClusterDocument): string {
-  return documentText({ ...document, changes: document.changes + 1 });
+export function changedText(
+  before: ClusterDocument,
+  after: ClusterDocument = before,
+): string {
+  return documentText(successor(before, after));
 }
 
 /** The larger cluster goes on, and takes the other one in. */

@@ -22,6 +22,7 @@ import {
 import type { MessageLog } from "../../observability/log.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
 import type { Ids } from "./identity.ts";
+import { replaceFile } from "./replace_file.ts";
 
 /** Facts about a cluster as a node knew them last. */
 export interface Remembered {
@@ -46,6 +47,8 @@ export class ClusterCopy {
   #next: Remembered | undefined = undefined;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #writing = Promise.resolve();
+  /** Calls of `keepNow`, each of which outdates a write that is under way. */
+  #overtakenCount = 0;
 
   /** @param configFile path of `cluster-config-file` */
   constructor(files: Files, configFile: string, log: MessageLog) {
@@ -76,6 +79,20 @@ export class ClusterCopy {
     this.#timer ??= setTimeout(() => this.#flush(), PAUSE_MS);
   }
 
+  /** Returns when the file has it. */
+  keepNow(remembered: Remembered): void {
+    this.#next = undefined;
+    this.#overtakenCount++;
+    const text = textOf(remembered);
+    try {
+      replaceFile(this.#files, this.#path, text, `${this.#path}.now`);
+      this.#text = text;
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      this.#warn(error);
+    }
+  }
+
   #flush(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -88,6 +105,7 @@ export class ClusterCopy {
     const text = next === undefined ? this.#text : textOf(next);
     if (text === this.#text) return;
     const temporary = `${this.#path}.new`;
+    const overtakenCount = this.#overtakenCount;
     try {
       const file = this.#files.open(temporary, { mode: "truncate" });
       try {
@@ -96,6 +114,7 @@ export class ClusterCopy {
       } finally {
         file.close();
       }
+      if (overtakenCount !== this.#overtakenCount) return;
       this.#files.rename(temporary, this.#path);
       this.#text = text;
     } catch (error) {

@@ -54,6 +54,7 @@ import type { MovingParts } from "./moves/slot_mover.ts";
 import { logChanges } from "./view_log.ts";
 import { NodeHealth, type NodeHealthParts } from "./node_health.ts";
 import { NodeShard, type NodeShardParts } from "./node_shard.ts";
+import { SlotJournal } from "./slot_journal.ts";
 import { NodeSlotKeys } from "./slot_keys.ts";
 import { SlotUsage } from "./slot_usage.ts";
 import { StrayKeys } from "./stray_keys.ts";
@@ -152,6 +153,7 @@ export class ClusterNode implements ClusterControl {
   readonly #identity: Identity;
   readonly #keeper: ViewKeeper;
   readonly #changes: ClusterChanges;
+  readonly #journal: SlotJournal;
   readonly #strayKeys: StrayKeys;
   readonly #voluntaryMoves: VoluntaryMoves;
   #replies: ReadyReplies;
@@ -216,13 +218,18 @@ export class ClusterNode implements ClusterControl {
       run: parts.lifecycle.runId,
       view: () => this.view,
       catchUp: () => this.#keeper.catchUp(),
+      verifyDocument: () => this.#keeper.verify(),
       send: (node, message) =>
         this.links.send(node, SHARD_CHANNEL, JSON.stringify(message)),
       onRecord: (entry) => mirror.note(entry),
       replies: parts.replication.committed,
       health: this.health,
       onOutage: (isDown) => this.routing.isDown = isDown,
-      onLead: () => this.moves.noteLead(),
+      onLead: () => {
+        this.#journal.follow();
+        this.moves.noteLead();
+      },
+      onLedRecord: () => this.#journal.follow(),
       onCommitted: () => this.moves.noteGrowth(),
     });
     this.links.receive(SHARD_CHANNEL, (payload, { node }) => {
@@ -241,7 +248,19 @@ export class ClusterNode implements ClusterControl {
       slotOf: (client, entry) => this.routing.slotOf(client, entry),
     });
     this.#replies = this.#newReplies(view);
+    const journal = this.#journal = new SlotJournal({
+      log: parts.log,
+      mirror,
+      membership,
+      view: () => this.view,
+      led: () => this.#shard.led,
+      hold: (slots) => this.#hold(slots),
+      leftOversWith: (slots) => this.moves.leftOversWith(slots),
+      onSettled: () => this.moves.follow(this.view),
+    });
     this.#changes = new ClusterChanges({
+      journal,
+      leads: () => this.#shard.leadingEpoch !== undefined,
       identity,
       membership,
       mirror,
@@ -254,13 +273,7 @@ export class ClusterNode implements ClusterControl {
         shard: this.view.isMaster ? this.view.myShard.epoch : 0,
       }),
       settled: () => this.#shard.settled(),
-      hold: (slots) => {
-        const release = this.routing.holds.hold(slots);
-        return () => {
-          release();
-          parts.blocking.endPause();
-        };
-      },
+      hold: (slots) => this.#hold(slots),
     });
     const own = {
       ...parts,
@@ -273,7 +286,8 @@ export class ClusterNode implements ClusterControl {
       keys: this.keys,
       settleTouched: () => parts.settleTouched(undefined),
       leads: () => this.#shard.leadingEpoch !== undefined,
-      leftOvers: () => this.moves.leftOvers,
+      leftOvers: () => journal.isSettled ? this.moves.leftOvers : undefined,
+      removeIfPermitted: (slots) => this.moves.permits.remove(slots),
       isArriving: (slot) => this.moves.isArriving(slot),
       onRemoved: (slots) => this.moves.noteRemoved(slots),
     });
@@ -286,7 +300,11 @@ export class ClusterNode implements ClusterControl {
       routing: this.routing,
       mirror,
       membership,
+      journal,
       lead: {
+        get holdsLease() {
+          return shard.holdsLease;
+        },
         get leadingEpoch() {
           return shard.leadingEpoch;
         },
@@ -363,6 +381,7 @@ export class ClusterNode implements ClusterControl {
   }
 
   async close(): Promise<void> {
+    this.#journal.close();
     this.moves.close();
     this.#strayKeys.close();
     this.#voluntaryMoves.close();
@@ -391,6 +410,7 @@ export class ClusterNode implements ClusterControl {
     const { blocking, log, pubsub, touched, whenSettled } = this.#parts;
     this.routing.view = view;
     this.#shard.follow();
+    this.#journal.follow();
     this.moves.follow(view);
     this.#reach(view);
     this.#replies = this.#newReplies(view);
@@ -484,6 +504,15 @@ export class ClusterNode implements ClusterControl {
   }
 
   // ---------------------------------------------------------------- changes
+
+  /** Commands for slots wait until the function that is returned is called. */
+  #hold(slots: readonly number[]): () => void {
+    const release = this.routing.holds.hold(slots);
+    return () => {
+      release();
+      this.#parts.blocking.endPause();
+    };
+  }
 
   /** Whether keys here of a slot belong to a move, which is under way or has ended. */
   #hasLeftOvers(slot: number): boolean {

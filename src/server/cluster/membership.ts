@@ -14,6 +14,10 @@ import {
   parseDocument,
   shardOf,
 } from "../../cluster/topology/document.ts";
+import {
+  successor,
+  withNewerSlots,
+} from "../../cluster/topology/generations.ts";
 import { clusterKey } from "../../cluster/topology/store_keys.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { Identity, Ids } from "./identity.ts";
@@ -111,28 +115,32 @@ export class Membership {
     } else if (stored.kind === "merged") {
       this.#become({ ...ids, cluster: stored.into });
       this.update();
-    } else if (this.#isNewerThan(stored.document)) {
+    } else this.#take(stored.document, revision);
+  }
+
+  #take(stored: ClusterDocument, revision: number): void {
+    const { identity: { ids }, log } = this.#parts;
+    const isSameCluster = this.#cluster === ids.cluster;
+    const newest = isSameCluster ? newestOf(this.#document, stored) : stored;
+    if (newest !== stored) {
       log.cluster.warning(
         "The cluster's document in the store is older than this node's, which takes its place",
       );
-      this.#found(ids, this.#document, revision);
-    } else if (shardOf(stored.document, ids.node) === undefined) {
+      // The rest of the merged document may be newer than this node's place in it.
+      if (shardOf(newest, ids.node) === undefined) {
+        this.#write(ids, newest, revision);
+      } else this.#found(ids, newest, revision);
+    } else if (shardOf(stored, ids.node) === undefined) {
       log.cluster.warning(
         "The cluster has forgotten this node, which is alone now",
       );
       const cluster = randomId(this.#parts.random);
       this.#found({ ...ids, cluster }, this.#alone(ids));
     } else {
-      this.#document = stored.document;
+      this.#document = stored;
       this.#cluster = ids.cluster;
       this.#revision = revision;
     }
-  }
-
-  /** That can only be if the store has lost something. */
-  #isNewerThan({ changes }: ClusterDocument): boolean {
-    return this.#cluster === this.#parts.identity.ids.cluster &&
-      this.#document.changes > changes;
   }
 
   /**
@@ -142,6 +150,10 @@ export class Membership {
   #found(ids: Ids, document: ClusterDocument, revision = 0): void {
     this.#document = document;
     this.#cluster = ids.cluster;
+    this.#write(ids, document, revision);
+  }
+
+  #write(ids: Ids, document: ClusterDocument, revision: number): void {
     this.#revision = 0;
     this.#seen = undefined;
     this.#move(ids, { document, revision }, []).catch((error) => {
@@ -205,4 +217,22 @@ export class Membership {
   close(): void {
     clearTimeout(this.#retry);
   }
+}
+
+/**
+ * The document with more changes, and of each slot the higher generation (S9). That is the
+ * stored one unless the store has lost something.
+ */
+function newestOf(
+  own: ClusterDocument,
+  stored: ClusterDocument,
+): ClusterDocument {
+  const [base, other] = own.changes > stored.changes
+    ? [own, stored]
+    : [stored, own];
+  if (own.generations === undefined || stored.generations === undefined) {
+    return base;
+  }
+  const merged = withNewerSlots(base, other);
+  return merged === base ? base : successor(merged);
 }

@@ -16,6 +16,7 @@ import {
   recordText,
   type ShardState,
 } from "../../cluster/shard/record.ts";
+import { isRecordCheck } from "../../cluster/shard/record_check.ts";
 import type { Entry, Store } from "../../cluster/store/store.ts";
 import { shardKey } from "../../cluster/topology/store_keys.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
@@ -31,6 +32,7 @@ import {
   type ShardReplication,
   ShardRunner,
 } from "./shard_runner.ts";
+import type { LedShard } from "./slot_journal.ts";
 
 /** Parts of the server that a node's place in a shard uses. */
 export interface NodeShardParts extends ServiceHoldParts {
@@ -57,9 +59,13 @@ export interface NodeShardParts extends ServiceHoldParts {
   view(): ClusterView;
   /** Has the view follow all that is known. */
   catchUp(): void;
+  /** Resolves to true when the store has a document as new as this node's. */
+  verifyDocument(): Promise<boolean>;
   send(node: string, message: ShardMessage): void;
   /** The record of a shard has become this. */
   onRecord(entry: Entry): void;
+  /** The record of the shard that this node leads has changed, and is on its disk. */
+  onLedRecord(): void;
   /** This node may have begun to lead its shard, or do so no more. */
   onLead(): void;
   /** More of its log is committed. */
@@ -132,7 +138,8 @@ export class NodeShard {
     const notes = isOurs ? read : undefined;
     const record = parseRecord(notes?.record ?? "");
     const hasAsked = notes?.hasAsked === true;
-    this.#enter(this.#foundAtStart(notes), record && { record, hasAsked });
+    const memory = record && { record, hasAsked, askedFor: notes?.askedFor };
+    this.#enter(this.#foundAtStart(notes), memory);
     this.#diskTimer = setInterval(() => this.#checkDisk(), DISK_CHECK_MS);
   }
 
@@ -194,7 +201,13 @@ export class NodeShard {
   }
 
   receive(from: string, message: ShardMessage): void {
-    this.#place?.runner.tell({ kind: "message", from, message });
+    const tell = () =>
+      this.#place?.runner.tell({ kind: "message", from, message });
+    const isFormerPeer = message.kind === "where" && isRecordCheck(message) &&
+      !this.#place?.others.has(from);
+    // The journal of a dissolved shard is gone: its last word is in the document (S10).
+    if (!isFormerPeer) tell();
+    else this.#parts.verifyDocument().then((isDone) => isDone && tell());
   }
 
   /** A node's executing thread is stalled. */
@@ -228,6 +241,22 @@ export class NodeShard {
   /** Epoch in which this node leads its shard; undefined if it does not. */
   get leadingEpoch(): number | undefined {
     return this.#place?.runner.leadingEpoch;
+  }
+
+  /** Whether it leads, and no other node can have been elected by now. */
+  get holdsLease(): boolean {
+    return this.#place?.runner.holdsLease === true;
+  }
+
+  /** The shard that this node leads; undefined if it does not. */
+  get led(): LedShard | undefined {
+    const { leadingEpoch: epoch } = this;
+    const record = this.#memory?.record;
+    if (record === undefined || record.epoch !== epoch) return undefined;
+    const { runner, shard: id } = this.#place!;
+    const writeJournal = (text: string) =>
+      runner.tell({ kind: "journal", epoch, text });
+    return { id, record, writeJournal };
   }
 
   /** Whether it has taken the place of a master that it followed, a moment ago. */
@@ -302,6 +331,7 @@ export class NodeShard {
       remember: (memory) => {
         this.#memory = memory;
         this.#write();
+        if (this.#executes !== undefined) parts.onLedRecord();
       },
       replication: parts.replication.directed,
       addressOf: (node) => this.#place?.addresses.get(node) ?? NOBODY,
@@ -427,8 +457,8 @@ export class NodeShard {
     const shard = this.#place?.shard;
     if (saved === undefined || shard === undefined) return;
     const record = this.#memory && recordText(this.#memory.record);
-    const hasAsked = this.#memory?.hasAsked;
-    this.#file.write({ shard, saved, record, hasAsked, endOffset });
+    const { hasAsked, askedFor } = this.#memory ?? {};
+    this.#file.write({ shard, saved, record, hasAsked, askedFor, endOffset });
   }
 
   // -------------------------------------------------------------------- settings

@@ -3,7 +3,8 @@
  * beside `cluster-config-file`. The data themselves are in the server's own files.
  *
  *     {"format":1,"shard":"<id>","copy":"<id>","acceptedEpoch":3,
- *      "epochs":[{"epoch":3,"offset":120}],"record":"…","hasAsked":true,"endOffset":4000}
+ *      "epochs":[{"epoch":3,"offset":120}],"record":"…","hasAsked":true,
+ *      "askedFor":["<id>"],"endOffset":4000}
  *
  * `endOffset` is there after an orderly end: data that reach it are all that the copy
  * ever had.
@@ -13,6 +14,7 @@ import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { SavedCopy } from "../../cluster/shard/held_copy.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
+import { replaceFile } from "./replace_file.ts";
 
 /** See the top of the file. */
 export interface ShardNotes {
@@ -22,6 +24,8 @@ export interface ShardNotes {
   readonly record: string | undefined;
   /** The node has asked for a change of that record, and does not know the outcome. */
   readonly hasAsked?: boolean;
+  /** The nodes of that change. */
+  readonly askedFor?: readonly string[];
   readonly endOffset: number | undefined;
 }
 
@@ -56,27 +60,10 @@ export class ShardFile {
   }
 
   /** Replaces the file; what it says is on disk then. */
-  write({ shard, saved, record, hasAsked, endOffset }: ShardNotes): void {
-    const content = {
-      format: FORMAT,
-      shard,
-      ...saved,
-      record,
-      hasAsked,
-      endOffset,
-    };
-    const temporary = `${this.#path}.new`;
+  write({ shard, saved, ...rest }: ShardNotes): void {
+    const content = { format: FORMAT, shard, ...saved, ...rest };
     try {
-      const file = this.#files.open(temporary, { mode: "truncate" });
-      try {
-        file.write(
-          new TextEncoder().encode(withCheck(JSON.stringify(content))),
-        );
-        file.sync();
-      } finally {
-        file.close();
-      }
-      this.#files.rename(temporary, this.#path);
+      replaceFile(this.#files, this.#path, withCheck(JSON.stringify(content)));
     } catch (error) {
       this.#warn(error);
     }
@@ -109,6 +96,8 @@ function parse(text: string): ShardNotes | undefined {
     saved: { copy, acceptedEpoch, epochs },
     record: typeof record === "string" ? record : undefined,
     hasAsked: content.hasAsked === true,
+    ...Array.isArray(content.askedFor) &&
+      { askedFor: content.askedFor.map(String) },
     endOffset: isCount(endOffset) ? endOffset : undefined,
   };
 }

@@ -122,6 +122,7 @@ export class ShardRunner {
   /** Data are being replaced: offsets mean nothing meanwhile. */
   #isLoading = false;
   #executes: Executable | undefined = undefined;
+  #leaseEndMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   #timerMs = Infinity;
   #isClosed = false;
@@ -155,6 +156,12 @@ export class ShardRunner {
   /** Epoch in which this server leads; undefined if it does not. */
   get leadingEpoch(): number | undefined {
     return this.#member.leadingEpoch;
+  }
+
+  /** Whether it leads, and no other node can have been elected by now (R11). */
+  get holdsLease(): boolean {
+    return this.#executes !== undefined &&
+      this.#parts.clock.monotonicMs() < this.#leaseEndMs;
   }
 
   /** Whether it waits for other nodes to confirm the record. */
@@ -277,6 +284,7 @@ export class ShardRunner {
           action.epoch,
           action.lost.map(({ node }) => node),
         );
+        this.#leaseEndMs = -Infinity;
         this.#serve("nothing");
         return replication.lead(this.#historyOf(action.epoch));
       case "step-down":
@@ -289,6 +297,7 @@ export class ShardRunner {
           replication.release(action.committedOffset, action.untilMs);
         } else replication.release(Infinity, Infinity);
         this.committedOffset = action.committedOffset;
+        this.#leaseEndMs = action.untilMs;
         this.#parts.onCommitted?.();
         return this.#serve(action.executes);
       case "take-stream":

@@ -30,6 +30,8 @@ export interface StrayKeysParts {
   readonly leftOvers: () => ReadonlySet<number> | undefined;
   /** Whether keys of a slot come here in one step. */
   readonly isArriving: (slot: number) => boolean;
+  /** Calls `remove` as the owners of the slots allow it; resolves when that is over (S11). */
+  readonly removeIfPermitted: (slots: readonly number[]) => Promise<unknown>;
   /** Nothing is left of slots, unless they are the node's own. */
   readonly onRemoved: (slots: readonly number[]) => void;
 }
@@ -145,7 +147,10 @@ export class StrayKeys {
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       if (!leads() || this.#isClosed) return;
     }
-    await this.remove(slots);
+    // Some may have begun to come here meanwhile.
+    await this.#parts.removeIfPermitted(
+      slots.filter((slot) => !isArriving(slot)),
+    );
     onRemoved(slots);
   }
 
@@ -182,7 +187,9 @@ export class StrayKeys {
       this.#graceTimer = setTimeout(() => {
         this.#graceTimer = undefined;
         // Some may be on their way back.
-        this.remove(lost.filter((slot) => !this.#parts.isArriving(slot)));
+        this.#parts.removeIfPermitted(
+          lost.filter((slot) => !this.#parts.isArriving(slot)),
+        );
         if (this.#lost.size > 0) this.#removeLater();
       }, GRACE_MS / 2);
     }, GRACE_MS / 2);
@@ -234,7 +241,7 @@ export class StrayKeys {
 }
 
 /** Whether another shard serves a slot, and no key of it is expected here. */
-function isElsewhere(view: ClusterView, slot: number): boolean {
+export function isElsewhere(view: ClusterView, slot: number): boolean {
   const owner = view.ownerOf(slot);
   return owner !== undefined && owner !== view.myShard &&
     !view.myShard.importing.has(slot);

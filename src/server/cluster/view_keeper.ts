@@ -4,10 +4,11 @@ import { directPortOf } from "../../base/address.ts";
 import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { parseRecord } from "../../cluster/shard/record.ts";
-import type { Store } from "../../cluster/store/store.ts";
+import { type Store, StoreError } from "../../cluster/store/store.ts";
 import {
   type NodeFacts,
   parseFacts,
+  PROTOCOL,
   UNKNOWN_FACTS,
 } from "../../cluster/topology/node_facts.ts";
 import {
@@ -128,6 +129,18 @@ export class ViewKeeper {
     await this.#copy.close();
   }
 
+  /** Resolves to true when the store has a document as new as this node's. */
+  async verify(): Promise<boolean> {
+    try {
+      await this.mirror.refresh();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return false;
+    }
+    await this.membership.moving;
+    return this.membership.stored !== undefined;
+  }
+
   /** Whether a node was in the cluster a moment ago. */
   hasLeft(node: string): boolean {
     const leftMs = this.#left.get(node) ?? -Infinity;
@@ -198,19 +211,22 @@ export class ViewKeeper {
     for (const node of before.nodes.keys()) {
       if (!this.#view.nodes.has(node)) this.#left.set(node, nowMs);
     }
-    this.#remember();
+    this.#remember(before);
     this.#onView(this.#view, before);
     this.#registration.update();
   }
 
   /** Keeps what a start without the store needs. */
-  #remember(): void {
+  #remember(before: ClusterView): void {
     const { document, nodes } = this.#view;
     this.#remembered = new Map(
       [...nodes.values()].map(({ id, facts }) => [id, facts]),
     );
     const { cluster } = this.membership;
-    this.#copy.keep({ cluster, document, facts: this.#remembered });
+    const remembered = { cluster, document, facts: this.#remembered };
+    if (outlineOf(this.#view) === outlineOf(before)) {
+      this.#copy.keep(remembered);
+    } else this.#copy.keepNow(remembered);
   }
 
   #look(): ClusterView {
@@ -276,6 +292,17 @@ export class ViewKeeper {
       staysReplica: values.clusterReplicaNoFailover ||
         values.replicaPriority === 0,
       run,
+      protocol: PROTOCOL,
     };
   }
+}
+
+/**
+ * What no journal says, so that it has to be on disk before a node acts on it (S9): the
+ * nodes of each shard, and how many slots have an owner.
+ */
+function outlineOf({ document, shards }: ClusterView): string {
+  const members = [...document.shards.values()]
+    .map(({ id, nodes }) => `${id}:${nodes}`);
+  return `${members} ${shards.reduce((sum, one) => sum + one.slotCount, 0)}`;
 }

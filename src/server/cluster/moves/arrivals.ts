@@ -8,6 +8,7 @@ import {
   type IncomingCopyParts,
   NO_ROOM,
 } from "./incoming_copy.ts";
+import type { RemovalPermits } from "./removal_permits.ts";
 
 /** Dependencies of {@linkcode Arrivals}. */
 export interface ArrivalsParts {
@@ -16,8 +17,7 @@ export interface ArrivalsParts {
     readonly holds: { guard(guard: FlushGuard | undefined): void };
   };
   readonly leftOvers: { add(slots: readonly number[]): Promise<void> };
-  /** Removes the keys of slots that are other shards'; resolves when there are none. */
-  removeKeys(slots: readonly number[]): Promise<void>;
+  readonly permits: Pick<RemovalPermits, "remove">;
 }
 
 /** Events of {@linkcode Arrivals}. */
@@ -43,6 +43,7 @@ const FLUSH_MS = 1000;
 /** Nothing is taken for so long when there was no room. */
 const FULL_MS = 10_000;
 const FLUSHED = "all keys of the node are to be removed";
+const NOT_EMPTIED = "the slots have changed their owner";
 const OPEN = "keys of these slots are being moved one by one";
 
 /** For flows that are taken by nobody. */
@@ -78,14 +79,23 @@ export class Arrivals implements FlushGuard {
 
   /** Slots are about to come. */
   add(attempt: Attempt, slots: readonly number[]): void {
-    const { leftOvers, removeKeys, server: { clock } } = this.#parts;
-    const ready = Promise.all([leftOvers.add(slots), removeKeys(slots)]);
+    const { leftOvers, permits, server: { clock } } = this.#parts;
+    const emptied = permits.remove(slots, attempt).then((isEmpty) => {
+      if (!isEmpty) refuse(arrival, arrival.problem ?? NOT_EMPTIED);
+    });
+    const ready = Promise.all([leftOvers.add(slots), emptied]);
     const problem = this.#flushTimer !== undefined
       ? FLUSHED
       : clock.monotonicMs() < this.#fullUntilMs
       ? NO_ROOM
       : undefined;
-    const arrival = { attempt, slots, ready, copy: undefined, problem };
+    const arrival: Arrival = {
+      attempt,
+      slots,
+      ready,
+      copy: undefined,
+      problem,
+    };
     this.#become([...this.#arrivals, arrival]);
   }
 

@@ -26,6 +26,8 @@ import {
 } from "./move_orders.ts";
 import { hasEnded, MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
 import { SLOTS_FLOW } from "./outgoing_copy.ts";
+import { RemovalPermits } from "./removal_permits.ts";
+import type { Swap } from "../store_mirror.ts";
 import {
   MOVES_CHANNEL,
   type MoveStep,
@@ -35,7 +37,7 @@ import {
 
 /** Dependencies of {@linkcode NodeMoves}. */
 export interface NodeMovesParts
-  extends Omit<SlotMoverParts, "leftOvers" | "onStep"> {
+  extends Omit<SlotMoverParts, "leftOvers" | "onStep" | "permits"> {
   readonly server: SlotMoverParts["server"] & UnfinishedParts;
   readonly random: Random;
   readonly links: Links;
@@ -44,6 +46,7 @@ export interface NodeMovesParts
 
 /** See the top of the file. */
 export class NodeMoves implements MoveControl {
+  readonly permits: RemovalPermits;
   readonly #parts: NodeMovesParts;
   readonly #mover: SlotMover;
   readonly #tasks: MoveTasks;
@@ -62,8 +65,14 @@ export class NodeMoves implements MoveControl {
       hasKeys: (slot) => this.isArriving(slot) || this.#hasStray(slot),
     });
     this.#leftOvers = leftOvers;
+    const permits = this.permits = new RemovalPermits({
+      ...parts,
+      hasKeys: (slot) => this.#hasKeys(slot),
+      slotsCopiedTo: (shard, except) =>
+        this.#mover.slotsCopiedTo(shard, except),
+    });
     this.#mover = new SlotMover(
-      { ...parts, leftOvers, onStep: (step) => this.#note(step) },
+      { ...parts, leftOvers, permits, onStep: (step) => this.#note(step) },
       parts.view(),
     );
     this.#orders = new MoveOrders({ ...parts, tasks: this.#tasks });
@@ -110,13 +119,24 @@ export class NodeMoves implements MoveControl {
     this.#leftOvers.forget(slots);
   }
 
+  /** The change that marks those of these slots as left over of which there are keys. */
+  leftOversWith(slots: readonly number[]): Swap | undefined {
+    return this.#leftOvers.withMore(
+      slots.filter((slot) => this.#hasKeys(slot)),
+    );
+  }
+
   #hasStray(slot: number): boolean {
-    const { server: { keyspace }, view } = this.#parts;
-    return view().ownerOf(slot) !== view().myShard &&
-      keyspace.slots!.count(slot) > 0;
+    const view = this.#parts.view();
+    return view.ownerOf(slot) !== view.myShard && this.#hasKeys(slot);
+  }
+
+  #hasKeys(slot: number): boolean {
+    return this.#parts.server.keyspace.slots!.count(slot) > 0;
   }
 
   close(): void {
+    this.permits.close();
     this.#leftOvers.close();
     this.#orders.close();
     this.#mover.close();

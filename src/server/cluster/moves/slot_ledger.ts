@@ -19,6 +19,7 @@ import type { ClusterView } from "../../../cluster/topology/view.ts";
 import type { Logs } from "../../../observability/log.ts";
 import { changedText } from "../changes.ts";
 import type { StoredDocument } from "../membership.ts";
+import type { SlotJournal } from "../slot_journal.ts";
 import type { StoreMirror, Swap } from "../store_mirror.ts";
 import type { LeftOvers } from "./left_overs.ts";
 
@@ -28,6 +29,7 @@ export interface SlotLedgerParts {
   readonly mirror: StoreMirror;
   readonly membership: { readonly stored: StoredDocument | undefined };
   readonly leftOvers: LeftOvers;
+  readonly journal: SlotJournal;
 }
 
 type Give = Extract<MoveAction, { readonly kind: "give" }>;
@@ -43,7 +45,12 @@ export class SlotLedger {
   #numbered: StoredDocument | undefined = undefined;
   #number = 0;
   #readings = 0;
+  #leadershipCount = 0;
   #me = "";
+  /** Moves that are being handed to the journal. */
+  readonly #giving = new Set<string>();
+  /** A reading has come while no table could be told. */
+  #isReadUntold = false;
 
   /** @param tell is told of tables, leaders and refusals */
   constructor(parts: SlotLedgerParts, tell: (event: MoveEvent) => void) {
@@ -53,9 +60,11 @@ export class SlotLedger {
 
   /** Somebody listens who has heard of nothing. */
   begin(view: ClusterView): void {
+    this.#leadershipCount++;
     this.#leaders.clear();
     this.#toldRevision = -1;
     this.#readings++;
+    this.#isReadUntold = false;
     this.follow(view);
   }
 
@@ -75,11 +84,7 @@ export class SlotLedger {
         leader: { epoch, node: leader.node },
       });
     }
-    const { stored } = this.#parts.membership;
-    if (stored === undefined) return;
-    if (this.#numberOf(stored) !== this.#toldRevision) {
-      this.#tellTable(stored, false);
-    }
+    this.#tellTable();
   }
 
   /**
@@ -102,9 +107,19 @@ export class SlotLedger {
     return text === undefined ? undefined : parseRecord(text);
   }
 
-  #tellTable(stored: StoredDocument, isRead: boolean): void {
+  /**
+   * Tells the table if it is news, or has been read. Not while the journal may still give
+   * slots away: a move would take any other change for the refusal of its request (S6).
+   */
+  #tellTable(): void {
+    const { journal, membership: { stored } } = this.#parts;
+    if (stored === undefined) return;
+    if (!journal.isSettled || this.#giving.size > 0) return;
     const revision = this.#numberOf(stored);
+    const isRead = this.#isReadUntold;
+    if (revision === this.#toldRevision && !isRead) return;
     this.#toldRevision = revision;
+    this.#isReadUntold = false;
     const table = { revision, owners: stored.document.owners };
     this.#tell({ kind: "table", table, isRead });
   }
@@ -113,10 +128,11 @@ export class SlotLedger {
   async read(): Promise<void> {
     const { membership, mirror } = this.#parts;
     const number = ++this.#readings;
+    this.#isReadUntold = false;
     if (!await this.#isDone(mirror.refresh())) return;
-    const { stored } = membership;
-    if (number !== this.#readings || stored === undefined) return;
-    this.#tellTable(stored, true);
+    if (number !== this.#readings || membership.stored === undefined) return;
+    this.#isReadUntold = true;
+    this.#tellTable();
   }
 
   /** Whether the store has answered; if not, the core asks again. */
@@ -135,6 +151,39 @@ export class SlotLedger {
 
   /** Gives slots away, if all is as the action says (S5). */
   async give(action: Give): Promise<void> {
+    const { move, revision } = action;
+    // The move has yet to hear of a newer table, by which it may resume.
+    if (this.#giving.has(move) || revision !== this.#toldRevision) return;
+    if (!this.#parts.journal.isInUse) return await this.#giveDirectly(action);
+    this.#giving.add(move);
+    try {
+      await this.#giveByJournal(action);
+    } finally {
+      this.#giving.delete(move);
+    }
+    this.#tellTable();
+    const isUnchanged = revision === this.#toldRevision &&
+      this.#giving.size === 0 && this.#parts.journal.isSettled;
+    if (isUnchanged) this.#tell({ kind: "refused", move });
+  }
+
+  /** S10 */
+  async #giveByJournal(action: Give): Promise<void> {
+    const { journal, membership, mirror } = this.#parts;
+    const leadership = this.#leadershipCount;
+    // A later leader of the target is elected after the source's last answer, if at all.
+    if (!await this.#isDone(mirror.refresh())) return;
+    const before = membership.stored?.document;
+    const { slots, to } = action;
+    const isPossible = before !== undefined && before.shards.has(to) &&
+      leadership === this.#leadershipCount && this.#hasEpochsOf(action) &&
+      slots.every((slot) => before.owners[slot] === this.#me);
+    if (!isPossible) return;
+    await journal.giveAway(before, giveSlots(before, slots, to), slots);
+  }
+
+  /** Beside nodes of a release without journals, one transaction on the document decides. */
+  async #giveDirectly(action: Give): Promise<void> {
     const { mirror } = this.#parts;
     for (;;) {
       const stored = this.#storedAs(action);
@@ -159,14 +208,16 @@ export class SlotLedger {
   }
 
   /** The document, if that and the shards' epochs are as the action says. */
-  #storedAs(
-    { epoch, revision, to, toEpoch }: Give,
-  ): StoredDocument | undefined {
+  #storedAs(action: Give): StoredDocument | undefined {
     const { stored } = this.#parts.membership;
-    const isSo = stored !== undefined && this.#numberOf(stored) === revision &&
-      this.#recordOf(this.#me)?.epoch === epoch &&
-      this.#recordOf(to)?.epoch === toEpoch;
+    const isSo = stored !== undefined &&
+      this.#numberOf(stored) === action.revision && this.#hasEpochsOf(action);
     return isSo ? stored : undefined;
+  }
+
+  #hasEpochsOf({ epoch, to, toEpoch }: Give): boolean {
+    return this.#recordOf(this.#me)?.epoch === epoch &&
+      this.#recordOf(to)?.epoch === toEpoch;
   }
 
   /** Writes the document as it is, so that no earlier request for it can be done. */
@@ -177,13 +228,13 @@ export class SlotLedger {
   }
 
   async #swap(
-    { key, revision }: StoredDocument,
+    { key, revision, document: before }: StoredDocument,
     document: ClusterDocument,
     shards: readonly { readonly key: string; readonly revision: number }[],
     also?: Swap,
   ): Promise<"done" | "refused" | "unknown"> {
     const swaps = [
-      { key, revision, value: changedText(document) },
+      { key, revision, value: changedText(before, document) },
       ...also === undefined ? [] : [also],
     ];
     const conditions = swaps.map(({ key, revision }) => ({ key, revision }));

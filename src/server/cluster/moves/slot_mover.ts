@@ -27,6 +27,7 @@ import {
   OutgoingCopy,
   type OutgoingCopyParts,
 } from "./outgoing_copy.ts";
+import type { RemovalPermits } from "./removal_permits.ts";
 import { SafeLog, type SafeLogParts } from "./safe_log.ts";
 import { SlotAccess, type SlotAccessParts } from "./slot_access.ts";
 import { SlotLedger, type SlotLedgerParts } from "./slot_ledger.ts";
@@ -35,6 +36,8 @@ import { SlotLedger, type SlotLedgerParts } from "./slot_ledger.ts";
 export interface ShardLead {
   /** Epoch in which this node leads its shard; undefined if it does not. */
   readonly leadingEpoch: number | undefined;
+  /** Whether it leads, and no other node can have been elected by now. */
+  readonly holdsLease: boolean;
   /** Length of its log, and how much of that every copy in sync has: bytes. */
   readonly offset: number;
   readonly committedOffset: number;
@@ -62,6 +65,8 @@ export interface SlotMoverParts extends SlotLedgerParts {
   readonly lead: ShardLead;
   /** Removes the keys of slots that are other shards'; resolves when there are none. */
   removeKeys(slots: readonly number[]): Promise<void>;
+  /** The same once their owners allow it. */
+  readonly permits: Pick<RemovalPermits, "remove">;
   /** Removes the keys of all such slots that nobody has asked to keep. */
   removeStrayKeys(): void;
   /** Told of each step of a move. */
@@ -238,6 +243,16 @@ export class SlotMover {
     return this.#arrivals.has(slot);
   }
 
+  /** Slots that this node is copying to a shard, except with this attempt. */
+  slotsCopiedTo(shard: string, except?: Attempt): readonly number[] {
+    return this.#copies.flatMap(({ order: { attempt, move, slots } }) =>
+      this.#leaving.get(move)?.to === shard &&
+        (except === undefined || !isSame(attempt, except))
+        ? slots
+        : []
+    );
+  }
+
   /** Whether this node can give slots away now. */
   get isReady(): boolean {
     return this.#moves !== undefined;
@@ -360,7 +375,7 @@ export class SlotMover {
         return this.#arrivals.refuseOpen(this.#view.myShard.importing);
       case "drop":
         this.#arrivals.end(action.slots, "it has been given up");
-        this.#remove(action.slots);
+        this.#forget(action.slots, this.#parts.permits.remove(action.slots));
         return onStep({ kind: "dropped", slots: action.slots });
       case "own":
         this.#arrivals.end(action.slots, "the slots have moved");
@@ -375,15 +390,19 @@ export class SlotMover {
     const slots = this.#leaving.get(action.move)?.slots;
     this.#leaving.delete(action.move);
     if (slots !== undefined) this.#access.open(slots, "all");
-    if (slots !== undefined && action.outcome === "moved") this.#remove(slots);
+    if (slots !== undefined && action.outcome === "moved") {
+      this.#forget(slots, this.#parts.removeKeys(slots));
+    }
     this.#parts.onStep(action);
   }
 
-  /** Removes the keys of slots that are other shards' for certain. */
-  async #remove(slots: readonly number[]): Promise<void> {
-    const { leftOvers, removeKeys } = this.#parts;
-    await removeKeys(slots);
-    await leftOvers.forget(slots);
+  /** Slots are left over no more when their keys are gone. */
+  async #forget(
+    slots: readonly number[],
+    removal: Promise<unknown>,
+  ): Promise<void> {
+    await removal;
+    await this.#parts.leftOvers.forget(slots);
   }
 
   #step(
