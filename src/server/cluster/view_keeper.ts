@@ -298,7 +298,7 @@ export class ViewKeeper {
 }
 
 /**
- * What no journal says, so that it has to be on disk before a node acts on it (S9): the
+ * The facts that no journal has, which must be on disk before a node acts on them (S9): the
  * nodes of each shard, and how many slots have an owner.
  */
 function outlineOf({ document, shards }: ClusterView): string {
