@@ -11,6 +11,7 @@ import {
 import type { OwnConnection, Session } from "../../console/session.ts";
 
 class TcpConnection implements OwnConnection {
+  isOpen = true;
   readonly #waiting: PromiseWithResolvers<Reply>[] = [];
   readonly #connection: Deno.TcpConn;
   readonly #reading: Promise<void>;
@@ -32,8 +33,11 @@ class TcpConnection implements OwnConnection {
   async call(...args: Argument[]): Promise<Reply> {
     const call = Promise.withResolvers<Reply>();
     this.#waiting.push(call);
-    await this.#connection.write(encodeCommand(args));
-    return call.promise;
+    const [reply] = await Promise.all([
+      call.promise,
+      this.#connection.write(encodeCommand(args)),
+    ]);
+    return reply;
   }
 
   async close(): Promise<void> {
@@ -56,6 +60,11 @@ class TcpConnection implements OwnConnection {
       }
     } catch {
       // Closed by this side.
+    } finally {
+      this.isOpen = false;
+      for (const call of this.#waiting.splice(0)) {
+        call.reject(new Error("closed"));
+      }
     }
   }
 }
