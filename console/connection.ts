@@ -72,6 +72,10 @@ export class Connection<T = Reply> {
     });
   }
 
+  get isOpen(): boolean {
+    return this.#socket.readyState === WebSocket.OPEN;
+  }
+
   /** Resolves to the reply, also if that is an error. */
   send(args: readonly Argument[]): Promise<T> {
     return new Promise((resolve, reject) =>
@@ -97,7 +101,7 @@ export class Connection<T = Reply> {
   }
 
   #add(args: readonly Argument[], call: WaitingCall<T>): void {
-    if (this.#socket.readyState !== WebSocket.OPEN) {
+    if (!this.isOpen) {
       return call.reject(new ConnectionLost("The connection is closed."));
     }
     this.#waiting.push(call);
@@ -109,7 +113,7 @@ export class Connection<T = Reply> {
   #flush(): void {
     if (this.#commands.isEmpty) return;
     const bytes = this.#commands.take();
-    if (this.#socket.readyState === WebSocket.OPEN) this.#socket.send(bytes);
+    if (this.isOpen) this.#socket.send(bytes);
   }
 
   #rejectAll(): void {

@@ -32,6 +32,7 @@ export interface Caller {
 
 /** A connection of a screen's own. */
 export interface OwnConnection extends Caller {
+  readonly isOpen: boolean;
   close(): void;
 }
 
@@ -89,6 +90,8 @@ export class LiveSession implements TypedSession {
   readonly #address: string;
   readonly #login: Login | undefined;
   readonly #facts = new CommandFacts((...args) => this.#connection.send(args));
+  /** Connections of screens, which logging out closes too. */
+  readonly #own = new Set<Connection>();
   #connection: Connection;
   #isClosed = false;
 
@@ -149,9 +152,19 @@ export class LiveSession implements TypedSession {
 
   async connect(): Promise<OwnConnection> {
     const connection = await connectPlain(this.#address, this.#login);
+    const close = () => {
+      this.#own.delete(connection);
+      connection.close();
+    };
+    this.#own.add(connection);
+    connection.onLost = close;
+    if (this.#isClosed) close();
     return {
+      get isOpen() {
+        return connection.isOpen;
+      },
       call: (...args) => this.#send(() => connection, args),
-      close: () => connection.close(),
+      close,
     };
   }
 
@@ -179,6 +192,7 @@ export class LiveSession implements TypedSession {
   close(): void {
     this.#isClosed = true;
     this.#connection.close();
+    for (const connection of this.#own) connection.close();
   }
 
   /** The connection is asked for when the command leaves: there may be a new one by then. */

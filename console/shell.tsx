@@ -13,6 +13,8 @@ import {
   type Theme,
   THEMES,
 } from "./settings.ts";
+import { statusOf } from "./status/server_status.ts";
+import { useStatus } from "./status/use_status.ts";
 
 /** The screen that the address names: `#/keys/…` is that with the path `keys`. */
 function currentScreen(): ScreenEntry {
@@ -35,8 +37,8 @@ export function Shell({ session, isConnected, onLogout }: {
     return () => removeEventListener("hashchange", show);
   }, []);
   useEffect(() => historyOf(session).start(), [session]);
+  useEffect(() => statusOf(session).start(), [session]);
   useEffect(() => {
-    document.title = `${screen.title} · AiKv ${location.host}`;
     // Screen readers begin to read here, and the keyboard goes on from here.
     main.current?.focus({ preventScroll: true });
   }, [screen]);
@@ -46,7 +48,7 @@ export function Shell({ session, isConnected, onLogout }: {
   };
   return (
     <div class="shell">
-      <Navigation screen={screen} />
+      <Navigation session={session} screen={screen} />
       <footer>
         <label>
           <input
@@ -62,17 +64,43 @@ export function Shell({ session, isConnected, onLogout }: {
         </span>
         <button type="button" class="plain" onClick={onLogout}>Log out</button>
       </footer>
-      <main ref={main} tabIndex={-1}>
-        <p role="status" class="lost" hidden={isConnected}>
-          The connection is lost. Connecting again…
-        </p>
-        <screen.Screen key={screen.path} session={session} />
-      </main>
+      <div class="content">
+        <Banners session={session} isConnected={isConnected} />
+        <main ref={main} tabIndex={-1}>
+          <screen.Screen key={screen.path} session={session} />
+        </main>
+      </div>
     </div>
   );
 }
 
-function Navigation({ screen }: { screen: ScreenEntry }) {
+/** The reasons why the server refuses writes, above every screen. */
+function Banners({ session, isConnected }: {
+  session: LiveSession;
+  isConnected: boolean;
+}) {
+  const { warnings } = useStatus(session);
+  return (
+    <div class="banners" role="status" aria-label="Server warnings">
+      {!isConnected && <p>Connection lost. Reconnecting…</p>}
+      {isConnected && warnings.map(({ effect, cause }, index) => (
+        <p key={index}>
+          <strong>{effect}:</strong> {cause}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+function Navigation({ session, screen }: {
+  session: LiveSession;
+  screen: ScreenEntry;
+}) {
+  const status = useStatus(session);
+  const address = status.address(location);
+  useEffect(() => {
+    document.title = `${screen.title} · AiKv ${address}`;
+  }, [screen, address]);
   const list = useRef<HTMLUListElement>(null);
   useEffect(() => {
     // Narrow screens have them in one line that does not fit.
@@ -81,7 +109,11 @@ function Navigation({ screen }: { screen: ScreenEntry }) {
   }, [screen]);
   return (
     <nav aria-label="Screens">
-      <strong title={location.host}>AiKv</strong>
+      <div class="server" role="group" aria-label="Server">
+        <strong>AiKv</strong>
+        <span>{address}</span>
+        <span class="soft">{status.role}</span>
+      </div>
       <ul ref={list}>
         {SCREENS.map(({ path, title }) => (
           <li key={path}>
@@ -106,11 +138,11 @@ function ThemeChoice() {
     setTheme(chosen);
   };
   return (
-    <select aria-label="Colours" value={theme} onChange={choose}>
+    <select aria-label="Theme" value={theme} onChange={choose}>
       {THEMES.map((each) => (
         <option key={each} value={each}>
           {each === "system"
-            ? "System colours"
+            ? "System theme"
             : `${each[0].toUpperCase()}${each.slice(1)}`}
         </option>
       ))}

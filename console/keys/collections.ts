@@ -26,6 +26,8 @@ export interface Page {
 
 export interface Collection {
   readonly columns: readonly string[];
+  /** The cells that `add` takes, if they are not all columns. */
+  readonly inputs?: readonly string[];
   /** The cell that can be changed in place: others are what the element is known by. */
   readonly editable: number | undefined;
   readonly hasExpiries: boolean;

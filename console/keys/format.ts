@@ -7,6 +7,21 @@ export function formatCount(count: number): string {
   return count.toLocaleString("en");
 }
 
+/** `1 key`, `1,200 keys`. */
+export function formatCounted(
+  count: number,
+  singular: string,
+  plural = `${singular}s`,
+): string {
+  return `${formatCount(count)} ${count === 1 ? singular : plural}`;
+}
+
+/** `2031-05-09 14:05:09.123`, in the browser's time zone. */
+export function formatDateTime(time: Date): string {
+  const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000);
+  return local.toISOString().replace("T", " ").replace("Z", "");
+}
+
 /** `512 B`, `1.4 KB`, `23 MB`: two digits at least, in steps of 1024. */
 export function formatBytes(bytes: number): string {
   let value = bytes;

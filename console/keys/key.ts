@@ -2,6 +2,8 @@
 
 import type { Session } from "../session.ts";
 import { compareBytes, toBytes, toText, wholeCharacters } from "./bytes.ts";
+import { formatCounted } from "./format.ts";
+import { looksGeospatial } from "./geo.ts";
 
 /** A key as its page shows it. */
 export interface KeyFacts {
@@ -11,7 +13,25 @@ export interface KeyFacts {
   /** How the server stores it; undefined if the user may not know. */
   readonly encoding: string | undefined;
   readonly size: number | undefined;
+  /** Such as `3 fields`; undefined if the type has no length, or the user may not ask. */
+  readonly length: string | undefined;
+  /** Whether it is a sorted set whose scores look like geohashes. */
+  readonly isGeospatial: boolean;
 }
+
+/** The command that returns the length of each type, and the unit that it counts. */
+const LENGTHS: Readonly<
+  Record<string, readonly [command: string, unit: string, plural?: string]>
+> = {
+  string: ["STRLEN", "byte"],
+  hash: ["HLEN", "field"],
+  list: ["LLEN", "element"],
+  set: ["SCARD", "member"],
+  zset: ["ZCARD", "member"],
+  stream: ["XLEN", "entry", "entries"],
+  array: ["ARCOUNT", "value"],
+  vectorset: ["VCARD", "element"],
+};
 
 /** The facts of a key; undefined if there is none. */
 export async function readKey(
@@ -27,8 +47,17 @@ export async function readKey(
     unlessRefused("MEMORY", "USAGE"),
   ]);
   if (type === "none") return undefined;
+  const [command, unit, plural] = LENGTHS[type] ?? [];
+  const [length, isGeospatial] = await Promise.all([
+    command === undefined ? null : unlessRefused(command),
+    type === "zset" && looksGeospatial(session, key),
+  ]);
   return {
     type,
+    length: length === null
+      ? undefined
+      : formatCounted(Number(length), unit, plural),
+    isGeospatial,
     expiresIn: ttl < 0 ? undefined : ttl / 1000,
     encoding: encoding === null ? undefined : toText(encoding),
     size: size === null ? undefined : Number(size),

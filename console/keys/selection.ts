@@ -1,4 +1,4 @@
-/** The key or folder that is open, as the page's address has it. */
+/** The database, and the key or folder that is open, as the page's address has them. */
 
 import { escapeBytes, readEscaped } from "./bytes.ts";
 
@@ -8,17 +8,28 @@ export interface Selection {
   readonly name: Uint8Array;
 }
 
-/** `#/keys/key/user:1`; without a selection, `#/keys`. */
-export function toAddress(selection?: Selection): string {
+/** `#/keys/db/3/key/user:1`; without a selection, `#/keys/db/3`. */
+export function toAddress(database: number, selection?: Selection): string {
+  const start = `#/keys/db/${database}`;
   return selection === undefined
-    ? "#/keys"
-    : `#/keys/${selection.kind}/${
+    ? start
+    : `${start}/${selection.kind}/${
       encodeURIComponent(escapeBytes(selection.name))
     }`;
 }
 
+/** A key without a database is in database 0. Undefined if the address names neither. */
+export function databaseOfAddress(address: string): number | undefined {
+  const found = /^#\/keys\/(?:db\/(\d{1,9})(?:\/|$)|key\/|folder\/)/.exec(
+    address,
+  );
+  return found === null ? undefined : Number(found[1] ?? 0);
+}
+
 export function fromAddress(address: string): Selection | undefined {
-  const found = /^#\/keys\/(key|folder)\/([^/]*)$/.exec(address);
+  const found = /^#\/keys(?:\/db\/\d{1,9})?\/(key|folder)\/([^/]*)$/.exec(
+    address,
+  );
   if (found === null) return undefined;
   try {
     const name = readEscaped(decodeURIComponent(found[2]));

@@ -51,7 +51,14 @@ export interface Look {
 /** Sections of INFO that are looked at once a second. */
 const SECTIONS = [
   ...["server", "clients", "memory", "stats", "commandstats", "keyspace"],
-  ...["replication", "persistence"],
+  ...[
+    "replication",
+    "persistence",
+    "errorstats",
+    "cluster",
+    "cluster_info",
+    "lsm",
+  ],
 ];
 /** Looks between those ask for counters only, so that they cost the server next to nothing. */
 export const QUICK_SECTIONS = ["stats"];
@@ -127,9 +134,15 @@ export class History {
   #lastWhole: Look | undefined = undefined;
   #details: Details = NO_DETAILS;
   #hasAnswer = false;
+  #askedMs: number | undefined = undefined;
 
   constructor(session: Session) {
     this.#session = session;
+  }
+
+  /** How long the current request has been waiting for its reply; 0 if there is none. */
+  get waitingMs(): number {
+    return this.#askedMs === undefined ? 0 : performance.now() - this.#askedMs;
   }
 
   /** Calls `listener` after each look; returns how to end that. */
@@ -140,6 +153,7 @@ export class History {
 
   /** Looks at the server, and adds a sample if it is not the first look. */
   async look(): Promise<void> {
+    this.#askedMs = performance.now();
     try {
       const look = await this.#ask();
       this.info = look.info;
@@ -157,6 +171,7 @@ export class History {
       this.#hasAnswer = false;
       this.#details = NO_DETAILS;
     }
+    this.#askedMs = undefined;
     for (const listener of this.#listeners) listener();
   }
 

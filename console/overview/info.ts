@@ -19,6 +19,11 @@ export function numberOf(info: Info, name: string): number {
   return Number(info.get(name) ?? 0);
 }
 
+/** Whether the server runs with `storage-engine lsm`; needs the section `lsm`. */
+export function hasLsmEngine(info: Info): boolean {
+  return info.has("lsm_file_bytes");
+}
+
 /** One number of a field such as `calls=3,usec=9`. */
 export function partOf(field: string, name: string): number {
   const match = new RegExp(`(?:^|,)${name}=([\\d.]+)`).exec(field);

@@ -1,7 +1,7 @@
 /** Troubles of a server, also those to come, in words. */
 
 import { formatBytes, formatDuration } from "../keys/format.ts";
-import { type Info, numberOf } from "./info.ts";
+import { hasLsmEngine, type Info, numberOf } from "./info.ts";
 
 /** Shares of a limit from which on it is worth a word. */
 const MEMORY_SHARE = 0.9;
@@ -14,7 +14,7 @@ export function warningsOf(info: Info): string[] {
     numberOf(info, limit) === 0
       ? 0
       : numberOf(info, name) / numberOf(info, limit);
-  warn(info.get("loading") === "1", "The data are still being loaded.");
+
   const maxmemory = numberOf(info, "maxmemory");
   const policy = info.get("maxmemory_policy");
   const outcome = maxmemory === 0 || policy === "noeviction"
@@ -22,18 +22,21 @@ export function warningsOf(info: Info): string[] {
     : `keys are evicted (${policy})`;
   const warnOfMemory = (what: string, share: number, limit: string) =>
     warn(
-      share >= MEMORY_SHARE,
-      `${what} at ${Math.floor(share * 100)} % of ${limit}; then ${outcome}.`,
+      // The LSM engine uses memory as a cache, which is meant to be full.
+      share >= MEMORY_SHARE && !hasLsmEngine(info),
+      `${what} at ${
+        Math.floor(share * 100)
+      } % of ${limit}. At the limit, ${outcome}.`,
     );
   const effective = numberOf(info, "aikv_maxmemory_effective");
   if (effective > 0 && effective !== maxmemory) {
-    const limit = `the ${formatBytes(effective)} that one process holds`;
+    const limit = `the ${formatBytes(effective)} that one process can hold`;
     warnOfMemory(
       "Memory is",
       shareOf("used_memory", "aikv_maxmemory_effective"),
       limit,
     );
-    warn(maxmemory > 0, `maxmemory is more than ${limit}.`);
+    warn(maxmemory > 0, `maxmemory is larger than ${limit}.`);
   } else {warnOfMemory(
       "Memory is",
       shareOf("used_memory", "maxmemory"),
@@ -47,7 +50,9 @@ export function warningsOf(info: Info): string[] {
   const clients = shareOf("connected_clients", "maxclients");
   warn(
     clients >= CLIENTS_SHARE,
-    `${Math.floor(clients * 100)} % of maxclients are connected.`,
+    `${
+      Math.floor(clients * 100)
+    } % of the connections that maxclients allows are in use.`,
   );
   warn(
     info.get("master_link_status") === "down",
@@ -57,11 +62,7 @@ export function warningsOf(info: Info): string[] {
   );
   warn(
     info.get("rdb_last_bgsave_status") === "err",
-    "The last snapshot could not be written; the log says why.",
-  );
-  warn(
-    info.get("aof_last_write_status") === "err",
-    "The append-only file could not be written; the log says why.",
+    "The last snapshot failed. See the server log.",
   );
   return warnings;
 }

@@ -3,6 +3,7 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type CommandHelp, readAllHelp } from "../command_docs.ts";
+import { databaseAfter, flushWarning } from "../command_line/flush.ts";
 import { commandOf, completions, readLine } from "../command_line/prompt.ts";
 import {
   errorText,
@@ -10,6 +11,8 @@ import {
   type TypedReply,
 } from "../command_line/typed_reply.ts";
 import type { Session, TypedConnection, TypedSession } from "../session.ts";
+import { statusOf } from "../status/server_status.ts";
+import { FlushDialog } from "./keys/flush_dialog.tsx";
 
 /** Something that stands above the line: a command, or what came of it. */
 interface Entry {
@@ -41,6 +44,9 @@ export function CommandLine({ session }: { session: TypedSession }) {
   const [entries, setEntries] = useState(journal.entries);
   const [help, setHelp] = useState<ReadonlyMap<string, CommandHelp>>(new Map());
   const connection = useRef<Promise<TypedConnection> | undefined>(undefined);
+  const database = useRef<number | undefined>(0);
+  /** The command that waits for its confirmation. */
+  const [flush, setFlush] = useState<readonly Uint8Array[]>();
   const end = useRef<HTMLDivElement>(null);
   const add = (kind: Entry["kind"], text: string) => {
     const entry = { id: ++lastId, kind, text };
@@ -54,23 +60,46 @@ export function CommandLine({ session }: { session: TypedSession }) {
     return () => void connection.current?.then((open) => open.close());
   }, [session]);
   useEffect(() => end.current?.scrollIntoView({ block: "end" }), [entries]);
-  const run = async (line: string) => {
-    add("command", line);
-    const args = readLine(line);
-    if (args === undefined) return add("error", "A quote is not closed.");
-    try {
-      connection.current ??= session.connectTyped(show, () => {
-        connection.current = undefined;
-        add(
-          "error",
-          "The connection is closed. The next command opens another.",
-        );
-      });
-      show(await (await connection.current).call(...args));
-    } catch (error) {
+  const connect = () => {
+    const forget = () => {
       connection.current = undefined;
+      database.current = 0;
+    };
+    const opening = session.connectTyped(show, () => {
+      forget();
+      add("error", "Connection closed. The next command opens a new one.");
+    });
+    opening.catch(forget);
+    return opening;
+  };
+  const send = async (args: readonly Uint8Array[]) => {
+    try {
+      const open = await (connection.current ??= connect());
+      const reply = await open.call(...args);
+      database.current = databaseAfter(database.current, args, reply);
+      show(reply);
+    } catch (error) {
       add("error", (error as Error).message);
     }
+  };
+  const run = (line: string) => {
+    add("command", line);
+    const args = readLine(line);
+    if (args === undefined) return add("error", "Unbalanced quotes.");
+    // Read-only mode refuses the command anyway.
+    if (!session.isReadOnly && warningOf(args) !== undefined) setFlush(args);
+    else send(args);
+  };
+  const warningOf = (args: readonly Uint8Array[]) =>
+    flushWarning(args, database.current, statusOf(session).keyScope);
+  const answer = (isConfirmed: boolean) => {
+    if (isConfirmed) send(flush!);
+    else add("error", "Canceled. Nothing was deleted.");
+    setFlush(undefined);
+    // After the dialog is gone: until then the field cannot take the focus.
+    setTimeout(() =>
+      document.querySelector<HTMLElement>(".terminal input")?.focus()
+    );
   };
   return (
     <div class="terminal">
@@ -78,8 +107,8 @@ export function CommandLine({ session }: { session: TypedSession }) {
       <div class="scroll" role="log" aria-label="Replies" tabIndex={0}>
         {entries.length === 0 && (
           <p class="soft">
-            Commands as in redis-cli. Tab completes, the arrow keys bring back
-            earlier lines.
+            Type commands as in redis-cli. Tab completes a command name; the up
+            and down arrow keys go through the history.
           </p>
         )}
         {entries.map(({ id, kind, text }) => (
@@ -88,6 +117,13 @@ export function CommandLine({ session }: { session: TypedSession }) {
         <div ref={end} />
       </div>
       <Prompt help={help} commands={journal.commands} onLine={run} />
+      {flush !== undefined && (
+        <FlushDialog
+          warning={warningOf(flush)!}
+          onConfirm={() => answer(true)}
+          onCancel={() => answer(false)}
+        />
+      )}
     </div>
   );
 }

@@ -4,11 +4,20 @@
 import { useEffect, useMemo, useReducer, useState } from "preact/hooks";
 import { KeyBrowser, type View } from "../keys/browser.ts";
 import { showBytes } from "../keys/bytes.ts";
-import { formatCount } from "../keys/format.ts";
+import { DatabaseSession } from "../keys/database_session.ts";
+import { SCOPE_WORDS } from "../keys/databases.ts";
+import { formatCount, formatCounted } from "../keys/format.ts";
 import { searchPattern } from "../keys/patterns.ts";
-import { fromAddress, type Selection, toAddress } from "../keys/selection.ts";
+import {
+  databaseOfAddress,
+  fromAddress,
+  type Selection,
+  toAddress,
+} from "../keys/selection.ts";
 import type { Session } from "../session.ts";
+import { useStatus } from "../status/use_status.ts";
 import { AddKey } from "./keys/add_key.tsx";
+import { DatabaseBar } from "./keys/database_bar.tsx";
 import { DeleteKeys, type DoomedKeys } from "./keys/delete_keys.tsx";
 import { FolderPage } from "./keys/folder_page.tsx";
 import { KeyList } from "./keys/key_list.tsx";
@@ -16,17 +25,50 @@ import { KeyPage } from "./keys/key_page.tsx";
 import { TYPES, typeTitle } from "./keys/type_title.ts";
 
 export function Keys({ session }: { session: Session }) {
-  const browser = useBrowser(session);
-  const selection = useSelection();
+  const address = useAddress();
+  const selection = useMemo(() => fromAddress(address), [address]);
+  // The link in the navigation names no database, and returns to the last one.
+  const database = databaseOfAddress(address) ??
+    openDatabases.get(session)?.session.database ?? 0;
+  const opened = openDatabase(session, database);
+  const { browser } = opened;
+  const flush = async () => {
+    await opened.session.call("FLUSHDB");
+    location.hash = toAddress(database);
+    browser.search(browser.filter);
+  };
+  return (
+    <div class="keys-screen">
+      <DatabaseBar
+        session={session}
+        database={database}
+        onSelect={(other) => location.hash = toAddress(other)}
+        onFlush={flush}
+      />
+      <DatabaseKeys
+        key={database}
+        {...opened}
+        parent={session}
+        selection={selection}
+      />
+    </div>
+  );
+}
+
+function DatabaseKeys({ session, parent, browser, selection }: OpenDatabase & {
+  /** The session that all screens share. */
+  parent: Session;
+  selection: Selection | undefined;
+}) {
+  useBrowser(browser);
   const [isAdding, setIsAdding] = useState(false);
   const [deleting, setDeleting] = useState<DoomedKeys>();
   const open = (selected?: Selection) => {
-    location.hash = toAddress(selected);
+    location.hash = toAddress(session.database, selected);
   };
   return (
     <div class={selection?.kind === "key" ? "keys has-key" : "keys"}>
       <section class="keys-found" aria-label="Keys">
-        <h1>Keys</h1>
         <Search browser={browser} onAdd={() => setIsAdding(true)} />
         <KeyList
           browser={browser}
@@ -34,7 +76,7 @@ export function Keys({ session }: { session: Session }) {
           isReadOnly={session.isReadOnly}
           onOpen={open}
         />
-        <Status browser={browser} onDelete={setDeleting} session={session} />
+        <Status browser={browser} onDelete={setDeleting} session={parent} />
       </section>
       <section class="keys-open" aria-label="Selected">
         {selection !== undefined && (
@@ -93,23 +135,30 @@ export function Keys({ session }: { session: Session }) {
   );
 }
 
-/** Browsers stay while other screens are shown: their searches may take long. */
-const browsers = new WeakMap<Session, KeyBrowser>();
-
-function browserOf(session: Session): KeyBrowser {
-  let browser = browsers.get(session);
-  if (browser === undefined) {
-    browser = new KeyBrowser(session);
-    browsers.set(session, browser);
-    browser.search({});
-  }
-  return browser;
+/** A database with its connection and the keys found in it. */
+interface OpenDatabase {
+  readonly session: DatabaseSession;
+  readonly browser: KeyBrowser;
 }
 
-/** The session's browser, drawn again whenever it changes. */
-function useBrowser(session: Session): KeyBrowser {
+/** The last database stays open while other screens are shown: its search may take long. */
+const openDatabases = new WeakMap<Session, OpenDatabase>();
+
+function openDatabase(parent: Session, database: number): OpenDatabase {
+  const last = openDatabases.get(parent);
+  if (last?.session.database === database) return last;
+  last?.browser.close();
+  last?.session.close();
+  const session = new DatabaseSession(parent, database);
+  const opened = { session, browser: new KeyBrowser(session) };
+  openDatabases.set(parent, opened);
+  opened.browser.search({});
+  return opened;
+}
+
+/** Renders the component again whenever the browser changes. */
+function useBrowser(browser: KeyBrowser): void {
   const [, redraw] = useReducer((count: number) => count + 1, 0);
-  const browser = useMemo(() => browserOf(session), [session]);
   useEffect(() => {
     const hide = () => browser.setHidden(document.hidden);
     browser.onChange = () => redraw(undefined);
@@ -117,25 +166,22 @@ function useBrowser(session: Session): KeyBrowser {
     hide();
     // The search may have ended before anybody was told.
     redraw(undefined);
-    // Otherwise looking at a key would end its idle time. Servers before 7.2 cannot.
-    session.call("CLIENT", "NO-TOUCH", "ON").catch(() => {});
     return () => {
       document.removeEventListener("visibilitychange", hide);
       browser.onChange = () => {};
       browser.setHidden(true);
     };
   }, [browser]);
-  return browser;
 }
 
-function useSelection(): Selection | undefined {
+function useAddress(): string {
   const [address, setAddress] = useState(location.hash);
   useEffect(() => {
     const follow = () => setAddress(location.hash);
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
-  return useMemo(() => fromAddress(address), [address]);
+  return address;
 }
 
 function Search({ browser, onAdd }: {
@@ -209,6 +255,7 @@ function Status({ browser, session, onDelete }: {
   onDelete: (doomed: DoomedKeys) => void;
 }) {
   const { end, problem, filter, sortedShare, table } = browser;
+  const { keyScope } = useStatus(session);
   const isFiltered = filter.pattern !== undefined || filter.type !== undefined;
   const refused =
     browser.sorting.by === "name" || browser.sorting.by === "count"
@@ -217,7 +264,8 @@ function Status({ browser, session, onDelete }: {
   return (
     <p class="keys-status">
       <span role="status">
-        {formatCount(table.count)} {table.count === 1 ? "key" : "keys"}
+        {formatCounted(table.count, "key")}
+        {SCOPE_WORDS[keyScope]}
         {end === undefined && " so far…"}
         {end === "stopped" && " (stopped)"}
         {end === "full" &&

@@ -2,13 +2,15 @@
 /** How the server does, at a glance: the last minutes, and what is wrong. */
 
 import { useEffect, useState } from "preact/hooks";
+import { keyCounts, keyCountTitle } from "../keys/databases.ts";
 import { formatBytes, formatCount, formatDuration } from "../keys/format.ts";
 import { Chart, type Line } from "../overview/chart.tsx";
 import { type History, historyOf, PACES_MS } from "../overview/history.ts";
-import { type Info, numberOf, partOf } from "../overview/info.ts";
+import { type Info, numberOf } from "../overview/info.ts";
 import { formatMicroseconds, formatRate } from "../overview/units.ts";
 import { warningsOf } from "../overview/warnings.ts";
 import type { Session } from "../session.ts";
+import { type KeyScope, statusOf } from "../status/server_status.ts";
 
 const SPANS = [60, 300, 600];
 /** Commands that have a line of their own, the busiest. */
@@ -23,8 +25,8 @@ const LATENCY: readonly Line[] = ["p50", "p99", "max"].map((label, index) => ({
   of: ({ latency }) => latency[index],
 }));
 const MEMORY: readonly Line[] = [
-  { label: "data", of: ({ memory }) => memory },
-  { label: "process", of: ({ memoryRss }) => memoryRss },
+  { label: "used", of: ({ memory }) => memory },
+  { label: "RSS", of: ({ memoryRss }) => memoryRss },
 ];
 const CLIENTS: readonly Line[] = [
   { label: "connected", of: ({ clients }) => clients },
@@ -108,17 +110,19 @@ export function Overview({ session }: { session: Session }) {
         </label>
       </header>
       {history.problem && <p class="bad" role="alert">{history.problem}</p>}
-      {history.info && <Figures info={history.info} />}
+      {history.info && (
+        <Figures info={history.info} scope={statusOf(session).keyScope} />
+      )}
       <div class="charts">
         <Chart
-          title="Commands a second"
+          title="Commands per second"
           lines={commandLines(history)}
           format={formatRate}
           steps="counts"
           {...common}
         />
         <Chart
-          title="Time a command takes"
+          title="Command latency"
           lines={LATENCY}
           format={formatMicroseconds}
           steps="orders"
@@ -139,14 +143,14 @@ export function Overview({ session }: { session: Session }) {
           {...common}
         />
         <Chart
-          title="Keys looked up a second"
+          title="Key lookups per second"
           lines={LOOKUPS}
           format={formatRate}
           steps="counts"
           {...common}
         />
         <Chart
-          title="Network, bytes a second"
+          title="Network traffic per second"
           lines={NETWORK}
           format={formatBytes}
           steps="bytes"
@@ -158,25 +162,27 @@ export function Overview({ session }: { session: Session }) {
 }
 
 /** Facts that need no chart, and warnings. */
-function Figures({ info }: { info: Info }) {
-  const keys = [...info].filter(([name]) => /^db\d+$/.test(name))
-    .reduce((sum, [, field]) => sum + partOf(field, "keys"), 0);
+function Figures({ info, scope }: { info: Info; scope: KeyScope }) {
+  const keys = [...keyCounts(info).values()].reduce(
+    (sum, count) => sum + count,
+    0,
+  );
   const hits = numberOf(info, "keyspace_hits");
   const lookups = hits + numberOf(info, "keyspace_misses");
   const limit = numberOf(info, "aikv_maxmemory_effective");
   const facts: [name: string, value: string][] = [
-    ["Keys", formatCount(keys)],
+    [keyCountTitle(info), formatCount(keys)],
     [
       "Memory",
       formatBytes(numberOf(info, "used_memory")) +
       (limit > 0 ? ` of ${formatBytes(limit)}` : ""),
     ],
     ["Hit ratio", lookups > 0 ? `${(hits / lookups * 100).toFixed(1)} %` : "–"],
-    ["Expired", formatCount(numberOf(info, "expired_keys"))],
-    ["Evicted", formatCount(numberOf(info, "evicted_keys"))],
+    ["Expired keys", formatCount(numberOf(info, "expired_keys"))],
+    ["Evicted keys", formatCount(numberOf(info, "evicted_keys"))],
     ["Role", info.get("role") === "slave" ? "replica" : "master"],
-    ["Up", formatDuration(numberOf(info, "uptime_in_seconds"))],
-    ["AiKv", info.get("aikv_version") ?? info.get("redis_version") ?? ""],
+    ["Uptime", formatDuration(numberOf(info, "uptime_in_seconds"))],
+    ["Version", info.get("aikv_version") ?? info.get("redis_version") ?? ""],
   ];
   return (
     <>
@@ -188,6 +194,13 @@ function Figures({ info }: { info: Info }) {
           </div>
         ))}
       </dl>
+      {scope !== "server" && (
+        <p class="soft">
+          These metrics cover this cluster node only.
+          {scope === "cluster" &&
+            " The Keys screen lists the keys of the whole cluster, because cluster-forward is on."}
+        </p>
+      )}
       {warningsOf(info).map((warning) => (
         <p key={warning} class="warn">{warning}</p>
       ))}

@@ -1,20 +1,27 @@
 /// <reference lib="dom" />
 /** The screen of data on disk: snapshots, the append-only file, the LSM store. */
 
-import { formatBytes, formatCount, formatDuration } from "../keys/format.ts";
+import {
+  formatBytes,
+  formatCount,
+  formatCounted,
+  formatDuration,
+} from "../keys/format.ts";
 import { numberOf } from "../overview/info.ts";
 import { usePolling } from "../polling.ts";
 import type { Session } from "../session.ts";
 import {
-  parseSavePoints,
+  activeSavePoints,
   readStorage,
   rewriteJob,
   snapshotAge,
   snapshotJob,
+  type StorageState,
 } from "../storage/storage.ts";
 import {
   CommandButton,
   Fact,
+  fsyncGuarantee,
   JobStatus,
   type PartProps,
 } from "./storage/parts.tsx";
@@ -37,20 +44,20 @@ export function Storage({ session }: { session: Session }) {
       {problem && <p class="bad" role="alert">{problem}</p>}
       {value !== undefined && (
         <div class="rooms">
+          {value.hasStore && <Store state={value} {...common} />}
           <Snapshots state={value} {...common} />
-          {value.hasStore
-            ? <Store state={value} {...common} />
-            : <AppendOnlyFile state={value} {...common} />}
           {!value.hasStore && (
-            <section>
-              <h2>Engine</h2>
-              <p>
-                All data are in memory; the files above are read at the start
-                only. With <code>storage-engine lsm</code>{" "}
-                the data live on the disk, and may be more than fits into
-                memory.
-              </p>
-            </section>
+            <>
+              <AppendOnlyFile state={value} {...common} />
+              <section>
+                <h2>Storage engine</h2>
+                <p>
+                  The whole dataset is in memory; the files above are read only
+                  at startup. With <code>storage-engine lsm</code>{" "}
+                  the dataset is stored on disk and can be larger than memory.
+                </p>
+              </section>
+            </>
           )}
         </div>
       )}
@@ -59,74 +66,80 @@ export function Storage({ session }: { session: Session }) {
 }
 
 function Snapshots({ state, session, onDone }: PartProps) {
-  const { info, options } = state;
+  const { info, options, hasStore } = state;
   const job = snapshotJob(info);
   const age = snapshotAge(info);
   const changes = numberOf(info, "rdb_changes_since_last_save");
   return (
     <section>
-      <h2>Snapshot</h2>
+      <h2>{hasStore ? "RDB export" : "RDB snapshot"}</h2>
       <p>
-        All data in one file
+        A point-in-time copy of the dataset in one file
         {options.has("dbfilename") && (
           <>
             , <code>{options.get("dir")}/{options.get("dbfilename")}</code>
           </>
         )}.
+        {hasStore &&
+          " The LSM engine does not need it to restart; use it to move the data to another server."}
       </p>
       <JobStatus job={job} name="snapshot" />
       <dl class="facts">
-        <Fact name="Last one">
+        <Fact name="Last snapshot">
           {age === undefined
-            ? "none since the start"
+            ? "none since startup"
             : `${formatDuration(age)} ago`}
         </Fact>
-        <Fact name="Changes since">{formatCount(changes)}</Fact>
+        {!hasStore && (
+          <Fact name="Changes since then">{formatCount(changes)}</Fact>
+        )}
       </dl>
-      {options.has("save") && <SavePoints text={options.get("save")!} />}
+      <SavePoints state={state} />
       <CommandButton
         session={session}
         command={["BGSAVE"]}
-        label="Save now"
-        blocked={job.isRunning ? "One is being written." : undefined}
+        label={hasStore ? "Export now" : "Save now"}
+        blocked={job.isRunning ? "A snapshot is in progress." : undefined}
         onDone={onDone}
       />
     </section>
   );
 }
 
-function SavePoints({ text }: { text: string }) {
-  const points = parseSavePoints(text);
+function SavePoints({ state }: { state: StorageState }) {
+  const points = activeSavePoints(state);
+  if (points === undefined) return null;
   if (points.length === 0) {
     return (
       <p class="soft">
-        None is made by itself: the option <code>save</code> is empty.
+        No snapshots are taken automatically: {state.hasStore
+          ? (
+            <>
+              the LSM engine ignores the <code>save</code> option.
+            </>
+          )
+          : (
+            <>
+              the <code>save</code> option is empty.
+            </>
+          )}
       </p>
     );
   }
   return (
     <>
-      <p class="soft">One is made by itself</p>
+      <p class="soft">A snapshot is taken automatically:</p>
       <ul>
         {points.map(({ seconds, changes }) => (
           <li key={seconds}>
-            {formatDuration(seconds)} after the last one, if there{" "}
-            {changes === 1
-              ? "was a change"
-              : `were ${formatCount(changes)} changes`}
+            after {formatDuration(seconds)} and at least{" "}
+            {formatCounted(changes, "change")}
           </li>
         ))}
       </ul>
     </>
   );
 }
-
-/** When writes are safe, by the option `appendfsync`. */
-const SYNCS: Readonly<Record<string, string>> = {
-  always: "Every write is on the disk before it is acknowledged.",
-  everysec: "If the machine fails, the last second may be lost.",
-  no: "The system decides when writes reach the disk, often after 30 s.",
-};
 
 function AppendOnlyFile({ state, session, onDone }: PartProps) {
   const { info, options } = state;
@@ -140,25 +153,24 @@ function AppendOnlyFile({ state, session, onDone }: PartProps) {
         ? (
           <>
             <p>
-              Every change is written to it.{" "}
-              {SYNCS[options.get("appendfsync") ?? ""]}
+              Every write is appended to this file. {fsyncGuarantee(options)}
             </p>
             <JobStatus job={job} name="rewrite" />
             <dl class="facts">
               <Fact name="Size">{formatBytes(bytes)}</Fact>
-              <Fact name="After the last rewrite">
+              <Fact name="Size after the last rewrite">
                 {formatBytes(numberOf(info, "aof_base_size"))}
               </Fact>
             </dl>
             {info.get("aof_last_write_status") === "err" && (
-              <p class="bad">It cannot be written; the log says why.</p>
+              <p class="bad">The file cannot be written. See the server log.</p>
             )}
           </>
         )
         : (
           <p>
-            Off: if the server fails, all that has changed since the last
-            snapshot is lost. The option <code>appendonly</code> turns it on.
+            Disabled: a crash loses all writes since the last snapshot. Set{" "}
+            <code>appendonly yes</code> to enable it.
           </p>
         )}
       <CommandButton
@@ -166,9 +178,9 @@ function AppendOnlyFile({ state, session, onDone }: PartProps) {
         command={["BGREWRITEAOF"]}
         label="Rewrite now"
         blocked={!isOn
-          ? "There is none."
+          ? "The append-only file is disabled."
           : job.isRunning || job.isScheduled
-          ? "It is being rewritten."
+          ? "A rewrite is in progress."
           : undefined}
         onDone={onDone}
       />

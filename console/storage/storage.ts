@@ -1,6 +1,11 @@
 /** Data on disk, as INFO and CONFIG GET tell of it. */
 
-import { type Info, numberOf, parseInfo } from "../overview/info.ts";
+import {
+  hasLsmEngine,
+  type Info,
+  numberOf,
+  parseInfo,
+} from "../overview/info.ts";
 import type { Reply, Session } from "../session.ts";
 
 /** Something that writes all data in the background. */
@@ -56,7 +61,7 @@ export async function readStorage(session: Session): Promise<StorageState> {
     options: options instanceof Map
       ? options as ReadonlyMap<string, string>
       : new Map(),
-    hasStore: info.has("lsm_file_bytes"),
+    hasStore: hasLsmEngine(info),
   };
 }
 
@@ -87,9 +92,7 @@ export function rewriteJob(info: Info): Job {
     isRunning,
     isScheduled: info.get("aof_rewrite_scheduled") === "1",
     // Only one of both counts its keys, and with an LSM store that is the snapshot.
-    share: isRunning && !info.has("lsm_file_bytes")
-      ? keysShare(info)
-      : undefined,
+    share: isRunning && !hasLsmEngine(info) ? keysShare(info) : undefined,
     runningSeconds: numberOf(info, "aof_current_rewrite_time_sec"),
     last: lastOf(
       info,
@@ -119,6 +122,14 @@ export function parseSavePoints(text: string): SavePoint[] {
     seconds: numbers[2 * i],
     changes: numbers[2 * i + 1],
   }));
+}
+
+/** The save points in effect; undefined if unknown. The LSM engine ignores the option. */
+export function activeSavePoints(
+  { options, hasStore }: StorageState,
+): SavePoint[] | undefined {
+  const text = hasStore ? "" : options.get("save");
+  return text === undefined ? undefined : parseSavePoints(text);
 }
 
 /** Levels that have files. */

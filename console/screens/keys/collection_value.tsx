@@ -10,11 +10,13 @@ import {
   setFieldExpiry,
 } from "../../keys/collections.ts";
 import { formatCount, formatDuration } from "../../keys/format.ts";
+import { withCoordinates } from "../../keys/geo.ts";
 import { searchPattern } from "../../keys/patterns.ts";
 import { ExpiryForm, type ValueProps } from "./key_page.tsx";
 import { ShownName } from "./shown_name.tsx";
 import { Problem } from "./string_value.tsx";
 import { type Action, useAction } from "./use_action.ts";
+import { ValueEditor } from "./value_editor.tsx";
 
 interface Loaded {
   readonly count: number;
@@ -25,13 +27,37 @@ interface Loaded {
 /** Before the first reply. */
 const NOTHING: Loaded = { count: 0, entries: [], next: undefined };
 
-export function CollectionValue({ session, name, type, onChange }:
+export function CollectionValue({ isGeospatial, ...props }:
   & ValueProps
-  & { type: CollectionType }) {
-  const collection = useMemo(
-    () => openCollection(session, name, type),
-    [session, name, type],
+  & { type: CollectionType; isGeospatial: boolean }) {
+  const { session, name, type } = props;
+  const [wantsCoordinates, setWantsCoordinates] = useState(true);
+  const hasCoordinates = isGeospatial && wantsCoordinates;
+  const collection = useMemo(() => {
+    const plain = openCollection(session, name, type);
+    return hasCoordinates ? withCoordinates(session, name, plain) : plain;
+  }, [session, name, type, hasCoordinates]);
+  return (
+    <>
+      {isGeospatial && (
+        <label>
+          <input
+            type="checkbox"
+            checked={wantsCoordinates}
+            onChange={() => setWantsCoordinates(!wantsCoordinates)}
+          />{" "}
+          Show as a geospatial index{" "}
+          <span class="soft">(the scores look like geohashes)</span>
+        </label>
+      )}
+      <Entries key={hasCoordinates} {...props} collection={collection} />
+    </>
   );
+}
+
+function Entries({ session, name, type, collection, onChange }:
+  & ValueProps
+  & { type: CollectionType; collection: Collection }) {
   const [search, setSearch] = useState("");
   const [open, setOpen] = useState<string>();
   const { loaded, load, loadMore } = usePages(collection, search);
@@ -59,7 +85,7 @@ export function CollectionValue({ session, name, type, onChange }:
         <table class="entries">
           <thead>
             <tr>
-              {type === "list" && <th class="number">Place</th>}
+              {type === "list" && <th class="number">Index</th>}
               {collection.columns.map((title) => <th key={title}>{title}</th>)}
               {collection.hasExpiries && <th class="number">Expires in</th>}
             </tr>
@@ -156,7 +182,7 @@ function SearchForm({ title, value, onInput, onSearch }: {
       <input
         type="search"
         aria-label={`Search by ${title}`}
-        placeholder={`Part of a ${title}`}
+        placeholder={`Search by ${title}`}
         value={value}
         onInput={(event) => onInput(event.currentTarget.value)}
       />
@@ -234,14 +260,12 @@ function EntryForm(
           onEdit(() => collection.change(entry, readShown(shown)));
         }}
       >
-        <textarea
-          aria-label={collection.columns[editable ?? 0]}
-          rows={Math.min(12, shown.text.split("\n").length + 1)}
-          spellcheck={false}
-          readOnly={editable === undefined || isReadOnly}
-          value={shown.text}
-          onInput={(event) =>
-            setShown({ ...shown, text: event.currentTarget.value })}
+        <ValueEditor
+          label={collection.columns[editable ?? 0]}
+          rows={Math.min(20, shown.text.split("\n").length + 2)}
+          isReadOnly={editable === undefined || isReadOnly}
+          shown={shown}
+          onInput={setShown}
         />
         {!isReadOnly && (
           <div class="toolbar">
@@ -277,7 +301,8 @@ function AddForm({ collection, action, onAdd }: {
   action: Action;
   onAdd: (work: () => Promise<void>) => void;
 }) {
-  const [cells, setCells] = useState(collection.columns.map(() => ""));
+  const inputs = collection.inputs ?? collection.columns;
+  const [cells, setCells] = useState(inputs.map(() => ""));
   const add = async () => {
     const encoder = new TextEncoder();
     await collection.add(cells.map((cell) => encoder.encode(cell)));
@@ -291,7 +316,7 @@ function AddForm({ collection, action, onAdd }: {
         onAdd(add);
       }}
     >
-      {collection.columns.map((title, i) => (
+      {inputs.map((title, i) => (
         <input
           key={title}
           class="mono"

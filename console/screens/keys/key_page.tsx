@@ -87,7 +87,7 @@ export function KeyPage({ session, name, onChange, onOpen }: KeyProps & {
           />
           <Value
             key={version}
-            type={facts.type}
+            facts={facts}
             session={session}
             name={name}
             onChange={changed}
@@ -99,11 +99,12 @@ export function KeyPage({ session, name, onChange, onOpen }: KeyProps & {
 }
 
 function Facts({ facts }: { facts: KeyFacts }) {
-  const { type, encoding, size, expiresIn } = facts;
+  const { type, length, encoding, size, expiresIn } = facts;
   return (
     <p class="soft">
       {[
         typeTitle(type),
+        length,
         encoding === type ? undefined : encoding,
         size === undefined ? undefined : `${formatBytes(size)} of memory`,
         expiresIn === undefined
@@ -114,9 +115,14 @@ function Facts({ facts }: { facts: KeyFacts }) {
   );
 }
 
-function Value({ type, ...props }: ValueProps & { type: string }) {
+function Value({ facts, ...props }: ValueProps & { facts: KeyFacts }) {
+  const { type, isGeospatial } = facts;
   if (type === "string") return <StringText {...props} />;
-  if (isCollection(type)) return <CollectionValue {...props} type={type} />;
+  if (isCollection(type)) {
+    return (
+      <CollectionValue {...props} type={type} isGeospatial={isGeospatial} />
+    );
+  }
   if (type === "stream") return <StreamValue {...props} />;
   if (type === "ReJSON-RL") return <DocumentValue {...props} />;
   return <p>The console has no view for this type.</p>;

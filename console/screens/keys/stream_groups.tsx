@@ -14,6 +14,7 @@ import {
   readPending,
 } from "../../keys/stream.ts";
 import type { ValueProps } from "./key_page.tsx";
+import { StreamId } from "./stream_id.tsx";
 import { Problem } from "./string_value.tsx";
 import { type Action, useAction } from "./use_action.ts";
 
@@ -64,7 +65,9 @@ export function Groups({ session, name }: Omit<ValueProps, "onChange">) {
                       ? "unknown"
                       : formatCount(group.lag)}
                   </td>
-                  <td class="mono">{group.lastId}</td>
+                  <td>
+                    <StreamId id={group.lastId} />
+                  </td>
                 </tr>
               ))}
             </tbody>
@@ -284,7 +287,9 @@ function Pending({ entries, isReadOnly, onConfirm }: {
       <tbody>
         {entries.map(({ id, consumer, idleSeconds, deliveries }) => (
           <tr key={id}>
-            <td class="mono">{id}</td>
+            <td>
+              <StreamId id={id} />
+            </td>
             <td class="mono">{showInLine(consumer)}</td>
             <td class="number">{formatDuration(idleSeconds)}</td>
             <td class="number">{formatCount(deliveries)}</td>

@@ -3,9 +3,10 @@
 import { useEffect, useState } from "preact/hooks";
 import { showInLine } from "../../keys/bytes.ts";
 import { formatCount } from "../../keys/format.ts";
-import { readEntries, type StreamPage, timeOfId } from "../../keys/stream.ts";
+import { readEntries, type StreamPage } from "../../keys/stream.ts";
 import type { ValueProps } from "./key_page.tsx";
 import { Groups } from "./stream_groups.tsx";
+import { StreamId } from "./stream_id.tsx";
 import { Problem } from "./string_value.tsx";
 import { useAction } from "./use_action.ts";
 
@@ -39,7 +40,7 @@ export function StreamValue({ session, name, onChange }: ValueProps) {
       <h3>Entries</h3>
       <Problem text={action.problem} />
       <div class="scroll">
-        <table class="entries">
+        <table class="entries stream">
           <thead>
             <tr>
               <th>ID</th>
@@ -50,8 +51,8 @@ export function StreamValue({ session, name, onChange }: ValueProps) {
           <tbody>
             {page.entries.map(({ id, fields }) => (
               <tr key={id}>
-                <td class="mono" title={timeOfId(id)?.toLocaleString()}>
-                  {id}
+                <td>
+                  <StreamId id={id} />
                 </td>
                 <td class="mono">
                   {fields.map(([field, value], i) => (

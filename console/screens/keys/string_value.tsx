@@ -2,27 +2,40 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { readShown, showBytes, type Shown } from "../../keys/bytes.ts";
-import { formatBytes } from "../../keys/format.ts";
+import { formatBytes, formatCount } from "../../keys/format.ts";
+import { type HyperLogLog, readHyperLogLog } from "../../keys/hyperloglog.ts";
+import { startsLikeJson } from "../../keys/json_text.ts";
 import {
   readString,
   STRING_PREVIEW_BYTES,
   type StringValue,
   writeString,
 } from "../../keys/key.ts";
+import { Fact } from "../storage/parts.tsx";
 import type { ValueProps } from "./key_page.tsx";
 import { useAction } from "./use_action.ts";
+import { type FormattedView, ValueEditor } from "./value_editor.tsx";
 
 /** More than this no page shows without a pause. */
 const SHOWN_BYTES_MAX = 4 * 1024 * 1024;
+/** JSON can only be formatted whole, so up to this size it is loaded at once. */
+const JSON_BYTES_MAX = 512 * 1024;
 
 export function StringText({ session, name, onChange }: ValueProps) {
   const [value, setValue] = useState<StringValue>();
   const [shown, setShown] = useState<Shown>({ text: "", isEscaped: false });
+  const [sketch, setSketch] = useState<HyperLogLog>();
   const action = useAction();
-  const load = async (bytesMax = STRING_PREVIEW_BYTES) => {
+  const load = async (bytesMax = STRING_PREVIEW_BYTES): Promise<void> => {
     const found = await readString(session, name, bytesMax);
+    const text = showBytes(found.bytes);
+    if (
+      found.length > bytesMax && found.length <= JSON_BYTES_MAX &&
+      startsLikeJson(text.text)
+    ) return load(JSON_BYTES_MAX);
     setValue(found);
-    setShown(showBytes(found.bytes));
+    setShown(text);
+    setSketch(await readHyperLogLog(session, name, found.bytes));
   };
   useEffect(() => void action.run(load), [session, name]);
   const save = async ({ bytes: known }: StringValue) => {
@@ -30,29 +43,24 @@ export function StringText({ session, name, onChange }: ValueProps) {
     await writeString(session, name, bytes, known);
     setValue({ bytes, length: bytes.length });
     onChange();
+    setSketch(await readHyperLogLog(session, name, bytes));
   };
   if (value === undefined) return <Problem text={action.problem} />;
   const isWhole = value.bytes.length === value.length;
   return (
     <form
+      class="string-value"
       onSubmit={(event) => {
         event.preventDefault();
         action.run(() => save(value));
       }}
     >
-      {shown.isEscaped && (
-        <p class="soft">
-          No plain text: other bytes are written as \x and two digits.
-        </p>
-      )}
-      <textarea
-        aria-label="Value"
-        rows={16}
-        spellcheck={false}
-        readOnly={!isWhole || session.isReadOnly}
-        value={shown.text}
-        onInput={(event) =>
-          setShown({ ...shown, text: event.currentTarget.value })}
+      <ValueEditor
+        label="Value"
+        shown={shown}
+        view={sketch && hyperLogLogView(sketch)}
+        isReadOnly={!isWhole || session.isReadOnly}
+        onInput={setShown}
       />
       <div class="toolbar">
         {isWhole
@@ -67,7 +75,7 @@ export function StringText({ session, name, onChange }: ValueProps) {
           )
           : (
             <span>
-              The first {formatBytes(value.bytes.length)} of{" "}
+              Showing the first {formatBytes(value.bytes.length)} of{" "}
               {formatBytes(value.length)}.
             </span>
           )}
@@ -83,6 +91,23 @@ export function StringText({ session, name, onChange }: ValueProps) {
       <Problem text={action.problem} />
     </form>
   );
+}
+
+function hyperLogLogView(
+  { cardinality, encoding }: HyperLogLog,
+): FormattedView {
+  return {
+    title: "HyperLogLog",
+    content: (
+      <dl class="facts">
+        <Fact name="Distinct elements (estimate)">
+          {formatCount(cardinality)}
+        </Fact>
+        <Fact name="Standard error">0.81 %</Fact>
+        <Fact name="Encoding">{encoding}</Fact>
+      </dl>
+    ),
+  };
 }
 
 export function Problem({ text }: { text: string | undefined }) {

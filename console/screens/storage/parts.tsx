@@ -18,6 +18,19 @@ export interface PartProps {
   readonly onDone: () => Promise<void>;
 }
 
+/** Durability by the value of `appendfsync`. */
+const FSYNC_GUARANTEES: Readonly<Record<string, string>> = {
+  always: "Each write is synced to disk before it is acknowledged.",
+  everysec:
+    "It is synced once per second, so a power failure can lose about a second of writes.",
+  no: "The operating system decides when it is synced, typically within 30 s.",
+};
+
+/** A sentence about the append-only file or write-ahead log; empty if the option is unknown. */
+export function fsyncGuarantee(options: StorageState["options"]): string {
+  return FSYNC_GUARANTEES[options.get("appendfsync") ?? ""] ?? "";
+}
+
 export function Fact({ name, children }: {
   name: string;
   children: ComponentChildren;
@@ -46,16 +59,16 @@ export function JobStatus({ job, name }: {
       </p>
     );
   }
-  if (isScheduled) return <p>A {name} begins in a moment.</p>;
+  if (isScheduled) return <p>A {name} is scheduled.</p>;
   if (last === undefined) return null;
   if (!last.isOk) {
-    return <p class="bad">The last {name} failed; the log says why.</p>;
+    return <p class="bad">The last {name} failed. See the server log.</p>;
   }
   // The server tells whole seconds.
   const time = last.seconds < 1
     ? "less than a second"
     : formatDuration(last.seconds);
-  return <p class="good">The last {name} was written in {time}.</p>;
+  return <p class="good">The last {name} took {time}.</p>;
 }
 
 /** A button for a command, or the reason why there is nothing to click. */

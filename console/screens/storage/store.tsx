@@ -3,7 +3,13 @@
 import { formatBytes, formatCount } from "../../keys/format.ts";
 import { type Info, numberOf } from "../../overview/info.ts";
 import { levelsOf, rewriteJob } from "../../storage/storage.ts";
-import { CommandButton, Fact, JobStatus, type PartProps } from "./parts.tsx";
+import {
+  CommandButton,
+  Fact,
+  fsyncGuarantee,
+  JobStatus,
+  type PartProps,
+} from "./parts.tsx";
 
 export function Store({ state, session, onDone }: PartProps) {
   const { info, options } = state;
@@ -13,36 +19,39 @@ export function Store({ state, session, onDone }: PartProps) {
     <section class="wide">
       <h2>LSM store</h2>
       <p>
-        The data live on the disk
+        The dataset is stored on disk
         {options.has("lsm-dir") && (
           <>
             , in <code>{options.get("dir")}/{options.get("lsm-dir")}</code>
           </>
-        )}; memory has what is in use. Changes are in a log at once, and in the
-        store's files from the next checkpoint on.
+        )}, and memory caches the keys in use. Checkpoints write changed keys to
+        SSTables. Until then, writes are kept in the write-ahead log.{" "}
+        {fsyncGuarantee(options)}
       </p>
       <JobStatus job={job} name="checkpoint" />
       <Figures info={info} />
       <Levels info={info} />
       <p role="status">
         {info.get("lsm_merge_in_progress") === "1"
-          ? "Files are being merged."
-          : "No files are being merged."}
+          ? "A compaction is in progress."
+          : "No compaction is in progress."}
       </p>
       <Troubles info={info} />
       <div class="toolbar">
         <CommandButton
           session={session}
           command={["LSM", "CHECKPOINT"]}
-          label="Make a checkpoint"
-          blocked={job.isRunning ? "One is being made." : undefined}
+          label="Checkpoint now"
+          blocked={job.isRunning ? "A checkpoint is in progress." : undefined}
           onDone={onDone}
         />
         <CommandButton
           session={session}
           command={["LSM", "COMPACT"]}
-          label="Merge all files"
-          blocked={isCompacting ? "They are being merged." : undefined}
+          label="Compact now"
+          blocked={isCompacting
+            ? "A full compaction is in progress."
+            : undefined}
           onDone={onDone}
         />
       </div>
@@ -55,16 +64,22 @@ function Figures({ info }: { info: Info }) {
   const reads = hits + numberOf(info, "lsm_cache_misses");
   return (
     <dl class="facts">
-      <Fact name="Files">{formatBytes(numberOf(info, "lsm_file_bytes"))}</Fact>
-      <Fact name="Log">{formatBytes(numberOf(info, "lsm_log_bytes"))}</Fact>
-      <Fact name="Written for each byte">
+      <Fact name="SSTables">
+        {formatBytes(numberOf(info, "lsm_file_bytes"))}
+      </Fact>
+      <Fact name="Write-ahead log">
+        {formatBytes(numberOf(info, "lsm_log_bytes"))}
+      </Fact>
+      <Fact name="Write amplification">
         {numberOf(info, "lsm_write_amplification") || "–"}
       </Fact>
-      <Fact name="Stored for each byte">
+      <Fact name="Space amplification">
         {numberOf(info, "lsm_space_amplification") || "–"}
       </Fact>
-      <Fact name="Cache">{formatBytes(numberOf(info, "lsm_cache_bytes"))}</Fact>
-      <Fact name="Found in the cache">
+      <Fact name="Block cache">
+        {formatBytes(numberOf(info, "lsm_cache_bytes"))}
+      </Fact>
+      <Fact name="Cache hit ratio">
         {reads === 0 ? "–" : `${(hits / reads * 100).toFixed(1)} %`}
       </Fact>
     </dl>
@@ -73,17 +88,17 @@ function Figures({ info }: { info: Info }) {
 
 function Levels({ info }: { info: Info }) {
   const levels = levelsOf(info);
-  if (levels.length === 0) return <p>The store has no files yet.</p>;
+  if (levels.length === 0) return <p>The store has no SSTables yet.</p>;
   return (
     <div class="scroll">
       <table>
         <thead>
           <tr>
             <th>Level</th>
-            <th class="number">Files</th>
+            <th class="number">SSTables</th>
             <th class="number">Size</th>
             <th class="number">Entries</th>
-            <th class="number">Deletions</th>
+            <th class="number">Tombstones</th>
           </tr>
         </thead>
         <tbody>
@@ -109,11 +124,11 @@ function Troubles({ info }: { info: Info }) {
     <>
       {corrupt > 0 && (
         <p class="bad">
-          {formatCount(corrupt)} files are damaged:{" "}
+          Corrupt SSTables ({formatCount(corrupt)}):{" "}
           {info.get("lsm_corrupt_table_names")}
         </p>
       )}
-      {error !== "" && <p class="bad">Last problem: {error}</p>}
+      {error !== "" && <p class="bad">Last background error: {error}</p>}
     </>
   );
 }
