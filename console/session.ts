@@ -209,7 +209,7 @@ export class LiveSession implements TypedSession {
     if (!this.isReadOnly || !await this.#facts.mayWrite(args)) return;
     const name = textOf(args[0]);
     throw new ReplyError(
-      `READONLY This page is read-only, and ${name} may change something.`,
+      `READONLY The console is in read-only mode, and ${name} may modify the server.`,
     );
   }
 

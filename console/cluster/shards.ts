@@ -129,22 +129,22 @@ export function clusterTroubles(
   const troubles = served === SLOTS ? [] : [
     `${
       SLOTS - served
-    } of ${SLOTS} slots have no node that serves them: their keys cannot be reached.`,
+    } of ${SLOTS} slots are not served by any node, so their keys are unavailable.`,
   ];
   if (storeState !== "available") {
     troubles.push(
-      `The cluster's store is ${storeState}: no master can be replaced, and a shard that loses a node is down. The server's log says why.`,
+      `The cluster store is ${storeState}: failover is not possible, and a shard that loses a node becomes unavailable. See the server log.`,
     );
   }
   for (const { slotCount, nodes } of shards) {
     for (const { address, health } of nodes) {
       if (health === "fail") troubles.push(`${address} is down.`);
-      if (health === "silent") troubles.push(`${address} does not answer.`);
+      if (health === "silent") troubles.push(`${address} is not responding.`);
     }
     const [master, ...replicas] = nodes;
     if (slotCount > 0 && isUp(master) && !replicas.some(isUp)) {
       troubles.push(
-        `${master.address} has no replica: if it fails, its keys cannot be reached.`,
+        `${master.address} has no replica: if it fails, its slots become unavailable.`,
       );
     }
   }

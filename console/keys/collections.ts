@@ -133,7 +133,7 @@ function hashOf(session: Session, key: Uint8Array): Collection {
     },
     async add([field, value]) {
       if (Number(await session.call("HSETNX", key, field, value)) === 0) {
-        throw new Error("There is such a field already.");
+        throw new Error("That field already exists.");
       }
     },
     async change({ cells: [field, known] }, value) {
@@ -261,7 +261,7 @@ function setOf(session: Session, key: Uint8Array): Collection {
     async add([member]) {
       await session.call("SADD", key, member);
     },
-    change: () => Promise.reject(new Error("A member is its value.")),
+    change: () => Promise.reject(new Error("A set member cannot be edited.")),
     async remove({ cells: [member] }) {
       await session.call("SREM", key, member);
     },
@@ -378,7 +378,7 @@ function vectorSetOf(session: Session, key: Uint8Array): Collection {
     },
     async add([name, vector, attributes]) {
       if (Number(await session.call("VISMEMBER", key, name)) > 0) {
-        throw new Error("There is such an element already.");
+        throw new Error("That element already exists.");
       }
       const facts = await session.call("VINFO", key) as Map<string, Reply>;
       await session.call(

@@ -66,7 +66,7 @@ export async function readKey(
 
 /** Said instead of writing over the work of somebody else. */
 export const CHANGED_MEANWHILE =
-  "Somebody has changed the key meanwhile. Load it again.";
+  "Another client has changed the key. Reload it and try again.";
 
 /** Gives a key so many seconds, or all the time there is. */
 export async function setExpiry(
@@ -85,7 +85,9 @@ export async function renameKey(
   name: Uint8Array,
 ): Promise<void> {
   const isRenamed = await session.call("RENAMENX", key, name);
-  if (Number(isRenamed) === 0) throw new Error("That name is taken.");
+  if (Number(isRenamed) === 0) {
+    throw new Error("A key with that name already exists.");
+  }
 }
 
 /** Types that people can make a key of, with what its first element consists of. */
@@ -117,7 +119,7 @@ export async function addKey(
   [first, second]: readonly Uint8Array[],
 ): Promise<void> {
   if (Number(await session.call("EXISTS", key)) > 0) {
-    throw new Error("That name is taken.");
+    throw new Error("A key with that name already exists.");
   }
   const commands: Record<NewKeyType, (string | Uint8Array)[]> = {
     string: ["SET", key, first, "NX"],

@@ -61,14 +61,14 @@ export function Clients({ session }: { session: Session }) {
         <h1>Clients</h1>
         <input
           type="search"
-          aria-label="Find clients"
+          aria-label="Search clients"
           placeholder="Address, name, user, command"
           size={28}
           value={pattern}
           onInput={(event) => setPattern(event.currentTarget.value)}
         />
         <button type="button" onClick={count} disabled={isCounting}>
-          {isCounting ? "Counting…" : "Count commands for a second"}
+          {isCounting ? "Sampling…" : "Sample commands for 1 s"}
         </button>
         <span class="soft">{found.length} connected</span>
       </header>
@@ -81,7 +81,7 @@ export function Clients({ session }: { session: Session }) {
         keyOf={({ id }) => id}
         // After a count, those who take most of the server's time are looked for.
         key={loads === undefined ? "slow" : "loads"}
-        first={loads === undefined ? "In the slow log" : "Server's time"}
+        first={loads === undefined ? "Slow log time" : "Server time"}
       />
     </>
   );
@@ -127,20 +127,20 @@ function columnsOf(
       class: "wide-only",
     },
     {
-      title: "Commands a second",
+      title: "Commands/s",
       value: rateOf,
       cell: (client) => loads === undefined ? "–" : formatRate(rateOf(client)),
       class: "number wide-only",
     },
     {
-      title: "Server's time",
+      title: "Server time",
       value: timeOf,
       cell: (client) =>
         loads === undefined ? "–" : `≈ ${(timeOf(client) * 100).toFixed(1)} %`,
       class: "number",
     },
     {
-      title: "In the slow log",
+      title: "Slow log time",
       value: slowOf,
       cell: (client) =>
         slowOf(client) === 0 ? "–" : formatMicroseconds(slowOf(client)),
@@ -159,7 +159,7 @@ function columnsOf(
       class: "number wide-only",
     },
     {
-      title: "Connected",
+      title: "Age",
       value: ({ ageSeconds }) => ageSeconds,
       cell: ({ ageSeconds }) => formatDuration(ageSeconds),
       class: "number wide-only",
@@ -168,8 +168,8 @@ function columnsOf(
       title: "",
       cell: (client) => (
         <ConfirmButton
-          label="End"
-          question={`End ${client.name || client.address}?`}
+          label="Disconnect"
+          question={`Disconnect ${client.name || client.address}?`}
           onConfirm={() => onEnd(client)}
         />
       ),

@@ -31,7 +31,7 @@ export function Cluster({ session }: { session: Session }) {
   return (
     <>
       <header class="toolbar">
-        <h1>Replicas &amp; cluster</h1>
+        <h1>Replication &amp; cluster</h1>
       </header>
       {problem && <p class="bad" role="alert">{problem}</p>}
       {value !== undefined && (
@@ -45,7 +45,7 @@ export function Cluster({ session }: { session: Session }) {
               <section>
                 <h2>Cluster</h2>
                 <p>
-                  This server is no node of a cluster: it has all keys itself.
+                  Cluster mode is disabled: this server holds all keys.
                 </p>
               </section>
             )

@@ -33,7 +33,7 @@ export function Configuration({ session }: { session: Session }) {
   );
   const rewrite = () =>
     session.call("CONFIG", "REWRITE").then(
-      () => setOutcome("Written to the configuration file."),
+      () => setOutcome("Saved to the configuration file."),
       (error) => setOutcome(error.message),
     );
   const isShown = (option: Option) => {
@@ -52,8 +52,8 @@ export function Configuration({ session }: { session: Session }) {
         <h1>Configuration</h1>
         <input
           type="search"
-          aria-label="Find options"
-          placeholder="Find options"
+          aria-label="Search options"
+          placeholder="Search options"
           value={pattern}
           onInput={(event) => setPattern(event.currentTarget.value)}
         />
@@ -65,11 +65,15 @@ export function Configuration({ session }: { session: Session }) {
           />{" "}
           Changed only
         </label>
-        <button type="button" onClick={rewrite}>Write to file</button>
+        <button type="button" onClick={rewrite}>
+          Save to configuration file
+        </button>
         <span role="status">{outcome}</span>
       </header>
       {problem && <p class="bad" role="alert">{problem}</p>}
-      {values !== undefined && groups.length === 0 && <p>No such option.</p>}
+      {values !== undefined && groups.length === 0 && (
+        <p>No matching options.</p>
+      )}
       {groups.map(({ title, options }) => (
         <section key={title} class="options">
           <h2>{title}</h2>
@@ -149,7 +153,7 @@ function OptionRow({ option, value, session, onChange }: {
       <td>
         {withCode(option.summary)}{" "}
         <span class="soft">
-          {option.isImmutable && "Only at start. "}
+          {option.isImmutable && "Can only be set at startup. "}
           {option.noop && `No effect: ${option.noop}`}
         </span>
       </td>

@@ -208,8 +208,8 @@ function Search({ browser, onAdd }: {
       <input
         type="search"
         class="keys-search"
-        aria-label="Part of the name, or a pattern"
-        placeholder="Part of a name, or user:*:cart"
+        aria-label="Key name or pattern"
+        placeholder="Name, or user:*:cart"
         value={typed}
         onInput={(event) => setTyped(event.currentTarget.value)}
       />
@@ -243,7 +243,7 @@ function ViewChoice({ browser }: { browser: KeyBrowser }) {
         browser.show(event.currentTarget.value as View, sorting)}
     >
       <option value="folders">By prefix</option>
-      <option value="keys">One list</option>
+      <option value="keys">Flat list</option>
     </select>
   );
 }
@@ -269,7 +269,7 @@ function Status({ browser, session, onDelete }: {
         {end === undefined && " so far…"}
         {end === "stopped" && " (stopped)"}
         {end === "full" &&
-          ": no more fit this page. Search for part of a name to see others."}
+          " (limit reached). Narrow the search to see other keys."}
       </span>
       {sortedShare < 1 && (
         <span>measured {Math.floor(sortedShare * 100)} %</span>
@@ -288,7 +288,7 @@ function Status({ browser, session, onDelete }: {
             class="plain"
             onClick={() => browser.search(filter)}
           >
-            Search again
+            Refresh
           </button>
         )}
       {isFiltered && !session.isReadOnly && table.count > 0 && (
@@ -297,7 +297,7 @@ function Status({ browser, session, onDelete }: {
           class="plain danger"
           onClick={() => onDelete(filter)}
         >
-          Delete these…
+          Delete matching keys…
         </button>
       )}
       {!session.isReadOnly && <Picked browser={browser} onDelete={onDelete} />}
@@ -323,7 +323,7 @@ function Picked({ browser, onDelete }: {
         Delete selected…
       </button>
       <button type="button" class="plain" onClick={() => browser.pickNone()}>
-        Select none
+        Clear selection
       </button>
     </>
   );

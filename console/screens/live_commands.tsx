@@ -63,7 +63,7 @@ export function LiveCommands({ session }: { session: Session }) {
       <Refusal
         problem={live.isRefused ? live.outcome : ""}
         user={session.user}
-        what="see the commands of others"
+        what="monitor commands"
       />
       <Filter
         filter={filter}
@@ -80,7 +80,7 @@ export function LiveCommands({ session }: { session: Session }) {
           <p class="soft">
             {live.isRunning
               ? "Waiting for a command…"
-              : "Start shows every command that the server runs, with its client. The server has to send each of them here as well (MONITOR): a busy one does less than half as much meanwhile. So it ends by itself, and when you leave this page."}
+              : "Press Start to see every command that the server runs, with its client. This uses MONITOR, which can cut a busy server's throughput by more than half, so it stops at the limits above or when you leave this screen."}
           </p>
         }
       />
@@ -184,8 +184,8 @@ function Filter({ filter, live, names, onChange }: {
       <input
         type="search"
         class="taps-name"
-        aria-label="Only commands with"
-        placeholder="Only commands with, such as: set user:1"
+        aria-label="Filter commands"
+        placeholder="Filter, for example: set user:1"
         value={filter.text}
         onInput={(event) =>
           onChange({ ...filter, text: event.currentTarget.value })}

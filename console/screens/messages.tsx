@@ -36,7 +36,9 @@ const COLUMNS: readonly TapColumn<Message>[] = [
     cell: ({ text, isWhole, bytes }) => (
       <LongText
         text={text}
-        note={isWhole ? "" : `The beginning of ${formatBytes(bytes)}.`}
+        note={isWhole
+          ? ""
+          : `Truncated; the whole message is ${formatBytes(bytes)}.`}
       />
     ),
   },
@@ -49,7 +51,7 @@ export function Messages({ session }: { session: Session }) {
   const { all } = subscriptions;
   return (
     <div class="taps">
-      <h1>Messages</h1>
+      <h1>Pub/Sub</h1>
       <div class="taps-columns">
         <div class="taps-log">
           <Subscribe
@@ -91,8 +93,8 @@ function Waiting({ subscriptions }: {
   if (!subscriptions.some(({ state }) => state === "on")) {
     return (
       <p class="soft">
-        Subscribe to a channel to see its messages here, from then on until you
-        leave this page.
+        Subscribe to a channel to see its messages. Subscriptions end when you
+        leave this screen.
       </p>
     );
   }
@@ -101,10 +103,10 @@ function Waiting({ subscriptions }: {
   );
   return (
     <p class="soft">
-      Nothing has been published yet. The server keeps no messages: only new
-      ones are shown.
+      Nothing has been published yet. The server does not store messages, so
+      only new ones appear.
       {areKeysMeant &&
-        " It tells of changed keys only if notify-keyspace-events is set."}
+        " Keyspace notifications require notify-keyspace-events."}
     </p>
   );
 }
@@ -153,7 +155,7 @@ function Subscribe({ onSubscribe }: {
 const STATES: Readonly<Record<Subscription["state"], string>> = {
   asked: "subscribing…",
   on: "",
-  lost: "connection lost, trying again. Messages may be missing.",
+  lost: "connection lost, reconnecting. Messages may be missing.",
   refused: "",
 };
 

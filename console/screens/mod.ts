@@ -29,9 +29,9 @@ export const SCREENS: readonly ScreenEntry[] = [
   { path: "slow-log", title: "Slow log", Screen: SlowLog },
   { path: "clients", title: "Clients", Screen: Clients },
   { path: "live-commands", title: "Live commands", Screen: LiveCommands },
-  { path: "messages", title: "Messages", Screen: Messages },
+  { path: "messages", title: "Pub/Sub", Screen: Messages },
   { path: "users", title: "Users", Screen: Users },
   { path: "configuration", title: "Configuration", Screen: Configuration },
   { path: "storage", title: "Storage", Screen: Storage },
-  { path: "cluster", title: "Replicas & cluster", Screen: Cluster },
+  { path: "cluster", title: "Replication & cluster", Screen: Cluster },
 ];

@@ -26,19 +26,19 @@ export function SlowLog({ session }: { session: Session }) {
   );
   const columns: Column<SlowCommand>[] = [
     {
-      title: "When",
+      title: "Time",
       value: ({ id }) => id,
       cell: ({ time }) => showMoment(new Date(time * 1000)),
       class: "number",
     },
     {
-      title: "Took",
+      title: "Duration",
       value: ({ microseconds }) => microseconds,
       cell: ({ microseconds }) => formatMicroseconds(microseconds),
       class: "number",
     },
     {
-      title: "Command, and why it took long",
+      title: "Command and likely cause",
       cell: (entry) => (
         <>
           <code>{entry.args.join(" ")}</code>
@@ -64,20 +64,20 @@ export function SlowLog({ session }: { session: Session }) {
         {value !== undefined && value.entries.length > 0 && (
           <ConfirmButton
             label="Clear"
-            question="Forget all of them?"
+            question="Clear the slow log?"
             onConfirm={() =>
               session.call("SLOWLOG", "RESET").then(refresh, refresh)}
           />
         )}
       </header>
       {problem && <p class="bad" role="alert">{problem}</p>}
-      {value?.entries.length === 0 && <p>No command has taken that long.</p>}
+      {value?.entries.length === 0 && <p>The slow log is empty.</p>}
       {value !== undefined && value.entries.length > 0 && (
         <SortableTable
           columns={columns}
           rows={value.entries}
           keyOf={({ id }) => id}
-          first="When"
+          first="Time"
         />
       )}
     </>
@@ -118,7 +118,7 @@ function Threshold({ session }: { session: Session }) {
   };
   return (
     <label>
-      Commands that take longer than{" "}
+      Log commands slower than{" "}
       <select value={value} onChange={choose}>
         {choices.map((each) => (
           <option key={each} value={each}>

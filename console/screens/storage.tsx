@@ -52,8 +52,8 @@ export function Storage({ session }: { session: Session }) {
               <section>
                 <h2>Storage engine</h2>
                 <p>
-                  The whole dataset is in memory; the files above are read only
-                  at startup. With <code>storage-engine lsm</code>{" "}
+                  The whole dataset is in memory; the files above are loaded
+                  only at startup. With <code>storage-engine lsm</code>{" "}
                   the dataset is stored on disk and can be larger than memory.
                 </p>
               </section>

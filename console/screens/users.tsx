@@ -3,7 +3,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { showInLine } from "../keys/bytes.ts";
-import { formatCount } from "../keys/format.ts";
+import { formatCount, formatCounted } from "../keys/format.ts";
 import { usePolling } from "../polling.ts";
 import type { Session } from "../session.ts";
 import { type Column, SortableTable } from "../sortable_table.tsx";
@@ -58,8 +58,8 @@ function AllUsers({ session }: { session: Session }) {
         <h1>Users</h1>
         <input
           type="search"
-          aria-label="Find users"
-          placeholder="Find users"
+          aria-label="Search users"
+          placeholder="Search users"
           value={part}
           onInput={(event) => setPart(event.currentTarget.value)}
         />
@@ -76,7 +76,7 @@ function AllUsers({ session }: { session: Session }) {
       <Refusal
         problem={problem}
         user={session.user}
-        what="see the users of this server"
+        what="list users"
       />
       {isAdding && (
         <UserEditor
@@ -90,7 +90,7 @@ function AllUsers({ session }: { session: Session }) {
           onCancel={() => setIsAdding(false)}
         />
       )}
-      {value !== undefined && found.length === 0 && <p>No such user.</p>}
+      {value !== undefined && found.length === 0 && <p>No matching users.</p>}
       {found.length > 0 && (
         <SortableTable
           columns={COLUMNS}
@@ -115,7 +115,7 @@ const COLUMNS: readonly Column<AclUser>[] = [
     cell: ({ name }) => <a href={userAddress(name)}>{showInLine(name)}</a>,
   },
   {
-    title: "May log in",
+    title: "Enabled",
     value: ({ isOn }) => isOn ? "yes" : "no",
     cell: ({ isOn }) => isOn ? "yes" : <span class="soft">no</span>,
     class: "wide-only",
@@ -138,8 +138,7 @@ const COLUMNS: readonly Column<AclUser>[] = [
       <>
         {patternsInWords(keys)} {selectors.length > 0 && (
           <span class="soft">
-            and {selectors.length} more{" "}
-            {selectors.length === 1 ? "set" : "sets"} of rights
+            and {formatCounted(selectors.length, "selector")}
           </span>
         )}
       </>

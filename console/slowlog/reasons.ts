@@ -7,21 +7,24 @@ import type { SlowCommand } from "./entries.ts";
 
 /** Commands of which there is something to say that their complexity does not tell. */
 const ADVICE: Readonly<Record<string, string>> = {
-  KEYS: "It looks at every key of the database. SCAN does so in small steps.",
-  SCAN: "It looks at as many keys as COUNT says.",
+  KEYS:
+    "It scans every key in the database. Use SCAN to iterate incrementally.",
+  SCAN: "Its work grows with COUNT.",
   FLUSHALL: "It empties all databases.",
   FLUSHDB: "It empties the database.",
-  SMEMBERS: "It returns the whole set. SSCAN does so in small steps.",
-  HGETALL: "It returns the whole hash. HSCAN does so in small steps.",
-  HKEYS: "It returns all fields of the hash. HSCAN does so in small steps.",
-  HVALS: "It returns all values of the hash. HSCAN does so in small steps.",
+  SMEMBERS: "It returns the whole set. Use SSCAN to iterate incrementally.",
+  HGETALL: "It returns the whole hash. Use HSCAN to iterate incrementally.",
+  HKEYS:
+    "It returns all fields of the hash. Use HSCAN to iterate incrementally.",
+  HVALS:
+    "It returns all values of the hash. Use HSCAN to iterate incrementally.",
   SORT: "It sorts all elements each time. A sorted set keeps them in order.",
-  EVAL: "The script runs as a whole; nobody else is served meanwhile.",
-  EVALSHA: "The script runs as a whole; nobody else is served meanwhile.",
-  FCALL: "The function runs as a whole; nobody else is served meanwhile.",
+  EVAL: "The script runs atomically and blocks all other clients.",
+  EVALSHA: "The script runs atomically and blocks all other clients.",
+  FCALL: "The function runs atomically and blocks all other clients.",
   SAVE:
-    "It writes all data while nobody is served. BGSAVE does not hold them up.",
-  DEBUG: "A command for tests, such as DEBUG SLEEP.",
+    "It blocks all clients while it writes the snapshot. Use BGSAVE instead.",
+  DEBUG: "A debugging command, such as DEBUG SLEEP.",
   EXEC: "It runs all commands of the transaction at once.",
 };
 /** How to ask for the size of a key, by the group of the command that used it. */
@@ -80,7 +83,9 @@ export class Reasons {
         await this.#session.call(command, key).catch(() => 0),
       );
       if (size >= SIZE_MIN) {
-        sentences.push(`${args[1]} has ${formatCount(size)} ${unit} now.`);
+        sentences.push(
+          `${args[1]} currently has ${formatCount(size)} ${unit}.`,
+        );
       }
     }
     return sentences.join(" ");
@@ -90,6 +95,6 @@ export class Reasons {
 function complexityInWords(complexity = ""): string {
   if (complexity === "") return "";
   return /^O\(1\)\.?$/.test(complexity)
-    ? "It takes the same short time whatever the data: the machine was busy, or the value is long."
-    : `Its time grows with the data: ${complexity.replace(/\.?$/, ".")}`;
+    ? "It runs in constant time, so the machine was busy or the value is large."
+    : `Time complexity: ${complexity.replace(/\.?$/, ".")}`;
 }

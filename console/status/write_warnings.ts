@@ -128,7 +128,7 @@ function replicas({ info, options }: Observation): WriteWarning | undefined {
   return {
     effect: REFUSED,
     cause:
-      `too few replicas are connected and current (${good}; min-replicas-to-write is ${
+      `too few replicas are in sync (${good}, but min-replicas-to-write is ${
         required ?? "higher"
       }).`,
   };

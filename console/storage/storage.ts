@@ -154,7 +154,7 @@ export async function refusalOf(
   session: Session,
   command: readonly string[],
 ): Promise<string | undefined> {
-  if (session.isReadOnly) return "This page is read-only.";
+  if (session.isReadOnly) return "The console is in read-only mode.";
   const reply = await session.call("ACL", "DRYRUN", session.user, ...command)
     .catch((): Reply => "OK");
   return reply === "OK" ? undefined : String(reply);

@@ -68,12 +68,12 @@ export class CommandTap {
       this.#take(command);
       if (this.#count === limits.commands) {
         this.stop(
-          `Ended after ${limits.commands.toLocaleString("en")} commands.`,
+          `Stopped after ${limits.commands.toLocaleString("en")} commands.`,
         );
       }
     });
     const timer = setTimeout(
-      () => this.stop(`Ended after ${limits.seconds} s.`),
+      () => this.stop(`Stopped after ${limits.seconds} s.`),
       limits.seconds * 1000,
     );
     this.#stop = () => {

@@ -72,7 +72,7 @@ function readRights(fields: ReadonlyMap<Reply, Reply>): Rights {
   };
 }
 
-/** `all`, `none`, `all but @admin`, `@read, ping but not get`; other rules as they are. */
+/** `all`, `none`, `all except @admin`, `@read, ping except get`; other rules as they are. */
 export function commandsInWords(rules: string): string {
   const [first, ...others] = rules.split(" ");
   const firstTaken = others.findIndex((rule) => rule.startsWith("-"));
@@ -80,7 +80,7 @@ export function commandsInWords(rules: string): string {
   const given = others.slice(0, count);
   const taken = others.slice(count);
   const startsFromAll = first === "+@all";
-  // Rules hold in their order: "but not" is true only of those at the end.
+  // Rules hold in their order: "except" is true only of those at the end.
   if (
     taken.some((rule) => rule.startsWith("+")) ||
     startsFromAll && given.length > 0
@@ -89,7 +89,7 @@ export function commandsInWords(rules: string): string {
     list.map((rule) => rule.slice(1)).join(", ");
   const start = startsFromAll ? "all" : names(given) || "none";
   if (taken.length === 0 || start === "none") return start;
-  return `${start} but ${startsFromAll ? "" : "not "}${names(taken)}`;
+  return `${start} except ${names(taken)}`;
 }
 
 /** `all`, `none`, `app:*, shared:* (read)`. */

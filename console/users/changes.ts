@@ -4,10 +4,10 @@ import type { AclUser, Rights } from "./acl_user.ts";
 
 /** Ways to go on with the passwords of a user. */
 export const PASSWORD_CHOICES = {
-  keep: "Keep as it is",
-  replace: "Set a new one; the old ones end",
-  add: "Add another; the old ones stay",
-  none: "None needed: anybody may log in",
+  keep: "Keep the current passwords",
+  replace: "Replace all passwords",
+  add: "Add a password",
+  none: "No password: anyone can authenticate",
 } as const;
 export type PasswordChoice = keyof typeof PASSWORD_CHOICES;
 
@@ -31,7 +31,7 @@ export const COMMAND_PRESETS: Readonly<Record<string, string>> = {
   "Read": "+@read +@connection -@dangerous",
   "Read and write":
     "+@read +@write +@connection +@transaction +@pubsub +@scripting -@dangerous",
-  "All but administration": "+@all -@admin -@dangerous",
+  "All except administration": "+@all -@admin -@dangerous",
   "All": "+@all",
 };
 

@@ -10,16 +10,16 @@ export interface Refusal {
   readonly timeMs: number;
   readonly count: number;
   readonly user: string;
-  /** Such as `may not run config|get`. */
+  /** Such as `no permission to run config|get`. */
   readonly text: string;
   readonly client: string;
 }
 
 const REASONS: Readonly<Record<string, (object: string) => string>> = {
   auth: () => "wrong password or unknown user",
-  command: (name) => `may not run ${name}`,
-  key: (name) => `may not use the key ${name}`,
-  channel: (name) => `may not use the channel ${name}`,
+  command: (name) => `no permission to run ${name}`,
+  key: (name) => `no permission to access the key ${name}`,
+  channel: (name) => `no permission to access the channel ${name}`,
 };
 const CONTEXTS: Readonly<Record<string, string>> = {
   multi: ", in a transaction",

@@ -138,7 +138,8 @@ browserTest(
         await dialog.getByLabel("Name").fill("other");
         await dialog.getByLabel("Value").fill("first");
         await dialog.getByRole("button", { name: "Add" }).click();
-        await dialog.getByText("That name is taken.").waitFor();
+        await dialog.getByText("A key with that name already exists.")
+          .waitFor();
         await dialog.getByLabel("Name").fill("mine");
         await dialog.getByRole("button", { name: "Add" }).click();
         // It has a field for the value, too.
@@ -174,10 +175,12 @@ browserTest(
       },
       async (page, client) => {
         await row(page, /^old: 3,000/).click();
-        await page.getByRole("button", { name: "Delete all with this prefix…" })
+        await page.getByRole("button", {
+          name: "Delete keys with this prefix…",
+        })
           .click();
         const dialog = page.getByRole("dialog");
-        await dialog.getByText("3,000 keys would be deleted").waitFor();
+        await dialog.getByText("3,000 keys will be deleted").waitFor();
         await dialog.getByText("old:0", { exact: true }).waitFor();
         assert.equal(await client.call("DBSIZE"), 3002);
         await dialog.getByRole("button", { name: "Delete 3,000 keys" }).click();
@@ -216,7 +219,7 @@ browserTest(
         assert(await box("f").isChecked());
         await page.getByRole("button", { name: "Delete selected…" }).click();
         const dialog = page.getByRole("dialog");
-        await dialog.getByText("3 keys would be deleted").waitFor();
+        await dialog.getByText("3 keys will be deleted").waitFor();
         await dialog.getByRole("button", { name: "Delete 3 keys" }).click();
         await dialog.getByRole("button", { name: "Close" }).click();
         await box("f").waitFor({ state: "detached" });
@@ -240,7 +243,7 @@ browserTest(
       async (page, client) => {
         await row(page, /^orders /).click();
         await page.getByLabel("New group").fill("workers");
-        await page.getByLabel("Entries that it gets").selectOption("all");
+        await page.getByLabel("Start position").selectOption("all");
         await page.getByRole("button", { name: "Add group" }).click();
         await page.getByLabel("New consumer").fill("idler");
         await page.getByRole("button", { name: "Add consumer" }).click();
@@ -256,12 +259,12 @@ browserTest(
         const ann = page.getByRole("row", { name: /^ann 1/ });
         await ann.getByRole("button", { name: "Remove" }).click();
         await ann.getByRole("button", {
-          name: "Remove ann and what is pending (1)?",
+          name: "Remove ann and 1 pending entry?",
         }).click();
-        await page.getByText("Nothing is pending.").waitFor();
+        await page.getByText("No pending entries.").waitFor();
         await page.getByRole("button", { name: "Remove group workers" })
           .click();
-        await page.getByRole("button", { name: "Remove it?" }).click();
+        await page.getByRole("button", { name: "Remove the group?" }).click();
         await page.getByText("Consumers of workers")
           .waitFor({ state: "detached" });
         assert.deepEqual(await client.call("XINFO", "GROUPS", "orders"), []);

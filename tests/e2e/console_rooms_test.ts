@@ -30,27 +30,28 @@ browserTest(
       "storage",
       ["--save", "300 100"],
       async (page, client) => {
-        await page.getByText("none since the start").waitFor();
-        await page.getByText("5 min after the last one").waitFor();
+        await page.getByText("none since startup").waitFor();
+        await page.getByText("after 5 min and at least 100 changes").waitFor();
         await client.call("DEBUG", "POPULATE", 1000);
         await client.call("CONFIG", "SET", "rdb-key-save-delay", 100_000);
         const save = page.getByRole("button", { name: "Save now" });
         await save.click();
         await page.getByRole("progressbar", { name: "snapshot" }).waitFor();
-        await page.getByText("One is being written.").waitFor();
+        await page.getByText("A snapshot is in progress.").waitFor();
         assert(await save.isDisabled());
         await client.call("CONFIG", "SET", "rdb-key-save-delay", 0);
-        await page.getByText("The last snapshot was written in").waitFor();
+        await page.getByText("The last snapshot took").waitFor();
         await page.getByText(/^\d+(\.\d)? s ago/).waitFor();
         // Without an append-only file there is nothing to rewrite.
         const rewrite = page.getByRole("button", { name: "Rewrite now" });
         assert(await rewrite.isDisabled());
         await client.call("CONFIG", "SET", "appendonly", "yes");
-        await page.getByText("Every change is written to it").waitFor();
+        await page.getByText("Every write is appended to this file").waitFor();
         await rewrite.click();
-        await page.getByText("The last rewrite was written in").waitFor();
+        await page.getByText("The last rewrite took").waitFor();
         await page.getByLabel("Read-only").check();
-        await page.getByText("This page is read-only.").first().waitFor();
+        await page.getByText("The console is in read-only mode.").first()
+          .waitFor();
         assert(await save.isDisabled());
       },
     ),
@@ -64,12 +65,12 @@ browserTest(
       "storage",
       ["--storage-engine", "lsm", "--maxmemory", "100mb"],
       async (page, client) => {
-        await page.getByText("The store has no files yet.").waitFor();
+        await page.getByText("The store has no SSTables yet.").waitFor();
         await client.call("DEBUG", "POPULATE", 1000);
-        await page.getByRole("button", { name: "Make a checkpoint" }).click();
+        await page.getByRole("button", { name: "Checkpoint now" }).click();
         // The store has two entries of its own: libraries, and blessed keys.
         await page.getByRole("cell", { name: "1,002" }).waitFor();
-        await page.getByText("The last checkpoint was written in").waitFor();
+        await page.getByText("The last checkpoint took").waitFor();
       },
     ),
 );
@@ -78,7 +79,7 @@ browserTest(
   "a master shows its replicas, and a replica its master and the link to it",
   (browser) =>
     withScreen(browser, "cluster", [], async (page, client) => {
-      await page.getByText("No replica follows it").waitFor();
+      await page.getByText("No replicas are connected").waitFor();
       const { server, address } = await startConsole();
       await using _ = server;
       using replica = await server.connect();
@@ -88,10 +89,12 @@ browserTest(
       const row = page.getByRole("row", { name: `127.0.0.1:${server.port}` });
       await row.getByText("online").waitFor();
       await page.goto(`http://${address}/#/cluster`);
-      await page.getByText(`It is a replica of 127.0.0.1:${port}`).waitFor();
-      await page.getByText("The link is up").waitFor();
+      await page.getByText(`This server is a replica of 127.0.0.1:${port}`)
+        .waitFor();
+      await page.getByText("The link to the master is up").waitFor();
       await client.call("SHUTDOWN", "NOSAVE").catch(() => {});
-      await page.getByText("The link has been down for").waitFor();
+      await page.getByText("The link to the master has been down for")
+        .waitFor();
       // Before that server ends as well.
       await page.goto("about:blank");
     }),
@@ -105,11 +108,11 @@ browserTest(
       "cluster",
       ["--cluster-enabled", "yes"],
       async (page, client) => {
-        await page.getByText("16384 of 16384 slots have no node").waitFor();
+        await page.getByText("16384 of 16384 slots are not served").waitFor();
         await client.call("CLUSTER", "ADDSLOTSRANGE", 0, 99, 200, 16383);
-        await page.getByText("100 of 16384 slots have no node").waitFor();
+        await page.getByText("100 of 16384 slots are not served").waitFor();
         await page.getByText("0–99, 200–16383 (16,284)").waitFor();
-        await page.getByText("(this one)").waitFor();
+        await page.getByText("(this node)").waitFor();
         await page.getByText("has no replica").waitFor();
       },
     ),

@@ -54,10 +54,10 @@ browserTest(
     await client.call("PUBLISH", "orders.paid", "meanwhile");
     await page.getByText("Paused: 1 more").waitFor();
     assert.equal(await log.getByText("meanwhile").count(), 0);
-    await page.getByRole("button", { name: "Go on" }).click();
+    await page.getByRole("button", { name: "Resume" }).click();
     await log.getByText("meanwhile").waitFor();
     await page.getByLabel("Read-only").check();
-    await page.getByText("Not while the page is read-only").waitFor();
+    await page.getByText("Publishing is disabled in read-only mode").waitFor();
     await page.getByRole("link", { name: "Clients" }).click();
     await waitFor(async () => await countMode(client, "P") === 0);
     assert.deepEqual(problems, []);
@@ -75,10 +75,10 @@ browserTest(
     const { page, problems } = await newPage(browser);
     await page.goto(`http://${address}/#/messages`);
     await page.getByRole("button", { name: "Subscribe to jobs" }).click();
-    await page.getByRole("row", { name: "jobs 2 also you" }).waitFor();
+    await page.getByRole("row", { name: "jobs 2 subscribed" }).waitFor();
     await client.call("CLIENT", "KILL", "TYPE", "pubsub");
-    await page.getByText("connection lost, trying again").waitFor();
-    await page.getByText("connection lost, trying again")
+    await page.getByText("connection lost, reconnecting").waitFor();
+    await page.getByText("connection lost, reconnecting")
       .waitFor({ state: "detached" });
     await client.call("PUBLISH", "jobs", "after that");
     await page.getByRole("log").getByText("after that").waitFor();
@@ -104,7 +104,7 @@ browserTest(
         ),
       );
     }
-    await page.getByText(/^50,000 messages, [\d,]+ of them left out/).waitFor();
+    await page.getByText(/^50,000 messages, [\d,]+ skipped/).waitFor();
     assert((await page.getByRole("log").getByRole("row").count()) < 1100);
     await page.getByRole("button", { name: "Clear" }).click();
     await page.getByText("0 messages", { exact: true }).waitFor();
@@ -129,7 +129,7 @@ browserTest(
     await client.call("SET", "user:2", "x");
     await log.getByRole("row", { name: 'worker SET user:1 "Ada L."' })
       .waitFor();
-    await page.getByLabel("Only commands with").fill("set user:2");
+    await page.getByLabel("Filter commands").fill("set user:2");
     await log.getByText("user:1").waitFor({ state: "detached" });
     await log.getByText("SET user:2 x").waitFor();
     await page.getByRole("button", { name: "Stop" }).click();
@@ -138,7 +138,7 @@ browserTest(
     await page.getByRole("button", { name: "Start" }).click();
     await waitFor(async () => await countMode(client, "O") === 1);
     await client.pipeline(new Array(10_000).fill(["PING"]));
-    await page.getByText("Ended after 10,000 commands.").waitFor();
+    await page.getByText("Stopped after 10,000 commands.").waitFor();
     await page.getByRole("button", { name: "Start" }).click();
     await waitFor(async () => await countMode(client, "O") === 1);
     await page.getByRole("link", { name: "Clients" }).click();

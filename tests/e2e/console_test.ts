@@ -4,9 +4,9 @@ import { browserTest, newPage } from "../_support/browser.ts";
 import { startConsole } from "../_support/console.ts";
 
 const SCREENS = [
-  ...["Storage", "Replicas & cluster"],
+  ...["Storage", "Replication & cluster"],
   ...["Overview", "Keys", "Command line", "Slow log", "Clients"],
-  ...["Live commands", "Messages", "Users", "Configuration"],
+  ...["Live commands", "Pub/Sub", "Users", "Configuration"],
 ];
 
 async function show(page: Page, screen: string): Promise<void> {
@@ -57,7 +57,7 @@ browserTest(
     await using _ = server;
     const { page, problems } = await newPage(browser);
     await page.goto(`http://${address}/`);
-    const commands = page.locator(".chart", { hasText: "Commands a second" });
+    const commands = page.locator(".chart", { hasText: "Commands per second" });
     await commands.getByText(/all \d/).waitFor();
     assert.equal(await page.locator(".chart canvas").count(), 6);
     // It sees its own looks at the server.
@@ -77,8 +77,8 @@ browserTest(
     await page.goto(`http://${address}/#/configuration`);
     await page.getByText("TCP port; 0 listens on none").first().waitFor();
     await client.call("CLIENT", "KILL", "TYPE", "normal");
-    await page.getByText("Connecting again").waitFor();
-    await page.getByText("Connecting again").waitFor({ state: "hidden" });
+    await page.getByText("Reconnecting").waitFor();
+    await page.getByText("Reconnecting").waitFor({ state: "hidden" });
     await show(page, "Clients");
     await page.getByRole("row", { name: "console" }).waitFor();
     assert.deepEqual(problems, []);
@@ -138,7 +138,7 @@ browserTest(
       await line.fill(command);
       await line.press("Enter");
       const name = command.split(" ", 1)[0];
-      await page.getByText(`This page is read-only, and ${name} may change`)
+      await page.getByText(`read-only mode, and ${name} may modify`)
         .waitFor();
     }
     await line.fill("GET key");
@@ -155,17 +155,19 @@ browserTest("the slow log says why a command was slow", async (browser) => {
   using client = await server.connect();
   const fields = Array.from({ length: 2000 }, (_, index) => [index, index]);
   await client.call("HSET", "orders", ...fields.flat());
+  // On a busy machine that was slow, too.
+  await client.call("SLOWLOG", "RESET");
   await client.call("CONFIG", "SET", "slowlog-log-slower-than", 0);
   await client.call("HGETALL", "orders");
   await client.call("KEYS", "*");
   await client.call("CONFIG", "SET", "slowlog-log-slower-than", 1000000);
   const { page, problems } = await newPage(browser);
   await page.goto(`http://${address}/#/slow-log`);
-  await page.getByText("orders has 2,000 fields now").waitFor();
-  await page.getByText("It looks at every key of the database").waitFor();
+  await page.getByText("orders currently has 2,000 fields").waitFor();
+  await page.getByText("It scans every key in the database").waitFor();
   await page.getByRole("button", { name: "Clear" }).click();
-  await page.getByRole("button", { name: "Forget all of them?" }).click();
-  await page.getByText("No command has taken that long").waitFor();
+  await page.getByRole("button", { name: "Clear the slow log?" }).click();
+  await page.getByText("The slow log is empty").waitFor();
   assert.deepEqual(problems, []);
 });
 
@@ -178,14 +180,14 @@ browserTest(
     await hog.call("CLIENT", "SETNAME", "hog");
     const { page, problems } = await newPage(browser);
     await page.goto(`http://${address}/#/clients`);
-    await page.getByRole("button", { name: "Count commands" }).click();
+    await page.getByRole("button", { name: "Sample commands" }).click();
     const row = page.getByRole("row", { name: "hog" });
     const ended = assert.rejects(async () => {
       while (true) await hog.call("PING");
     });
     await row.getByText(/^[1-9][\d,]+$/).waitFor();
-    await row.getByRole("button", { name: "End" }).click();
-    await row.getByRole("button", { name: "End hog?" }).click();
+    await row.getByRole("button", { name: "Disconnect" }).click();
+    await row.getByRole("button", { name: "Disconnect hog?" }).click();
     await ended;
     await row.waitFor({ state: "detached" });
     assert.deepEqual(problems, []);
@@ -210,7 +212,7 @@ browserTest(
     ]);
     const { page, problems } = await newPage(browser);
     await page.goto(`http://${address}/#/clients`);
-    await page.getByRole("button", { name: "Count commands" }).click();
+    await page.getByRole("button", { name: "Sample commands" }).click();
     await page.getByText(/≈ [1-9]/).first().waitFor();
     const first = await page.getByRole("row").nth(1).innerText();
     isBusy = false;
@@ -226,7 +228,7 @@ browserTest("options are explained, found and changed", async (browser) => {
   using client = await server.connect();
   const { page, problems } = await newPage(browser);
   await page.goto(`http://${address}/#/configuration`);
-  await page.getByLabel("Find options").fill("idle client");
+  await page.getByLabel("Search options").fill("idle client");
   await page.getByText("Seconds after which an idle client is closed")
     .waitFor();
   await page.getByRole("button", { name: "Change timeout" }).click();

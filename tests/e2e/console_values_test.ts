@@ -54,7 +54,7 @@ Deno.test("a key of every type can be made, once", () =>
       assert(facts.size! > 0);
       await assert.rejects(
         addKey(session, bytes(type), "string", [bytes("other")]),
-        /taken/,
+        /already exists/,
       );
     }
     assert.equal(await readKey(session, KEY), undefined);
@@ -73,7 +73,10 @@ Deno.test("expiry and name are changed, a taken name is refused", () =>
     });
     await setExpiry(session, KEY, undefined);
     assert.equal((await readKey(session, KEY))!.expiresIn, undefined);
-    await assert.rejects(renameKey(session, KEY, bytes("taken")), /taken/);
+    await assert.rejects(
+      renameKey(session, KEY, bytes("taken")),
+      /already exists/,
+    );
     await renameKey(session, KEY, bytes("free"));
     assert.equal(await readKey(session, KEY), undefined);
   }));
@@ -95,14 +98,17 @@ Deno.test("a value that somebody else has changed is not written over", () =>
     await session.call("SET", "key", "theirs");
     await assert.rejects(
       writeString(session, KEY, bytes("mine"), bytes("before")),
-      /meanwhile/,
+      /Another client has changed/,
     );
     assert.equal(await session.call("GET", "key"), "theirs");
     await session.call("HSET", "hash", "field", "before");
     const hash = openCollection(session, bytes("hash"), "hash");
     const [entry] = (await hash.load(undefined)).entries;
     await session.call("HSET", "hash", "field", "theirs");
-    await assert.rejects(hash.change(entry, bytes("mine")), /meanwhile/);
+    await assert.rejects(
+      hash.change(entry, bytes("mine")),
+      /Another client has changed/,
+    );
     assert.equal(await session.call("HGET", "hash", "field"), "theirs");
   }));
 
@@ -177,7 +183,10 @@ Deno.test("values of an array are added, changed and removed by their index", ()
     assert.equal(next, undefined);
     await array.change(entries[2], bytes("x"));
     await array.remove(entries[0]);
-    await assert.rejects(array.change(entries[2], bytes("y")), /meanwhile/);
+    await assert.rejects(
+      array.change(entries[2], bytes("y")),
+      /Another client has changed/,
+    );
     const left = (await array.load(undefined)).entries;
     assert.deepEqual(left.map(texts), ["5=a", `${last}=x`]);
   }));
@@ -195,7 +204,10 @@ Deno.test("elements of vector sets are added as the others are kept", () =>
     assert.match(toText(entries[0].cells[1]), /^3\.4641\d* 1\.1547\d*$/);
     assert.equal(next, undefined);
     await set.change(entries[0], bytes("[]"));
-    await assert.rejects(set.change(entries[0], bytes("{}")), /meanwhile/);
+    await assert.rejects(
+      set.change(entries[0], bytes("{}")),
+      /Another client has changed/,
+    );
     assert.equal(await session.call("VGETATTR", "key", "a"), "[]");
     await set.remove(entries[1]);
     assert.equal(await set.count(), 1);

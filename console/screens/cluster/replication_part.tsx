@@ -15,18 +15,18 @@ export function ReplicationPart(
 ) {
   return (
     <section>
-      <h2>This server</h2>
+      <h2>Replication</h2>
       {master === undefined
-        ? <p>It is a master.</p>
+        ? <p>This server is a master.</p>
         : <Follows master={master} />}
       {replicas.length === 0
         ? master === undefined && (
           <p>
-            No replica follows it: its data are on this machine only.
+            No replicas are connected.
             {!isInCluster && (
               <>
-                {" "}Another server becomes one with{" "}
-                <code>REPLICAOF host port</code>.
+                {" "}To add one, run <code>REPLICAOF host port</code>{" "}
+                on another server.
               </>
             )}
           </p>
@@ -34,8 +34,9 @@ export function ReplicationPart(
         : <Replicas replicas={replicas} />}
       {replicas.length > 0 && backlogBytes > 0 && (
         <p class="soft">
-          A replica that was cut off goes on where it was, unless it has missed
-          more than {formatBytes(backlogBytes)} of changes.
+          A replica that reconnects needs only a partial resync unless it has
+          missed more than {formatBytes(backlogBytes)}{" "}
+          (the replication backlog).
         </p>
       )}
     </section>
@@ -47,26 +48,26 @@ function Follows({ master }: { master: Master }) {
   return (
     <>
       <p>
-        It is a replica of <code>{address}</code>.
+        This server is a replica of <code>{address}</code>.
       </p>
       {sync !== undefined && (
         <p class="job">
-          <progress aria-label="All data" value={sync.share} />{" "}
-          All data are on their way
+          <progress aria-label="Full sync" value={sync.share} />{" "}
+          Full sync in progress
           {sync.share !== undefined && `, ${Math.floor(sync.share * 100)} %`}
         </p>
       )}
       {isLinked
         ? (
           <p class="good">
-            The link is up; it was last used {formatDuration(silentSeconds)}
-            {" "}
-            ago.
+            The link to the master is up; last activity{" "}
+            {formatDuration(silentSeconds)} ago.
           </p>
         )
         : sync === undefined && (
           <p class="bad">
-            The link has been down for {formatDuration(downSeconds)}.
+            The link to the master has been down for{" "}
+            {formatDuration(downSeconds)}.
           </p>
         )}
     </>
@@ -76,8 +77,8 @@ function Follows({ master }: { master: Master }) {
 /** States of a replica in words. */
 const STATES: Readonly<Record<string, string>> = {
   online: "online",
-  wait_bgsave: "waits for all data",
-  send_bulk: "gets all data",
+  wait_bgsave: "waiting for full sync",
+  send_bulk: "full sync in progress",
 };
 
 function Replicas({ replicas }: { replicas: readonly Replica[] }) {
@@ -88,8 +89,8 @@ function Replicas({ replicas }: { replicas: readonly Replica[] }) {
           <tr>
             <th>Replica</th>
             <th>State</th>
-            <th class="number">Behind</th>
-            <th class="number">Heard from</th>
+            <th class="number">Lag</th>
+            <th class="number">Last acknowledgment</th>
           </tr>
         </thead>
         <tbody>

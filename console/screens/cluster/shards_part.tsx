@@ -22,7 +22,7 @@ export function Shards(
     <section class="wide">
       <h2>Cluster</h2>
       {troubles.length === 0 && (
-        <p class="good">All keys are served, and every shard has a replica.</p>
+        <p class="good">All slots are served, and every shard has a replica.</p>
       )}
       {troubles.map((trouble) => <p key={trouble} class="warn">{trouble}</p>)}
       <table class="shards">
@@ -81,8 +81,8 @@ function SlotBar({ ranges }: { ranges: readonly SlotRange[] }) {
 /** States of a node, and how bad each is. */
 const HEALTH: Readonly<Record<ClusterNode["health"], [string, string]>> = {
   online: ["good", "online"],
-  loading: ["soft", "has no data yet"],
-  silent: ["bad", "does not answer"],
+  loading: ["soft", "syncing"],
+  silent: ["bad", "not responding"],
   fail: ["bad", "down"],
 };
 
@@ -93,19 +93,19 @@ function Node({ node, isMe }: { node: ClusterNode; isMe: boolean }) {
       <span class="mono">{node.address}</span>{" "}
       {node.isMaster ? "master" : "replica"}, <span class={kind}>{health}</span>
       {" "}
-      {isMe && <b>(this one)</b>}
+      {isMe && <b>(this node)</b>}
     </div>
   );
 }
 
 /** States of CLUSTER GETSLOTMIGRATIONS in words. */
 const MOVE_STATES: Readonly<Record<string, string>> = {
-  "connecting": "begins",
-  "snapshotting": "keys are being copied",
-  "receiving-snapshot": "keys are coming",
-  "replicating": "changes follow",
-  "failover-paused": "about to change hands",
-  "failover-granted": "about to change hands",
+  "connecting": "connecting",
+  "snapshotting": "sending keys",
+  "receiving-snapshot": "receiving keys",
+  "replicating": "replicating changes",
+  "failover-paused": "cutover",
+  "failover-granted": "cutover",
   "success": "done",
 };
 
@@ -119,11 +119,12 @@ export function Moves({ cluster }: { cluster: Cluster }) {
   const nameOf = (id: string) => addresses.get(id) ?? id.slice(0, 8);
   return (
     <section class="wide">
-      <h2>Slots that move</h2>
+      <h2>Slot migrations</h2>
       {moves.length === 0
         ? (
           <p class="soft">
-            None to this node's shard or from it. Each shard tells of its own.
+            No migrations to or from this shard. Each shard reports only its
+            own.
           </p>
         )
         : (

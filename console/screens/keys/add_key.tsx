@@ -100,7 +100,7 @@ export function AddKey({ session, onClose, onAdded }: {
             Add
           </button>
           <button type="button" onClick={onClose}>Cancel</button>
-          {session.isReadOnly && <span>The page is read-only.</span>}
+          {session.isReadOnly && <span>The console is in read-only mode.</span>}
         </div>
       </form>
     </Dialog>

@@ -82,7 +82,7 @@ function Entries({ session, name, type, collection, onChange }:
       )}
       <Problem text={action.problem} />
       <div class="scroll">
-        <table class="entries">
+        <table class={collection.inputs ? "entries locations" : "entries"}>
           <thead>
             <tr>
               {type === "list" && <th class="number">Index</th>}

@@ -45,11 +45,11 @@ export function DatabaseBar({ session, database, onSelect, onFlush }: {
         {!session.isReadOnly && (
           <button
             type="button"
-            class="plain danger keys-flush"
+            class="plain danger"
             disabled={action.isRunning}
             onClick={() => setIsAsking(true)}
           >
-            Flush…
+            Flush database…
           </button>
         )}
       </header>

@@ -54,14 +54,14 @@ export function DeleteKeys({ session, doomed, onClose }: {
       <p role="status">
         {step === "counting" && `Counting: ${keys} so far…`}
         {step === "asking" && (deletion.isComplete
-          ? `${keys} would be deleted, with their values. There is no way back.`
-          : `${keys} would be deleted, and more match: delete again for those.`)}
+          ? `${keys} will be deleted. This cannot be undone.`
+          : `${keys} will be deleted. More keys match; repeat the deletion to remove them.`)}
         {step === "deleting" &&
           `Deleted ${formatCount(deletion.deleted)} of ${keys}…`}
         {step === "done" && `Deleted ${formatCount(deletion.deleted)} keys.`}
       </p>
       {step === "asking" && (
-        <ul class="mono preview" aria-label="The first of them" tabIndex={0}>
+        <ul class="mono preview" aria-label="First keys to delete" tabIndex={0}>
           {deletion.preview().map((name) => (
             <li key={String(name)}>{showInLine(name)}</li>
           ))}

@@ -24,6 +24,11 @@ export function FolderPage({ browser, session, prefix, onDelete, onOpen }: {
   const isAll = prefix.length === 0;
   const showLargest = () =>
     browser.show("keys", { by: "size", isDescending: true });
+  if (isAll && browser.table.count === 0) {
+    return browser.end === "complete"
+      ? <p class="soft">No keys found.</p>
+      : null;
+  }
   return (
     <>
       <h2 class={isAll ? "" : "mono"}>
@@ -43,7 +48,7 @@ export function FolderPage({ browser, session, prefix, onDelete, onOpen }: {
               disabled={session.isReadOnly}
               onClick={() => onDelete({ pattern: prefixPattern(prefix) })}
             >
-              Delete all with this prefix…
+              Delete keys with this prefix…
             </button>
           )}
       </div>
@@ -68,7 +73,7 @@ export function FolderPage({ browser, session, prefix, onDelete, onOpen }: {
         </tbody>
         <tfoot>
           <tr>
-            <th>All</th>
+            <th>Total</th>
             <td class="number">{formatCount(keys)}</td>
             <td class="number">{formatBytes(bytes)}</td>
             <td></td>
@@ -77,8 +82,8 @@ export function FolderPage({ browser, session, prefix, onDelete, onOpen }: {
       </table>
       {isAll && <Folders browser={browser} total={bytes} onOpen={onOpen} />}
       <p class="soft">
-        Reckoned from the keys that have been measured (MEMORY USAGE): a sample,
-        or all once they are sorted by memory.
+        Estimated from a sample of keys (MEMORY USAGE). Sort by memory to
+        measure every key.
       </p>
     </>
   );

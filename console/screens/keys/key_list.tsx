@@ -24,7 +24,7 @@ const HEADERS: readonly (readonly [SortBy, string, isDescending: boolean])[] = [
   ["type", "Type", false],
   ["size", "Memory", true],
   ["expires", "Expires in", false],
-  ["idle", "Idle for", true],
+  ["idle", "Idle time", true],
 ];
 
 export function KeyList({ browser, selection, isReadOnly, onOpen }: {

@@ -59,7 +59,7 @@ export function KeyPage({ session, name, onChange, onOpen }: KeyProps & {
       <h2 class="mono key-title">
         <ShownName name={name} lengthMax={1000} />
       </h2>
-      {isMissing && <p>There is no such key, or it has expired.</p>}
+      {isMissing && <p>The key does not exist or has expired.</p>}
       {action.problem !== undefined && (
         <p role="alert" class="bad">{action.problem}</p>
       )}
@@ -278,7 +278,7 @@ export function ExpiryForm({ expiresIn, action, onSet }: {
           disabled={action.isRunning}
           onClick={() => action.run(() => onSet(undefined))}
         >
-          Never expires
+          Remove expiry
         </button>
       )}
     </form>

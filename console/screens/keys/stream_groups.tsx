@@ -3,7 +3,11 @@
 import { useEffect, useState } from "preact/hooks";
 import { ConfirmButton } from "../../confirm_button.tsx";
 import { readShown, showInLine } from "../../keys/bytes.ts";
-import { formatCount, formatDuration } from "../../keys/format.ts";
+import {
+  formatCount,
+  formatCounted,
+  formatDuration,
+} from "../../keys/format.ts";
 import {
   type Consumer,
   createGroup,
@@ -28,7 +32,7 @@ export function Groups({ session, name }: Omit<ValueProps, "onChange">) {
   const open = groups.find(isOpen);
   return (
     <>
-      {(groups.length > 0 || !session.isReadOnly) && <h3>Groups</h3>}
+      {(groups.length > 0 || !session.isReadOnly) && <h3>Consumer groups</h3>}
       <Problem text={action.problem} />
       {groups.length > 0 && (
         <div class="scroll">
@@ -38,8 +42,8 @@ export function Groups({ session, name }: Omit<ValueProps, "onChange">) {
                 <th>Group</th>
                 <th class="number">Consumers</th>
                 <th class="number">Pending</th>
-                <th class="number">Not delivered</th>
-                <th>Last ID</th>
+                <th class="number">Lag</th>
+                <th>Last delivered ID</th>
               </tr>
             </thead>
             <tbody>
@@ -124,12 +128,12 @@ function AddGroup({ action, onAdd }: {
         onInput={(event) => setText(event.currentTarget.value)}
       />
       <select
-        aria-label="Entries that it gets"
+        aria-label="Start position"
         value={getsAll ? "all" : "new"}
         onChange={(event) => setGetsAll(event.currentTarget.value === "all")}
       >
-        <option value="new">gets new entries</option>
-        <option value="all">gets all entries</option>
+        <option value="new">new entries only</option>
+        <option value="all">from the beginning</option>
       </select>
       <button type="submit" disabled={action.isRunning}>Add group</button>
     </form>
@@ -179,13 +183,13 @@ function OpenGroup({ session, name, group, onChange }: GroupProps) {
           />
           <ConfirmButton
             label={`Remove group ${title}`}
-            question={`Remove it${pendingText(group.pending)}?`}
+            question={`Remove the group${pendingText(group.pending)}?`}
             onConfirm={() => change(["XGROUP", "DESTROY"])}
           />
         </div>
       )}
-      <h3>Pending in {title}</h3>
-      {entries?.length === 0 && <p class="soft">Nothing is pending.</p>}
+      <h3>Pending entries of {title}</h3>
+      {entries?.length === 0 && <p class="soft">No pending entries.</p>}
       {entries !== undefined && entries.length > 0 && (
         <Pending
           entries={entries}
@@ -199,7 +203,9 @@ function OpenGroup({ session, name, group, onChange }: GroupProps) {
 
 /** Of what is lost with a group or consumer. */
 function pendingText(count: number): string {
-  return count === 0 ? "" : ` and what is pending (${formatCount(count)})`;
+  return count === 0
+    ? ""
+    : ` and ${formatCounted(count, "pending entry", "pending entries")}`;
 }
 
 function Consumers({ consumers, isReadOnly, onRemove }: {
@@ -208,7 +214,11 @@ function Consumers({ consumers, isReadOnly, onRemove }: {
   onRemove: (name: Uint8Array) => void;
 }) {
   if (consumers.length === 0) {
-    return <p class="soft">None yet. One is made when it first reads.</p>;
+    return (
+      <p class="soft">
+        No consumers. A consumer is created when it first reads.
+      </p>
+    );
   }
   return (
     <table class="entries">
@@ -216,7 +226,7 @@ function Consumers({ consumers, isReadOnly, onRemove }: {
         <tr>
           <th>Consumer</th>
           <th class="number">Pending</th>
-          <th class="number">Idle for</th>
+          <th class="number">Idle time</th>
           <th></th>
         </tr>
       </thead>
@@ -279,7 +289,7 @@ function Pending({ entries, isReadOnly, onConfirm }: {
         <tr>
           <th>ID</th>
           <th>Consumer</th>
-          <th class="number">For</th>
+          <th class="number">Idle time</th>
           <th class="number">Deliveries</th>
           <th></th>
         </tr>
@@ -298,10 +308,10 @@ function Pending({ entries, isReadOnly, onConfirm }: {
                 <button
                   type="button"
                   class="plain"
-                  title="XACK: the group is done with it"
+                  title="Remove it from the pending entries (XACK)"
                   onClick={() => onConfirm(id)}
                 >
-                  Confirm
+                  Acknowledge
                 </button>
               )}
             </td>

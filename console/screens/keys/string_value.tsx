@@ -25,6 +25,7 @@ export function StringText({ session, name, onChange }: ValueProps) {
   const [value, setValue] = useState<StringValue>();
   const [shown, setShown] = useState<Shown>({ text: "", isEscaped: false });
   const [sketch, setSketch] = useState<HyperLogLog>();
+  const [isEdited, setIsEdited] = useState(false);
   const action = useAction();
   const load = async (bytesMax = STRING_PREVIEW_BYTES): Promise<void> => {
     const found = await readString(session, name, bytesMax);
@@ -42,6 +43,7 @@ export function StringText({ session, name, onChange }: ValueProps) {
     const bytes = readShown(shown);
     await writeString(session, name, bytes, known);
     setValue({ bytes, length: bytes.length });
+    setIsEdited(false);
     onChange();
     setSketch(await readHyperLogLog(session, name, bytes));
   };
@@ -60,7 +62,10 @@ export function StringText({ session, name, onChange }: ValueProps) {
         shown={shown}
         view={sketch && hyperLogLogView(sketch)}
         isReadOnly={!isWhole || session.isReadOnly}
-        onInput={setShown}
+        onInput={(edited) => {
+          setShown(edited);
+          setIsEdited(true);
+        }}
       />
       <div class="toolbar">
         {isWhole
@@ -68,7 +73,7 @@ export function StringText({ session, name, onChange }: ValueProps) {
             <button
               type="submit"
               class="primary"
-              disabled={action.isRunning || session.isReadOnly}
+              disabled={!isEdited || action.isRunning || session.isReadOnly}
             >
               Save
             </button>

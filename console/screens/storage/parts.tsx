@@ -22,8 +22,9 @@ export interface PartProps {
 const FSYNC_GUARANTEES: Readonly<Record<string, string>> = {
   always: "Each write is synced to disk before it is acknowledged.",
   everysec:
-    "It is synced once per second, so a power failure can lose about a second of writes.",
-  no: "The operating system decides when it is synced, typically within 30 s.",
+    "Writes are synced to disk once per second, so a power failure can lose about a second of writes.",
+  no:
+    "The operating system decides when writes reach the disk, typically within 30 s.",
 };
 
 /** A sentence about the append-only file or write-ahead log; empty if the option is unknown. */

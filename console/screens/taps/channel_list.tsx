@@ -32,12 +32,12 @@ export function ChannelList({ session, isSubscribed, onSubscribe }: {
   return (
     <section aria-label="Channels">
       <div class="toolbar">
-        <h2>Who listens</h2>
+        <h2>Active channels</h2>
         {(value?.channels.length ?? 0) > 10 && (
           <input
             type="search"
-            aria-label="Find channels"
-            placeholder="Find channels"
+            aria-label="Search channels"
+            placeholder="Search channels"
             value={part}
             onInput={(event) => setPart(event.currentTarget.value)}
           />
@@ -46,11 +46,13 @@ export function ChannelList({ session, isSubscribed, onSubscribe }: {
       <Refusal
         problem={problem}
         user={session.user}
-        what="see who listens to which channel"
+        what="list channels"
       />
       {value !== undefined && found.length === 0 && (
         <p class="soft">
-          {part === "" ? "Nobody listens to a channel." : "No such channel."}
+          {part === ""
+            ? "No channel has subscribers."
+            : "No matching channels."}
         </p>
       )}
       {found.length > 0 && (
@@ -74,7 +76,7 @@ export function ChannelList({ session, isSubscribed, onSubscribe }: {
                 <td class="number">{formatCount(channel.subscribers)}</td>
                 <td>
                   {isSubscribed(channel)
-                    ? <span class="soft">also you</span>
+                    ? <span class="soft">subscribed</span>
                     : (
                       <button
                         type="button"
@@ -94,9 +96,9 @@ export function ChannelList({ session, isSubscribed, onSubscribe }: {
       {others > 0 && <p class="soft">And {formatCount(others)} more.</p>}
       {value !== undefined && value.patterns > 0 && (
         <p class="soft">
-          Clients listen to {formatCount(value.patterns)}{" "}
-          {value.patterns === 1 ? "pattern" : "patterns"}{" "}
-          as well; the server does not tell which.
+          Clients also subscribe to {formatCount(value.patterns)}{" "}
+          {value.patterns === 1 ? "pattern" : "patterns"}, which the server does
+          not list.
         </p>
       )}
     </section>

@@ -19,7 +19,7 @@ export function Publish({ session }: { session: Session }) {
       const count = Number(await session.call(command, channel, text));
       setOutcome(
         count === 0
-          ? "Nobody listened."
+          ? "No subscribers received it."
           : `Sent to ${count} ${count === 1 ? "subscriber" : "subscribers"}.`,
       );
     } catch (error) {
@@ -30,7 +30,7 @@ export function Publish({ session }: { session: Session }) {
     return (
       <section aria-label="Publish">
         <h2>Publish</h2>
-        <p class="soft">Not while the page is read-only.</p>
+        <p class="soft">Publishing is disabled in read-only mode.</p>
       </section>
     );
   }

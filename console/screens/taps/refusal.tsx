@@ -4,7 +4,7 @@ export function Refusal({ problem, user, what }: {
   /** The error's text; empty if there is none. */
   problem: string;
   user: string;
-  /** Behind "may not": `see the users of this server`. */
+  /** Follows "permission to": `list users`. */
   what: string;
 }) {
   if (problem === "") return null;
@@ -13,7 +13,7 @@ export function Refusal({ problem, user, what }: {
   }
   return (
     <p role="alert">
-      You are logged in as <b>{user}</b>, who may not {what}.{" "}
+      The user <b>{user}</b> does not have permission to {what}.{" "}
       <span class="soft">{problem}</span>
     </p>
   );

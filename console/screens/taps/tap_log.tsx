@@ -48,7 +48,7 @@ export function TapLog<T>({ tap, noun, columns, isShown = () => true, empty }: {
           aria-pressed={paused !== undefined}
           onClick={pause}
         >
-          {paused ? "Go on" : "Pause"}
+          {paused ? "Resume" : "Pause"}
         </button>
         <button type="button" onClick={clear} disabled={tap.count === 0}>
           Clear
@@ -57,9 +57,8 @@ export function TapLog<T>({ tap, noun, columns, isShown = () => true, empty }: {
           {formatCount(tap.count)} {noun}
           {tap.leftOut > 0 && (
             <>
-              , {formatCount(tap.leftOut)} of them left out: at most {RATE_MAX}
-              {" "}
-              a second are shown
+              , {formatCount(tap.leftOut)} skipped: at most {RATE_MAX}{" "}
+              per second are shown
             </>
           )}
           {shown.length < kept.length &&
@@ -74,7 +73,7 @@ export function TapLog<T>({ tap, noun, columns, isShown = () => true, empty }: {
         {shown.length === 0
           ? (
             <div class="tap-empty">
-              {tap.count === 0 ? empty : <p>None.</p>}
+              {tap.count === 0 ? empty : <p>No matches.</p>}
             </div>
           )
           : (

@@ -3,8 +3,8 @@
 import type { AclUser } from "../../users/acl_user.ts";
 
 export function Passwords({ user }: { user: AclUser }) {
-  if (user.isPasswordFree) return <span class="warn">none needed</span>;
+  if (user.isPasswordFree) return <span class="warn">not required</span>;
   return user.passwordCount === 0
-    ? <span class="soft">none: cannot log in</span>
+    ? <span class="soft">none: cannot authenticate</span>
     : <>{user.passwordCount}</>;
 }

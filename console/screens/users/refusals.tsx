@@ -18,13 +18,13 @@ export function Refusals({ session }: { session: Session }) {
   );
   const isEmpty = value === undefined || value.length === 0;
   return (
-    <section class="refusals" aria-label="Refused lately">
+    <section class="refusals" aria-label="ACL log">
       <div class="toolbar">
-        <h2>Refused lately</h2>
+        <h2>ACL log</h2>
         {!isEmpty && !session.isReadOnly && (
           <ConfirmButton
             label="Clear"
-            question="Forget all of them?"
+            question="Clear the ACL log?"
             onConfirm={() =>
               session.call("ACL", "LOG", "RESET").then(refresh, refresh)}
           />
@@ -33,22 +33,22 @@ export function Refusals({ session }: { session: Session }) {
       <Refusal
         problem={problem}
         user={session.user}
-        what="see what has been refused"
+        what="read the ACL log"
       />
       {value?.length === 0 && (
         <p class="soft">
-          Nothing. Wrong passwords and missing rights are listed here.
+          No entries. Failed authentications and denied commands appear here.
         </p>
       )}
       {!isEmpty && (
         <table>
           <thead>
             <tr>
-              <th>Last</th>
+              <th>Last seen</th>
               <th>User</th>
-              <th>Why</th>
+              <th>Reason</th>
               <th>Client</th>
-              <th class="number">Times</th>
+              <th class="number">Count</th>
             </tr>
           </thead>
           <tbody>

@@ -36,8 +36,8 @@ export function SaveUsers({ session }: { session: Session }) {
       {unsaved.has(session) && (
         <span class="warn">
           {value !== undefined && command === undefined
-            ? "The server has no file for users: changes are gone when it ends, unless it is started with --aclfile or a configuration file."
-            : "Changes are gone when the server ends, unless they are saved."}
+            ? "The server has no ACL file or configuration file, so these changes will be lost when it restarts."
+            : "Unsaved changes will be lost when the server restarts."}
         </span>
       )}
       <span role="status">{outcome}</span>

@@ -19,19 +19,19 @@ async function ask(
 ): Promise<Answer> {
   const args = readLine(line);
   if (args === undefined) {
-    return { kind: "warn", text: "A quote is not closed." };
+    return { kind: "warn", text: "Unbalanced quotes." };
   }
   try {
     const reply = toText(await session.call("ACL", "DRYRUN", name, ...args));
     return reply === "OK"
-      ? { kind: "good", text: `Yes: ${line}` }
-      : { kind: "bad", text: `No. ${reply}.` };
+      ? { kind: "good", text: `Allowed: ${line}` }
+      : { kind: "bad", text: `Denied: ${reply}.` };
   } catch (error) {
     const { message } = error as Error;
     return {
       kind: "warn",
       text: /wrong number of arguments/.test(message)
-        ? "Type the whole command, with its keys and values: rights may depend on them."
+        ? "Type the whole command, with its keys and values: permissions may depend on them."
         : message,
     };
   }
@@ -49,11 +49,11 @@ export function TryCommand({ session, name }: {
   };
   return (
     <form onSubmit={submit}>
-      <h2>May this user run a command?</h2>
+      <h2>Test permissions</h2>
       <div class="toolbar">
         <input
           class="mono taps-name"
-          aria-label="Command to try"
+          aria-label="Command to test"
           placeholder="set user:1 value"
           value={line}
           onInput={(event) => {
@@ -65,7 +65,7 @@ export function TryCommand({ session, name }: {
           spellcheck={false}
           required
         />
-        <button type="submit">Ask</button>
+        <button type="submit">Test</button>
       </div>
       <p role="status" class={answer?.kind}>
         {answer?.text ?? (

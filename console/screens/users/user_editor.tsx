@@ -41,11 +41,11 @@ export function UserEditor(
   const save = async (event: Event) => {
     event.preventDefault();
     if (taken.some((user) => String(user.name) === String(target))) {
-      return setProblem("There is a user of that name.");
+      return setProblem("A user with that name already exists.");
     }
     if (rules.some((rule) => rule.includes(UNREADABLE))) {
       return setProblem(
-        "These rules have bytes that are no text. Change them on the command line.",
+        "These rules contain binary data. Edit them on the command line.",
       );
     }
     try {
@@ -76,7 +76,7 @@ export function UserEditor(
           checked={form.isOn}
           onChange={() => set({ isOn: !form.isOn })}
         />{" "}
-        May log in
+        Enabled
       </label>
       <PasswordFields
         session={session}
@@ -87,9 +87,7 @@ export function UserEditor(
       <RightsFields form={form} onChange={set} />
       <div class="user-preview">
         <span class="soft">
-          {rules.length === 0
-            ? "Nothing has changed yet."
-            : "This will be sent:"}
+          {rules.length === 0 ? "No changes." : "Command to be sent:"}
         </span>
         {rules.length > 0 && (
           <pre>ACL SETUSER {showInLine(target) || "…"} {withoutSecrets(rules)}</pre>
@@ -97,13 +95,14 @@ export function UserEditor(
       </div>
       {name !== undefined && session.user === showInLine(name) && (
         <p class="warn">
-          You are logged in as this user: do not take away your own rights.
+          You are logged in as this user: be careful not to remove your own
+          permissions.
         </p>
       )}
       {problem && <p class="bad" role="alert">{problem}</p>}
       <div class="toolbar">
         <button type="submit" class="primary" disabled={rules.length === 0}>
-          {name === undefined ? "Add user" : "Change user"}
+          {name === undefined ? "Add user" : "Save user"}
         </button>
         <button type="button" onClick={onCancel}>Cancel</button>
       </div>
@@ -164,7 +163,7 @@ function PasswordFields({ session, form, isNew, onChange }: {
             .map((each) => (
               <option key={each} value={each}>
                 {isNew && each === "replace"
-                  ? "Needed to log in"
+                  ? "Require a password"
                   : PASSWORD_CHOICES[each]}
               </option>
             ))}
@@ -175,7 +174,7 @@ function PasswordFields({ session, form, isNew, onChange }: {
           {isShown
             ? <input {...field} type="text" />
             : <input {...field} type="password" />}
-          <button type="button" onClick={generate}>Make one up</button>
+          <button type="button" onClick={generate}>Generate</button>
         </div>
       )}
     </>
@@ -209,19 +208,22 @@ function RightsFields({ form, onChange }: {
           {Object.keys(COMMAND_PRESETS).map((each) => (
             <option key={each} value={each}>{each}</option>
           ))}
-          <option value="">By rules</option>
+          <option value="">Custom rules</option>
         </select>
       </Field>
-      <input {...text("commands")} aria-label="Rules for commands" />
-      <Field title="Keys" hint="patterns; %R~ before one: only to read">
+      <input {...text("commands")} aria-label="Command rules" />
+      <Field
+        title="Keys"
+        hint="patterns; prefix one with %R~ for read-only access"
+      >
         <input {...text("keys")} placeholder="none" />
       </Field>
       <Field title="Channels" hint="patterns">
         <input {...text("channels")} placeholder="none" />
       </Field>
       <Field
-        title="More rights"
-        hint="a line each, with its own commands and keys"
+        title="Selectors"
+        hint="one per line, each with its own commands and keys"
       >
         <textarea
           rows={2}

@@ -54,14 +54,14 @@ export function UserPage({ session, name }: {
         {user !== undefined && !session.isReadOnly && !isEdited && (
           <>
             <button type="button" onClick={() => setIsEdited(true)}>
-              Change…
+              Edit…
             </button>
             {shown !== "default" && (
               <ConfirmButton
-                label="Remove"
+                label="Delete"
                 question={isOwn
-                  ? "Remove yourself, and log out?"
-                  : `Remove ${shown}, and end its connections?`}
+                  ? "Delete your own user and log out?"
+                  : `Delete ${shown} and disconnect its clients?`}
                 onConfirm={remove}
               />
             )}
@@ -73,7 +73,7 @@ export function UserPage({ session, name }: {
       <Refusal
         problem={problem}
         user={session.user}
-        what="see the users of this server"
+        what="list users"
       />
       {value !== undefined && user === undefined && <p>No such user.</p>}
       {user !== undefined && isEdited && (
@@ -100,14 +100,14 @@ function Facts({ user }: { user: AclUser }) {
     <>
       {showInLine(user.name) === "default" && (
         <p class="soft">
-          Connections that do not log in are this user's, if it needs no
+          New connections are authenticated as this user if it requires no
           password.
         </p>
       )}
       <table class="user-facts">
         <tbody>
           <tr>
-            <th scope="row">May log in</th>
+            <th scope="row">Enabled</th>
             <td>{user.isOn ? "yes" : "no"}</td>
           </tr>
           <tr>
@@ -121,7 +121,7 @@ function Facts({ user }: { user: AclUser }) {
       </table>
       {user.selectors.map((rights, index) => (
         <section key={index}>
-          <h2>Or, with other keys</h2>
+          <h2>Selector {index + 1}</h2>
           <table class="user-facts">
             <tbody>
               <RightsRows rights={rights} />

@@ -77,7 +77,7 @@ Deno.test("the troubles of a cluster are told: nodes that are down, shards witho
   assert.deepEqual(clusterTroubles(healthy), []);
   assert.match(
     clusterTroubles(healthy, "unwritable").join(),
-    /^The cluster's store is unwritable: /,
+    /^The cluster store is unwritable: /,
   );
   assert.equal(healthy.me, "online-1");
   const cluster = await readCluster(clusterSession([
@@ -86,10 +86,10 @@ Deno.test("the troubles of a cluster are told: nodes that are down, shards witho
   ], 16000));
   assert.deepEqual(cluster.shards.map(({ slotCount }) => slotCount), [6, 8184]);
   assert.deepEqual(clusterTroubles(cluster), [
-    "384 of 16384 slots have no node that serves them: their keys cannot be reached.",
+    "384 of 16384 slots are not served by any node, so their keys are unavailable.",
     "10.0.0.1:7000 is down.",
-    "10.0.0.8:7001 does not answer.",
-    "10.0.0.8:7000 has no replica: if it fails, its keys cannot be reached.",
+    "10.0.0.8:7001 is not responding.",
+    "10.0.0.8:7000 has no replica: if it fails, its slots become unavailable.",
   ]);
   assert.deepEqual(cluster.moves, [], "who may not ask sees the rest");
 });

@@ -72,7 +72,7 @@ Deno.test("troubles are told in words, and only troubles", () => {
       "master_link_status:down\r\nmaster_link_down_since_seconds:90\r\n",
   ));
   assert.deepEqual(warnings, [
-    "Memory is at 95 % of maxmemory; then writes are refused.",
+    "Memory is at 95 % of maxmemory. At the limit, writes are refused.",
     "The link to the master has been down for 1 min 30 s.",
   ]);
 });

@@ -21,7 +21,7 @@ Deno.test("it ends after so many commands, without those of the page itself", as
   give(line("get"));
   assert(!tap.isRunning);
   assert(!session.asked[0].isOpen);
-  assert.equal(tap.outcome, "Ended after 3 commands.");
+  assert.equal(tap.outcome, "Stopped after 3 commands.");
   assert.deepEqual(tap.tap.kept.map(({ item }) => item.text), ["get", "get"]);
   // The choices are there, whatever the filter.
   assert.deepEqual([...tap.clients], ["10.0.0.2:1", "10.0.0.3:1"]);
@@ -33,7 +33,7 @@ Deno.test("it ends after its time, and says why else it has ended", async () => 
   const tap = new CommandTap(session);
   tap.start({ ...LIMITS, seconds: 0.01 });
   await new Promise((resolve) => tap.onChange = () => resolve(undefined));
-  assert.equal(tap.outcome, "Ended after 0.01 s.");
+  assert.equal(tap.outcome, "Stopped after 0.01 s.");
   tap.start(LIMITS);
   session.asked[1].give(new ReplyError("NOPERM no"));
   assert.deepEqual([tap.isRefused, tap.outcome], [true, "NOPERM no"]);

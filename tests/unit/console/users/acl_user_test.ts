@@ -39,9 +39,9 @@ Deno.test("rules are told in words where words can tell them", () => {
   const commands = {
     "+@all": "all",
     "-@all": "none",
-    "+@all -@admin -keys": "all but @admin, keys",
+    "+@all -@admin -keys": "all except @admin, keys",
     "-@all +@read +ping": "@read, ping",
-    "-@all +@read -get": "@read but not get",
+    "-@all +@read -get": "@read except get",
     "-@all +@read -get +set": "+@read -get +set",
     "+@all -@admin +info": "+@all -@admin +info",
   };
@@ -152,8 +152,8 @@ Deno.test("refusals are told in words, and where users are saved", () =>
     await assert.rejects(ada.call("CONFIG", "GET", "x"));
     const refusals = await readRefusals(session, 10);
     assert.deepEqual(refusals.map(({ user, text }) => `${user}: ${text}`), [
-      "ada: may not run config|get",
-      "ada: may not use the key b",
+      "ada: no permission to run config|get",
+      "ada: no permission to access the key b",
       "ada: wrong password or unknown user",
     ]);
     assert.equal(refusals[0].client, "app");
