@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { parseInfo } from "../../../console/overview/info.ts";
 import type { Reply, Session } from "../../../console/session.ts";
 import {
+  activeSavePoints,
   levelsOf,
   parseSavePoints,
   readStorage,
@@ -94,4 +95,11 @@ Deno.test("a command that the user may not call is refused before he tries", asy
   assert.equal(await ask("OK"), undefined);
   assert.equal(await ask(new Error("NOPERM")), undefined, "nobody knows");
   assert.match(String(await ask("OK", true)), /read-only/);
+});
+
+Deno.test("save points are in effect only without the LSM engine", () => {
+  const state = { options: new Map([["save", "300 100"]]), hasStore: false };
+  assert.deepEqual(activeSavePoints(state), [{ seconds: 300, changes: 100 }]);
+  assert.deepEqual(activeSavePoints({ ...state, hasStore: true }), []);
+  assert.equal(activeSavePoints({ ...state, options: new Map() }), undefined);
 });
