@@ -29,7 +29,10 @@ import { hostsOf } from "./server/clients/listen_targets.ts";
 import { EarlyClients } from "./server/clients/early_clients.ts";
 import { Listeners } from "./server/clients/listeners.ts";
 import { ConsoleServer } from "./server/console/console_server.ts";
-import { LsmEngine } from "./server/durability/lsm_engine.ts";
+import {
+  ensureMemoryLimit,
+  LsmEngine,
+} from "./server/durability/lsm_engine.ts";
 import { importAtStart } from "./server/durability/lsm_import.ts";
 import {
   clientSocketsMax,
@@ -153,12 +156,7 @@ function writePidFile(
 async function openStore(platform: Platform, server: Server): Promise<void> {
   const { files, clock, random } = platform;
   const { config, log } = server;
-  if (config.values.maxmemory === 0) {
-    log.notice(
-      "The LSM engine keeps up to 3 GB in memory: maxmemory is not set.",
-    );
-    config.assign("maxmemory", ["3gb"]);
-  }
+  ensureMemoryLimit(config, log);
   const wasm = platform.readProgramFile("wasm/aikv_lsm.wasm");
   const module = await WebAssembly.compile(wasm);
   const seed = new Uint8Array(8);

@@ -12,6 +12,7 @@ import type { Logs } from "../observability/log.ts";
 import type { CommandStats, ServerStats } from "../observability/stats.ts";
 import type { Notifications } from "../pubsub/mod.ts";
 import type { ClientEviction } from "./clients/client_eviction.ts";
+import { ensureMemoryLimit } from "./durability/lsm_engine.ts";
 import { followEncodings } from "./encodings.ts";
 import type { Access } from "./execution/access.ts";
 import type { CommandSizes } from "./execution/command_sizes.ts";
@@ -32,6 +33,8 @@ export interface ConfiguredParts {
   readonly hotKeys: { configure(): void };
   readonly stats: ServerStats;
   readonly commandStats: CommandStats;
+  /** The LSM engine, once it is open. */
+  readonly engine: unknown;
   isEvictionBehind: boolean;
   limitLane(bytes: number): void;
   updateLane(): void;
@@ -93,6 +96,7 @@ export function followConfiguration(parts: ConfiguredParts): void {
     parts.commandStats.isTracking = config.values.latencyTracking;
   });
   follow("maxmemory", () => {
+    if (parts.engine !== undefined) ensureMemoryLimit(config, parts.log);
     parts.limitLane(0);
     logLimit(parts);
     if (config.values.maxmemory === 0) {

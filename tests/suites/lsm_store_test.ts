@@ -344,3 +344,14 @@ Deno.test("a damaged table is found by aikv-check, by a scrub and by who reads i
   assert.deepEqual(names.sort(), before.sort());
   assert.equal(await reader.call("DBSIZE"), before.length + 1);
 });
+
+Deno.test("CONFIG SET maxmemory 0 gives the LSM engine its default limit", async () => {
+  await using server = await start(LSM);
+  using client = await server.connect({ timeoutMs: 60_000 });
+  assert.equal(await client.call("CONFIG", "SET", "maxmemory", 0), "OK");
+  assert.equal(await infoField(client, "maxmemory"), String(3 * 2 ** 30));
+  // With a limit of 0, every write would start a checkpoint.
+  await client.call("SET", "key", "value");
+  await sleep(300);
+  assert.equal(await infoField(client, "lsm_checkpoints"), "0");
+});

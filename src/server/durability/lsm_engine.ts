@@ -105,6 +105,15 @@ export interface EngineOptions {
   readonly tablesMax: number;
 }
 
+/** Replaces a `maxmemory` of 0: the engine sizes its cache and its log by that limit. */
+export function ensureMemoryLimit(config: Config, log: Logs): void {
+  if (config.values.maxmemory !== 0) return;
+  log.server.notice(
+    "The LSM engine keeps up to 3 GB in memory: maxmemory is not set.",
+  );
+  config.assign("maxmemory", ["3gb"]);
+}
+
 /** Bytes that gather in memory before they are written as a table. */
 function batchBytes(maxmemory: number): number {
   return Math.min(
