@@ -1,87 +1,87 @@
-/** The longest wait of a separate probing client while the key space grows or expires. */
+/** The latency that a separate client sees while the server is idle, grows or expires keys. */
 
 import { sleep } from "./_client.ts";
+import { alternate, type Program, type Row } from "./_comparison.ts";
 import { loadKeys } from "./_loader.ts";
 import { Observer } from "./_observer.ts";
 import type { ProbeReport } from "./_probe.ts";
 import { BenchServer } from "./_process.ts";
+import type { Figures } from "./_rounds.ts";
 
+const IDLE_MS = 1000;
 const EXPIRE_LEAD_MS = 3000;
 const PROBE_LEAD_MS = 2000;
 const EXPIRE_LIMIT_MS = 120_000;
 const EXPIRE_POLL_MS = 50;
 /** Loading with an expiry is assumed to run at least this fast. */
-const LOAD_KEYS_PER_SECOND_MIN = 100_000;
+const LOAD_KEYS_PER_SECOND_MIN = 200_000;
 
-/** One server in one scenario. */
-export interface LatencyFigures extends ProbeReport {
-  /** How long the inserting, or the disappearing of all keys, took. */
-  readonly durationMs: number;
+/** How much to measure. */
+export interface LatencyOptions {
+  readonly latencyRounds: number;
+  readonly fillKeys: number;
+  readonly expireKeys: number;
 }
 
-/** Both servers in one scenario. */
-export interface LatencyResult {
-  readonly scenario: "fill" | "expire";
-  readonly keyCount: number;
-  readonly reference: LatencyFigures;
-  readonly candidate: LatencyFigures;
-}
-
-/** Measures both scenarios on both servers, one process after the other. */
+/** A row of {@linkcode probeFigures} for each scenario. */
 export async function measureLatency(
-  binaries: { readonly reference: string; readonly candidate: string },
-  keyCounts: { readonly fill: number; readonly expire: number },
-): Promise<LatencyResult[]> {
-  const results: LatencyResult[] = [];
-  for (const scenario of ["fill", "expire"] as const) {
-    const keyCount = keyCounts[scenario];
-    const run = scenario === "fill" ? probeFilling : probeExpiring;
-    const measure = async (label: "reference" | "candidate") => {
-      await using server = await BenchServer.start(label, binaries[label]);
-      const figures = await run(server, keyCount);
-      console.log(`${scenario} ${keyCount}, ${label}: ${describe(figures)}`);
-      return figures;
-    };
-    results.push({
-      scenario,
-      keyCount,
-      reference: await measure("reference"),
-      candidate: await measure("candidate"),
-    });
+  programs: readonly Program[],
+  { latencyRounds, fillKeys, expireKeys }: LatencyOptions,
+): Promise<Row[]> {
+  const scenarios: Record<string, (server: BenchServer) => Promise<Figures>> = {
+    "no other load": probeIdle,
+    [`inserting ${fillKeys.toLocaleString("en")} keys`]: (server) =>
+      probeFilling(server, fillKeys),
+    [`${expireKeys.toLocaleString("en")} keys expire at once`]: (server) =>
+      probeExpiring(server, expireKeys),
+  };
+  const rows: Row[] = [];
+  for (const [name, run] of Object.entries(scenarios)) {
+    rows.push(await onFreshServers(name, programs, latencyRounds, run));
   }
-  return results;
+  return rows;
 }
 
-function describe(figures: LatencyFigures): string {
-  return `max ${figures.maxMs.toFixed(2)} ms at ` +
-    `${(figures.slowestAtMs / 1000).toFixed(1)} s (then waiting for a CPU: ` +
-    `probe ${formatWait(figures.slowestProbeWaitMs)}, ` +
-    `server ${formatWait(figures.slowestServerWaitMs)} ms), ` +
-    `max without such waits ${figures.maxBeyondWaitsMs?.toFixed(2) ?? "?"}, ` +
-    `p99.9 ${figures.p999Ms.toFixed(2)}, p50 ${figures.p50Ms.toFixed(3)}, ` +
-    `${figures.overLimit} over 10 ms of ${figures.samples}; ` +
-    `took ${(figures.durationMs / 1000).toFixed(1)} s`;
+/** Alternating rounds, each run on a server process of its own. */
+export function onFreshServers(
+  name: string,
+  programs: readonly Program[],
+  rounds: number,
+  run: (server: BenchServer, program: Program) => Promise<Figures>,
+): Promise<Row> {
+  return alternate(name, programs, rounds, async (program) => {
+    await using server = await BenchServer.start(program.title, program.path);
+    return await run(server, program);
+  });
 }
 
-/** A wait in milliseconds, or `?` where the kernel does not tell. */
-export function formatWait(waitMs: number | null): string {
-  return waitMs === null ? "?" : waitMs.toFixed(1);
+/** What the report shows of a probe; `durationMs` is that of the other work, if any. */
+export function probeFigures(report: ProbeReport, durationMs = NaN): Figures {
+  const { p50Ms, p99Ms, p999Ms, maxMs } = report;
+  const stallMs = report.maxBeyondWaitsMs ?? NaN;
+  return { p50Ms, p99Ms, p999Ms, maxMs, stallMs, seconds: durationMs / 1000 };
+}
+
+async function probeIdle(server: BenchServer): Promise<Figures> {
+  await using probe = await startProbe(server);
+  await sleep(IDLE_MS);
+  return probeFigures(await probe.finish());
 }
 
 async function probeFilling(
   server: BenchServer,
   keyCount: number,
-): Promise<LatencyFigures> {
+): Promise<Figures> {
   using client = await server.connect();
   await using probe = await startProbe(server);
   const durationMs = await loadKeys(client, { keyCount });
-  return { ...await probe.finish(), durationMs };
+  return probeFigures(await probe.finish(), durationMs);
 }
 
 async function probeExpiring(
   server: BenchServer,
   keyCount: number,
-): Promise<LatencyFigures> {
+): Promise<Figures> {
   using client = await server.connect();
   const loadMsMax = keyCount / LOAD_KEYS_PER_SECOND_MIN * 1000;
   const expiryMs = Date.now() + loadMsMax + EXPIRE_LEAD_MS;
@@ -100,7 +100,7 @@ async function probeExpiring(
     await sleep(EXPIRE_POLL_MS);
   }
   const durationMs = Date.now() - expiryMs;
-  return { ...await probe.finish(), durationMs };
+  return probeFigures(await probe.finish(), durationMs);
 }
 
 /** Starts the probe of a server; see `_probe.ts`. */

@@ -8,7 +8,7 @@ const OK_REPLY_BYTES = "+OK\r\n".length;
 const BATCHES_IN_FLIGHT = 4;
 
 /** Bytes of a loaded key: `key:` and 12 digits. */
-export const KEY_BYTES = 4 + KEY_DIGITS;
+const KEY_BYTES = 4 + KEY_DIGITS;
 
 /** Bytes of a loaded value unless told otherwise. */
 export const VALUE_BYTES = 32;

@@ -1,158 +1,80 @@
 /**
- * What persistence costs: SET with an append-only file beside the reference, and
- * the longest wait of a probing client, and the memory, while all data are
- * written to disk under load.
+ * What persistence costs: SET with an append-only file, and the latency of a probing
+ * client and the growth of memory while a snapshot is written under load.
  */
 
 import { infoField, type RawClient, sleep } from "./_client.ts";
-import { type LatencyFigures, startProbe } from "./_latency.ts";
+import { type Program, type Row, withServers } from "./_comparison.ts";
+import { onFreshServers, probeFigures, startProbe } from "./_latency.ts";
 import { loadKeys, VALUE_BYTES } from "./_loader.ts";
-import { BenchServer } from "./_process.ts";
-import { measureThroughput, type ThroughputResult } from "./_throughput.ts";
-
-const POLICIES = ["everysec", "always"] as const;
-
-/** SET, with a policy of `appendfsync`. */
-export interface LoggedSpeed extends ThroughputResult {
-  readonly policy: (typeof POLICIES)[number];
-  /** What stands as the reference: Redis with the same policy, or AiKv without a log. */
-  readonly beside: "redis" | "no log";
-}
-
-/** One server while it writes all data to disk. */
-export interface SavingFigures extends LatencyFigures {
-  /** Growth of resident memory at the most, with what a child copied, of what there was before. */
-  readonly memoryGrowth: number;
-  /** Commands of the load a second meanwhile, half of them writes. */
-  readonly commandsPerSecond: number;
-}
-
-/** Both servers. */
-export interface SavingResult {
-  readonly command: "BGSAVE" | "BGREWRITEAOF";
-  readonly keyCount: number;
-  readonly reference: SavingFigures;
-  readonly candidate: SavingFigures;
-}
-
-/** Everything measured. */
-export interface PersistenceResult {
-  readonly speed: readonly LoggedSpeed[];
-  readonly saving: readonly SavingResult[];
-}
+import type { BenchServer } from "./_process.ts";
+import type { Figures } from "./_rounds.ts";
+import {
+  measureThroughput,
+  STANDARD_LOAD,
+  type ThroughputOptions,
+} from "./_throughput.ts";
 
 /** How much to measure. */
-export interface PersistenceOptions {
-  readonly binaries: { readonly reference: string; readonly candidate: string };
+export interface PersistenceOptions extends ThroughputOptions {
   readonly pipelines: readonly number[];
-  readonly rounds: number;
-  readonly seconds: number;
-  /** Keys that there are while all is written. */
+  readonly latencyRounds: number;
   readonly saveKeys: number;
+}
+
+/** Rows of throughput with a log, and of latency and `growthPercent` during BGSAVE. */
+export interface PersistenceResult {
+  readonly speed: readonly Row[];
+  readonly saving: readonly Row[];
 }
 
 /** Measures throughput, then pauses. */
 export async function measurePersistence(
+  programs: readonly Program[],
   options: PersistenceOptions,
 ): Promise<PersistenceResult> {
-  const speed = await measureSpeed(options);
-  const saving: SavingResult[] = [];
-  for (const command of ["BGSAVE", "BGREWRITEAOF"] as const) {
-    saving.push(await measureSaving(command, options));
-  }
-  return { speed, saving };
-}
-
-function logOptions(policy: string): string[] {
-  return [
-    ...["--appendonly", "yes", "--appendfsync", policy],
-    ...["--auto-aof-rewrite-percentage", "0"],
+  const { latencyRounds, saveKeys } = options;
+  const speed = [
+    ...await measureSpeed(programs, "everysec", options),
+    ...await measureSpeed(programs, "always", options),
   ];
+  const saving = await onFreshServers(
+    `BGSAVE of ${saveKeys.toLocaleString("en")} keys`,
+    programs,
+    latencyRounds,
+    (server, { isAikv }) => probeSaving(server, saveKeys, !isAikv),
+  );
+  return { speed, saving: [saving] };
 }
 
 async function measureSpeed(
-  { binaries, pipelines, rounds, seconds }: PersistenceOptions,
-): Promise<LoggedSpeed[]> {
-  const options = {
-    tests: ["set"],
-    pipelines,
-    valueSizes: [3],
-    clientCounts: [50],
-    rounds,
-    seconds,
-  };
-  const results: LoggedSpeed[] = [];
-  for (const policy of POLICIES) {
-    await using candidate = await BenchServer.start(
-      "candidate",
-      binaries.candidate,
-      logOptions(policy),
-    );
-    for (const beside of ["redis", "no log"] as const) {
-      // Without waiting for the disk, the log costs little; with it, what the disk costs.
-      if (policy === "always" && beside === "no log") continue;
-      await using reference = beside === "redis"
-        ? await BenchServer.start(
-          "reference",
-          binaries.reference,
-          logOptions(policy),
-        )
-        : await BenchServer.start("without log", binaries.candidate);
-      console.log(
-        `appendfsync ${policy}, beside ${
-          beside === "redis" ? "the reference" : "itself without a log"
-        }`,
-      );
-      const measured = await measureThroughput(reference, candidate, options);
-      results.push(...measured.map((one) => ({ ...one, policy, beside })));
-    }
-  }
-  return results;
-}
-
-async function measureSaving(
-  command: SavingResult["command"],
-  { binaries, saveKeys }: PersistenceOptions,
-): Promise<SavingResult> {
-  const measure = async (label: "reference" | "candidate") => {
-    const isLog = command === "BGREWRITEAOF";
-    await using server = await BenchServer.start(
-      label,
-      binaries[label],
-      isLog ? logOptions("everysec") : [],
-    );
-    const figures = await probeSaving(server, command, saveKeys);
-    console.log(
-      `${command} of ${saveKeys} keys, ${label}: ${describe(figures)}`,
-    );
-    return figures;
-  };
-  return {
-    command,
-    keyCount: saveKeys,
-    reference: await measure("reference"),
-    candidate: await measure("candidate"),
-  };
-}
-
-function describe(figures: SavingFigures): string {
-  return `longest wait ${figures.maxMs.toFixed(2)} ms, ` +
-    `${
-      figures.maxBeyondWaitsMs?.toFixed(2) ?? "?"
-    } without waiting for a CPU, ` +
-    `p99.9 ${figures.p999Ms.toFixed(2)}, ${figures.overLimit} over 10 ms of ` +
-    `${figures.samples}; memory +${
-      (figures.memoryGrowth * 100).toFixed(1)
-    } %; ` +
-    `${Math.round(figures.commandsPerSecond)} commands/s; ` +
-    `took ${(figures.durationMs / 1000).toFixed(1)} s`;
+  programs: readonly Program[],
+  policy: string,
+  options: PersistenceOptions,
+): Promise<Row[]> {
+  const cases = options.pipelines.map((pipeline) => (
+    { test: "set", pipeline, ...STANDARD_LOAD }
+  ));
+  const serverOptions = [
+    ...["--appendonly", "yes", "--appendfsync", policy],
+    ...["--auto-aof-rewrite-percentage", "0"],
+  ];
+  console.log(`  appendfsync ${policy}`);
+  const rows = await withServers(
+    programs,
+    serverOptions,
+    (servers) => measureThroughput(servers, cases, options),
+  );
+  return rows.map(({ pipeline, figures }) => (
+    { name: `SET, appendfsync ${policy}, pipeline ${pipeline}`, figures }
+  ));
 }
 
 async function probeSaving(
   server: BenchServer,
-  command: SavingResult["command"],
   keyCount: number,
-): Promise<SavingFigures> {
+  isForking: boolean,
+): Promise<Figures> {
   using client = await server.connect();
   await loadKeys(client, { keyCount });
   using loadClient = await server.connect();
@@ -164,32 +86,21 @@ async function probeSaving(
   let most = before;
   await using probe = await startProbe(server);
   const startedMs = performance.now();
-  const commandsBefore = load.commands;
-  await client.call(command);
-  const field = command === "BGSAVE"
-    ? "rdb_bgsave_in_progress"
-    : "aof_rewrite_in_progress";
-  while (await infoField(client, "persistence", field) !== 0) {
+  await client.call("BGSAVE");
+  const field = (name: string) => infoField(client, "persistence", name);
+  while (await field("rdb_bgsave_in_progress") !== 0) {
     most = Math.max(most, server.residentBytes());
     await sleep(50);
   }
   const durationMs = performance.now() - startedMs;
-  const commands = load.commands - commandsBefore;
   const report = await probe.finish();
   load.stop();
   await loading;
-  const copied = await infoField(
-    client,
-    "persistence",
-    command === "BGSAVE" ? "rdb_last_cow_size" : "aof_last_cow_size",
-  ) ?? 0;
-  // Only a child has memory of its own.
-  const childBytes = server.label === "reference" ? copied : 0;
+  // The pages that a forked child keeps are not in its parent's resident memory.
+  const childBytes = isForking ? await field("rdb_last_cow_size") ?? 0 : 0;
   return {
-    ...report,
-    durationMs,
-    memoryGrowth: (most - before + childBytes) / before,
-    commandsPerSecond: commands / durationMs * 1000,
+    ...probeFigures(report, durationMs),
+    growthPercent: (most - before + childBytes) / before * 100,
   };
 }
 
@@ -200,7 +111,6 @@ const GET_REPLY_BYTES = `$${VALUE_BYTES}\r\n\r\n`.length + VALUE_BYTES;
 
 /** A client that sets and gets random keys by turns, one batch in flight. */
 class MixedLoad {
-  commands = 0;
   readonly #client: RawClient;
   readonly #batches: Uint8Array[] = [];
   #isStopped = false;
@@ -227,7 +137,6 @@ class MixedLoad {
       await this.#client.readReplyBytes(
         PAIRS_A_BATCH * (SET_REPLY_BYTES + GET_REPLY_BYTES),
       );
-      this.commands += 2 * PAIRS_A_BATCH;
     }
   }
 

@@ -235,7 +235,6 @@ export interface MachineFacts {
   readonly memoryGib: number;
   readonly kernel: string;
   readonly deno: string;
-  readonly redis: string;
 }
 
 /** Facts to print beside every figure. */
@@ -248,12 +247,5 @@ export function machineFacts(): MachineFacts {
     memoryGib: Math.round(Deno.systemMemoryInfo().total / 2 ** 30),
     kernel: Deno.osRelease().replace(/^(\d+\.\d+\.\d+).*/, "$1"),
     deno: Deno.version.deno,
-    redis: redisVersion(),
   };
-}
-
-function redisVersion(): string {
-  const { stdout } = new Deno.Command("redis-server", { args: ["--version"] })
-    .outputSync();
-  return /v=([0-9.]+)/.exec(new TextDecoder().decode(stdout))?.[1] ?? "unknown";
 }

@@ -1,321 +1,182 @@
-/** Keeps the figures of each part and writes the generated section of `docs/reference/performance.md`. */
+/** Renders the results of `deno task bench` as Markdown. */
 
-import { fileURLToPath } from "node:url";
-import {
-  checkAcceptance,
-  cpuRatio,
-  type Criterion,
-  type Measurements,
-} from "./_acceptance.ts";
-import { ratioChart } from "./_chart.ts";
-import { formatWait, type LatencyResult } from "./_latency.ts";
-import { KEY_BYTES, VALUE_BYTES } from "./_loader.ts";
-import type { MemberResult } from "./_members.ts";
-import type { MemoryResult } from "./_memory.ts";
-import type {
-  LoggedSpeed,
-  PersistenceResult,
-  SavingResult,
-} from "./_persistence.ts";
-import type { MachineFacts } from "./_process.ts";
+import type { Row } from "./_comparison.ts";
+import type { PersistenceResult } from "./_persistence.ts";
 import { formatRate, markdownTable } from "./_statistics.ts";
-import type { ThroughputResult } from "./_throughput.ts";
+import { caseName, STANDARD_LOAD, type ThroughputRow } from "./_throughput.ts";
 
-/** A part of the measurements that is run and kept by itself. */
-export type PartName = keyof Measurements;
-
-/** The figures of one part and the machine they come from. */
-export interface Part<Name extends PartName = PartName> {
-  readonly facts: MachineFacts;
-  readonly results: NonNullable<Measurements[Name]>;
+/** The figures of each part; a part that did not run is undefined. */
+export interface Parts {
+  readonly throughput?: readonly ThroughputRow[];
+  readonly memory?: readonly Row[];
+  readonly members?: readonly Row[];
+  readonly latency?: readonly Row[];
+  readonly persistence?: PersistenceResult;
 }
 
-type Parts = { readonly [Name in PartName]?: Part<Name> };
+/** One run, as it is saved. */
+export interface Run extends Parts {
+  readonly command: string;
+  readonly hardware: string;
+  readonly software: string;
+  /** Names and versions of the servers, in the order of a row's figures. */
+  readonly titles: readonly string[];
+  readonly rounds: number;
+  readonly latencyRounds: number;
+}
 
-const PART_NAMES = [
-  "throughput",
-  "memory",
-  "members",
-  "latency",
-  "persistence",
-  "stress",
-] as const;
-const STORE = fileURLToPath(new URL("../.work/bench/", import.meta.url));
-const DOCUMENT = fileURLToPath(
-  new URL("../docs/reference/performance.md", import.meta.url),
-);
-const CHART = fileURLToPath(
-  new URL("../docs/reference/performance.svg", import.meta.url),
-);
-const BEGIN = "<!-- bench:begin (written by deno task bench) -->";
-const END = "<!-- bench:end -->";
+/** The name of a figure, its heading, and how it is written. */
+type Column = readonly [string, string, (value: number) => string];
 
-/** Keeps a part's figures for {@linkcode writeReport}, replacing earlier ones. */
-export async function storePart<Name extends PartName>(
-  name: Name,
-  part: Part<Name>,
-): Promise<void> {
-  await Deno.mkdir(STORE, { recursive: true });
-  await Deno.writeTextFile(
-    `${STORE}${name}.json`,
-    JSON.stringify(part, null, 2) + "\n",
-  );
+const fixed = (digits: number) => (value: number) => value.toFixed(digits);
+
+const SPEED: readonly Column[] = [
+  ["perSecond", "requests/s", formatRate],
+  ["cpuUs", "CPU µs", fixed(2)],
+];
+const STRINGS: readonly Column[] = [
+  ["usedBytes", "used_memory per key", fixed(1)],
+  ["residentBytes", "RSS per key", fixed(1)],
+  ["idleMib", "RSS when empty, MiB", fixed(1)],
+];
+const COLLECTIONS: readonly Column[] = [
+  ["smallBytes", "per small key", fixed(0)],
+  ["largeBytes", "per element", fixed(1)],
+];
+const LATENCY: readonly Column[] = [
+  ["p50Ms", "p50", fixed(3)],
+  ["p99Ms", "p99", fixed(2)],
+  ["p999Ms", "p99.9", fixed(2)],
+  ["maxMs", "max", fixed(1)],
+  ["stallMs", "max without CPU waits", fixed(1)],
+  ["seconds", "duration, s", fixed(1)],
+];
+const SAVING: readonly Column[] = [
+  ...LATENCY,
+  ["growthPercent", "memory growth, %", fixed(1)],
+];
+
+/** The generated section of `docs/reference/performance.md`. */
+export function resultsSection(run: Run): string {
+  return [
+    `- Command: \`${run.command}\`\n` +
+    `- Servers: ${run.titles.join(", ")}\n` +
+    `- Hardware: ${run.hardware}\n` +
+    `- Software: ${run.software}\n` +
+    `- Rounds: ${run.rounds} for throughput, ${run.latencyRounds} for latency`,
+    ...partSections(run.titles, run),
+  ].join("\n\n");
+}
+
+/** A heading and a table for each kind of figure in these parts. */
+export function partSections(
+  titles: readonly string[],
+  { throughput = [], memory, members, latency, persistence }: Parts,
+): string[] {
+  const wide = sideBySide.bind(null, titles);
+  const long = rowPerServer.bind(null, titles);
+  const depths = new Set(throughput.map(({ pipeline }) => pipeline));
+  const sections = [
+    ...[...depths].map((depth) => [
+      depth === 1
+        ? "Throughput without pipelining"
+        : `Throughput with pipelines of ${depth}`,
+      wide(throughput.filter(({ pipeline }) => pipeline === depth), SPEED),
+    ]),
+    memory && ["Memory of strings, in bytes", long(memory, STRINGS)],
+    members && ["Memory of collections, in bytes", wide(members, COLLECTIONS)],
+    latency && ["Latency, in milliseconds", long(latency, LATENCY)],
+    persistence &&
+    ["Throughput with an append-only file", wide(persistence.speed, SPEED)],
+    persistence && [
+      "Latency during a snapshot, in milliseconds",
+      long(persistence.saving, SAVING),
+    ],
+  ];
+  return sections.filter((section) => section !== undefined)
+    .map(([heading, table]) => `### ${heading}\n\n${table}`);
+}
+
+/** The generated block of the README: AiKv's figures as multiples of its peers'. */
+export function headlineBlock(run: Run): string {
+  const speed = (test: string, pipeline: number, clients: number) =>
+    run.throughput?.find((row) =>
+      row.pipeline === pipeline &&
+      row.name === caseName({ ...STANDARD_LOAD, test, clients })
+    );
+  const lines = [
+    ["Pipelined SET, requests per second", speed("set", 16, 50), "perSecond"],
+    ["Pipelined GET, requests per second", speed("get", 16, 50), "perSecond"],
+    [
+      "GET without pipelining, 50 clients, CPU time per request",
+      speed("get", 1, 50),
+      "cpuUs",
+    ],
+    [
+      "GET without pipelining, 500 clients, CPU time per request",
+      speed("get", 1, 500),
+      "cpuUs",
+    ],
+    ["Memory per small string key (RSS)", run.memory?.[0], "residentBytes"],
+  ] as const;
+  const rows = lines.flatMap(([name, row, figure]) => {
+    if (row === undefined) return [];
+    const [aikv, ...peers] = row.figures.map((figures) => figures[figure]);
+    const better = figure === "perSecond" ? "higher" : "lower";
+    const ratios = peers.map((peer) => `${(aikv / peer).toFixed(2)}×`);
+    return [[name, ...ratios, better]];
+  });
+  const heading = ["AiKv relative to", ...run.titles.slice(1), "better is"];
+  return `${markdownTable([heading, ...rows])}\n\nMeasured on ${run.hardware}.`;
 }
 
 /**
- * Writes the generated section and the chart from the latest figures of every part.
- * @throws {Error} when the document lacks the markers of the section
+ * The document with another text between its markers.
+ * @throws {Error} when it lacks them
  */
-export async function writeReport(): Promise<void> {
-  const parts = await loadParts();
-  const document = await Deno.readTextFile(DOCUMENT);
-  const begin = document.indexOf(BEGIN);
-  const end = document.indexOf(END);
-  if (begin < 0 || end < begin) {
-    throw new Error("docs/reference/performance.md has no generated section");
-  }
-  await Deno.writeTextFile(
-    DOCUMENT,
-    document.slice(0, begin + BEGIN.length) + "\n\n" +
-      section(parts) + "\n\n" + document.slice(end),
-  );
-  if (parts.throughput !== undefined) {
-    const { facts, results } = parts.throughput;
-    const caption = `redis-server ${facts.redis}, ${facts.cores} cores, ` +
-      `${facts.date}; 50 clients, 3-byte values; median of ` +
-      `${results[0]?.rounds ?? 0} rounds; more than 1 is faster than Redis`;
-    await Deno.writeTextFile(CHART, ratioChart(results, caption));
-  }
-  const { success } = await new Deno.Command(Deno.execPath(), {
-    args: ["fmt", "--quiet", DOCUMENT],
-  }).output();
-  if (!success) {
-    throw new Error("deno fmt refused docs/reference/performance.md");
-  }
+export function withGenerated(document: string, text: string): string {
+  const beginMarker = "<!-- bench:begin (written by deno task bench) -->";
+  const begin = document.indexOf(beginMarker);
+  const end = document.indexOf("<!-- bench:end -->");
+  if (begin < 0 || end < begin) throw new Error("no generated section");
+  return `${document.slice(0, begin)}${beginMarker}\n\n${text}\n\n` +
+    document.slice(end);
 }
 
-/** The verdicts as lines for a terminal. */
-export function criterionLines(criteria: readonly Criterion[]): string {
-  return criteria.map(({ verdict, name, figure }) =>
-    `${verdict}  ${name}: ${figure}`
-  ).join("\n");
+/** A missing figure is NaN, or null once the run has been saved as JSON. */
+function cell(row: Row, server: number, [name, , format]: Column): string {
+  const value = row.figures[server][name];
+  return Number.isFinite(value) ? format(value) : "";
 }
 
-async function loadParts(): Promise<Parts> {
-  const parts: Partial<Record<PartName, unknown>> = {};
-  for (const name of PART_NAMES) {
-    try {
-      parts[name] = JSON.parse(await Deno.readTextFile(`${STORE}${name}.json`));
-    } catch (error) {
-      if (!(error instanceof Deno.errors.NotFound)) throw error;
-    }
-  }
-  return parts as Parts;
-}
-
-function section(parts: Parts): string {
-  const pieces: string[] = [];
-  const { throughput, memory, members, latency, persistence, stress } = parts;
-  if (throughput !== undefined) {
-    pieces.push("### Throughput", factsLine(throughput.facts));
-    pieces.push(throughputNote(throughput.results));
-    pieces.push("![Throughput relative to redis-server](performance.svg)");
-    pieces.push(throughputTable(throughput.results));
-  }
-  if (memory !== undefined) {
-    pieces.push("### Memory", factsLine(memory.facts));
-    pieces.push(memoryTable(memory.results));
-  }
-  if (members !== undefined) {
-    pieces.push("### Members of collections", factsLine(members.facts));
-    pieces.push(membersTable(members.results));
-  }
-  if (latency !== undefined) {
-    pieces.push("### Latency", factsLine(latency.facts));
-    pieces.push(latencyTable(latency.results));
-  }
-  if (persistence !== undefined) {
-    pieces.push("### Persistence", factsLine(persistence.facts));
-    pieces.push(...persistenceTables(persistence.results));
-  }
-  pieces.push("### Promises");
-  if (stress !== undefined) {
-    pieces.push(`Robustness was measured on: ${factsLine(stress.facts)}`);
-  }
-  const criteria = checkAcceptance({
-    throughput: throughput?.results,
-    memory: memory?.results,
-    members: members?.results,
-    latency: latency?.results,
-    persistence: persistence?.results,
-    stress: stress?.results,
-  });
-  pieces.push(markdownTable([
-    ["promise", "measured", ""],
-    ...criteria.map(({ name, figure, verdict }) => [name, figure, verdict]),
-  ]));
-  return pieces.join("\n\n");
-}
-
-function factsLine(facts: MachineFacts): string {
-  return `${facts.date}; ${facts.cores} cores of ${facts.cpu}, ` +
-    `${facts.memoryGib} GiB; Linux ${facts.kernel}; Deno ${facts.deno}; ` +
-    `redis-server ${facts.redis}.`;
-}
-
-function throughputNote(results: readonly ThroughputResult[]): string {
-  return `Median of ${results[0]?.rounds ?? 0} alternating rounds of ` +
-    "`redis-benchmark -r 100000`. The ratio is the median of the rounds' " +
-    "ratios; CPU is the server's user + system time per request.";
-}
-
-function throughputTable(results: readonly ThroughputResult[]): string {
-  const cpu = (figures: ThroughputResult["reference"]) =>
-    `${figures.userUs.toFixed(2)} + ${figures.systemUs.toFixed(2)}`;
+function sideBySide(
+  titles: readonly string[],
+  rows: readonly Row[],
+  columns: readonly Column[],
+): string {
+  const names = titles.map((title) => title.split(" ")[0]);
   return markdownTable([
-    [
-      "test",
-      "pipeline",
-      "value bytes",
-      "clients",
-      "Redis/s",
-      "AiKv/s",
-      "ratio",
-      "Redis CPU µs",
-      "AiKv CPU µs",
-      "CPU ratio",
-    ],
-    ...results.map((one) => [
-      one.test.toUpperCase(),
-      String(one.pipeline),
-      String(one.valueBytes),
-      String(one.clients),
-      formatRate(one.reference.requestsPerSecond),
-      formatRate(one.candidate.requestsPerSecond),
-      `**${one.ratio.toFixed(2)}**`,
-      cpu(one.reference),
-      cpu(one.candidate),
-      cpuRatio(one).toFixed(2),
+    ["", ...columns.flatMap(([, text]) => names.map((n) => `${n} ${text}`))],
+    ...rows.map((row) => [
+      row.name,
+      ...columns.flatMap((column) => names.map((_, i) => cell(row, i, column))),
     ]),
   ]);
 }
 
-function memoryTable(results: readonly MemoryResult[]): string {
-  return `Bytes a key of ${KEY_BYTES} bytes with a value of ${VALUE_BYTES}: ` +
-    "growth of the warm, empty process, and in parentheses of one that had " +
-    "run no command.\n\n" +
-    markdownTable([
-      ["keys", "server", "by RSS", "by used_memory", "idle RSS", "loaded in"],
-      ...results.flatMap((one) =>
-        (["reference", "candidate"] as const).map((side) => {
-          const figures = one[side];
-          return [
-            one.keyCount.toLocaleString("en"),
-            side === "reference" ? "Redis" : "AiKv",
-            `${figures.residentBytesPerKey.toFixed(1)} ` +
-            `(${figures.residentBytesPerKeyFromCold.toFixed(1)})`,
-            figures.usedBytesPerKey?.toFixed(1) ?? "not reported",
-            `${(figures.idleBytes / 2 ** 20).toFixed(1)} MiB`,
-            `${figures.loadSeconds.toFixed(1)} s`,
-          ];
-        })
-      ),
-    ]);
-}
-
-function membersTable(results: readonly MemberResult[]): string {
-  return "Growth of `used_memory` a member (a field, an entry).\n\n" +
-    markdownTable([
-      ["collection", "Redis", "AiKv"],
-      ...results.map((one) => [
-        one.what,
-        one.reference.toFixed(1),
-        one.candidate.toFixed(1),
-      ]),
-    ]);
-}
-
-function latencyTable(results: readonly LatencyResult[]): string {
-  return "What a separate client saw that sends PING and GET in turn. In " +
-    "parentheses, how long during the slowest reply the client and the " +
-    "server were ready to run while other processes had the CPU; and the " +
-    "longest wait once both are subtracted from every reply.\n\n" +
-    markdownTable([
-      [
-        "meanwhile",
-        "server",
-        "longest wait",
-        "without CPU waits",
-        "p99.9",
-        "p50",
-        "took",
-      ],
-      ...results.flatMap((one) =>
-        (["reference", "candidate"] as const).map((side) => {
-          const figures = one[side];
-          const keys = one.keyCount.toLocaleString("en");
-          return [
-            one.scenario === "fill"
-              ? `0 → ${keys} keys inserted`
-              : `${keys} keys expire at once`,
-            side === "reference" ? "Redis" : "AiKv",
-            `${figures.maxMs.toFixed(2)} ms ` +
-            `(${formatWait(figures.slowestProbeWaitMs)}, ` +
-            `${formatWait(figures.slowestServerWaitMs)})`,
-            `${figures.maxBeyondWaitsMs?.toFixed(2) ?? "?"} ms`,
-            `${figures.p999Ms.toFixed(2)} ms`,
-            `${figures.p50Ms.toFixed(3)} ms`,
-            `${(figures.durationMs / 1000).toFixed(1)} s`,
-          ];
-        })
-      ),
-    ]);
-}
-
-function persistenceTables({ speed, saving }: PersistenceResult): string[] {
-  return [
-    "SET of 3 bytes by 50 clients with an append-only file, beside Redis with " +
-    "the same `appendfsync`, and beside AiKv without a log.",
-    markdownTable([
-      ["appendfsync", "pipeline", "beside", "its SET/s", "AiKv/s", "ratio"],
-      ...speed.map(speedRow),
-    ]),
-    "What a probing client saw, as under _Latency_, while all keys were written " +
-    "to disk and another client set and got random keys by turns. Memory is the " +
-    "growth of resident memory, for Redis with what its child copied.",
-    markdownTable([
-      [
-        ...["meanwhile", "server", "longest wait", "without CPU waits"],
-        ...["p99.9", "memory", "commands/s", "took"],
-      ],
-      ...saving.flatMap(savingRows),
-    ]),
-  ];
-}
-
-function speedRow(one: LoggedSpeed): string[] {
-  return [
-    one.policy,
-    String(one.pipeline),
-    one.beside === "redis" ? "Redis" : "AiKv without a log",
-    formatRate(one.reference.requestsPerSecond),
-    formatRate(one.candidate.requestsPerSecond),
-    `**${one.ratio.toFixed(2)}**`,
-  ];
-}
-
-function savingRows(one: SavingResult): string[][] {
-  return (["reference", "candidate"] as const).map((side) => {
-    const figures = one[side];
-    return [
-      `${one.command} of ${one.keyCount.toLocaleString("en")} keys`,
-      side === "reference" ? "Redis" : "AiKv",
-      `${figures.maxMs.toFixed(2)} ms`,
-      `${figures.maxBeyondWaitsMs?.toFixed(2) ?? "?"} ms`,
-      `${figures.p999Ms.toFixed(2)} ms`,
-      `+${(figures.memoryGrowth * 100).toFixed(1)} %`,
-      formatRate(figures.commandsPerSecond),
-      `${(figures.durationMs / 1000).toFixed(1)} s`,
-    ];
-  });
+function rowPerServer(
+  titles: readonly string[],
+  rows: readonly Row[],
+  columns: readonly Column[],
+): string {
+  return markdownTable([
+    ["", "server", ...columns.map(([, heading]) => heading)],
+    ...rows.flatMap((row) =>
+      titles.map((title, server) => [
+        server === 0 ? row.name : "",
+        title.split(" ")[0],
+        ...columns.map((column) => cell(row, server, column)),
+      ])
+    ),
+  ]);
 }

@@ -1,58 +1,60 @@
-/** Alternating rounds of `redis-benchmark` against the reference and the candidate. */
+/** Requests per second and server CPU time per request, in alternating rounds. */
 
-import { RawClient } from "./_client.ts";
+import { createHash } from "node:crypto";
+import { alternate, type Row } from "./_comparison.ts";
 import { fillFor, Load } from "./_load.ts";
 import { loadKeys } from "./_loader.ts";
 import type { BenchServer } from "./_process.ts";
-import { formatRate, median } from "./_statistics.ts";
 
-/** The tests of `redis-benchmark` on strings, in the order measured. */
+/** The tests on strings, in the order measured. */
 const STRING_TESTS = [
-  "ping_inline",
-  "ping_mbulk",
-  "set",
-  "get",
-  "incr",
-  "mset",
-] as const;
+  ...["ping_inline", "ping_mbulk", "set", "get", "incr", "mset", "incrbyfloat"],
+];
 
-/**
- * Those on collections. A test that takes elements comes after the one that
- * puts them in, as in `redis-benchmark` itself.
- */
-export const COLLECTION_TESTS = [
-  "lpush",
-  "rpush",
-  "lpop",
-  "rpop",
-  "sadd",
-  "hset",
-  "spop",
-  "zadd",
-  "zpopmin",
-  "lrange_100",
-  "lrange_300",
-  "lrange_500",
-  "lrange_600",
-  "xadd",
-] as const;
-
-/** The names that `redis-benchmark -t` takes, and `xadd`, in the order measured. */
-export const TEST_NAMES = [...STRING_TESTS, ...COLLECTION_TESTS] as const;
+/** Every test, in the order measured: one that pops follows the one that pushes. */
+export const TEST_NAMES: readonly string[] = [
+  ...STRING_TESTS,
+  ...["lpush", "rpush", "lpop", "rpop", "sadd", "hset", "spop", "zadd"],
+  ...["zpopmin", "zrange", "lrange_100", "lrange_300", "lrange_500"],
+  ...["lrange_600", "xadd", "publish", "evalsha"],
+];
 
 /** Tests measured with values of more than one size. */
 const TESTS_WITH_VALUES: readonly string[] = ["set", "get", "mset"];
 
-/** What `redis-benchmark` has no test for. */
+const SCRIPT = "redis.call('INCR', KEYS[1]) " +
+  "redis.call('SET', KEYS[2], ARGV[1]) return redis.call('GET', KEYS[2])";
+const SCRIPT_SHA = createHash("sha1").update(SCRIPT).digest("hex");
+
+/**
+ * The commands that `redis-benchmark -t` does not send. It has tests of LRANGE, but
+ * they fill their list first, which would count as the server's CPU time.
+ */
 const COMMANDS: Readonly<Record<string, readonly string[]>> = {
+  incrbyfloat: ["INCRBYFLOAT", "float:__rand_int__", "1.5"],
+  zrange: ["ZRANGE", "ranking", "0", "9", "WITHSCORES"],
+  lrange_100: ["LRANGE", "mylist", "0", "99"],
+  lrange_300: ["LRANGE", "mylist", "0", "299"],
+  lrange_500: ["LRANGE", "mylist", "0", "499"],
+  lrange_600: ["LRANGE", "mylist", "0", "599"],
   xadd: ["XADD", "mystream", "*", "myfield", "__data__"],
+  publish: ["PUBLISH", "channel", "xyz"],
+  evalsha: ["EVALSHA", SCRIPT_SHA, "2", "counter", "value", "xyz"],
 };
 
-/** Different keys, unless told otherwise. */
-export const KEY_SPACE = 100_000;
+/** How the report names a test, where its name in capitals does not say enough. */
+const TITLES: Readonly<Record<string, string>> = {
+  mset: "MSET of 10 keys",
+  zrange: "ZRANGE of 10, WITHSCORES",
+  lrange_100: "LRANGE of 100",
+  publish: "PUBLISH, no subscribers",
+  evalsha: "EVALSHA of INCR, SET, GET",
+};
+
 const WARM_UP_SECONDS = 0.4;
 const WARM_UP_REQUESTS = 20_000;
-const REQUESTS_MIN = 20_000;
+/** With fewer, accepting the connections is a visible part of the CPU time. */
+const REQUESTS_PER_CLIENT_MIN = 200;
 
 /** One combination of parameters. */
 export interface ThroughputCase {
@@ -60,236 +62,183 @@ export interface ThroughputCase {
   readonly pipeline: number;
   readonly valueBytes: number;
   readonly clients: number;
-  /** Loaded with prepared requests (_load.ts) instead of `redis-benchmark`. */
-  readonly isPrepared: boolean;
-  /** Different keys that requests choose from; only for `redis-benchmark`. */
-  readonly keySpace: number;
 }
 
-/** What one server did in one case, over all rounds. */
-export interface ThroughputFigures {
-  /** Median of the rounds. */
-  readonly requestsPerSecond: number;
-  /** CPU time of the server per request, in microseconds. */
-  readonly userUs: number;
-  readonly systemUs: number;
+/** The load that a row of the report means unless it names another. */
+export const STANDARD_LOAD = { valueBytes: 3, clients: 50 } as const;
+
+function standardCases(
+  tests: readonly string[],
+  load: Partial<ThroughputCase> & { pipeline: number },
+): ThroughputCase[] {
+  return tests.map((test) => ({ test, ...STANDARD_LOAD, ...load }));
 }
 
-/** One case measured. */
-export interface ThroughputResult extends ThroughputCase {
-  readonly rounds: number;
-  readonly requests: number;
-  readonly reference: ThroughputFigures;
-  readonly candidate: ThroughputFigures;
-  /** Median over the rounds of candidate / reference of the same round. */
-  readonly ratio: number;
-}
+/** The cases of the published run. */
+export const DEFAULT_CASES: readonly ThroughputCase[] = [
+  ...standardCases(["set", "get", "hset", "zadd", "evalsha"], { pipeline: 1 }),
+  ...standardCases(["set", "get"], { pipeline: 1, clients: 500 }),
+  ...standardCases([
+    ...["set", "get", "incr", "mset", "incrbyfloat", "lpush", "lrange_100"],
+    ...["sadd", "hset", "zadd", "zrange", "xadd", "publish", "evalsha"],
+  ], { pipeline: 16 }),
+  ...standardCases(["set", "get"], { pipeline: 16, valueBytes: 512 }),
+];
 
-/** Which cases to measure, and how long. */
-export interface ThroughputOptions {
+/** Lists of parameters to combine. */
+export interface ThroughputGrid {
   readonly tests: readonly string[];
   readonly pipelines: readonly number[];
   readonly valueSizes: readonly number[];
   readonly clientCounts: readonly number[];
-  readonly rounds: number;
-  /** Requests a run; chosen to last `seconds` when not given. */
-  readonly requests?: number;
-  readonly seconds: number;
-  readonly isPrepared?: boolean;
-  readonly keySpace?: number;
-}
-
-function isStringTest(test: string): boolean {
-  return STRING_TESTS.some((name) => name === test);
 }
 
 /**
  * Every combination, without those that differ only in a value that is not
  * sent. Collections are measured with the first number of clients only.
  */
-export function throughputCases(options: ThroughputOptions): ThroughputCase[] {
-  const { isPrepared = false, keySpace = KEY_SPACE } = options;
-  return options.clientCounts.flatMap((clients, clientsIndex) =>
-    options.valueSizes.flatMap((valueBytes, sizeIndex) =>
-      options.pipelines.flatMap((pipeline) =>
-        options.tests
+export function throughputCases(grid: ThroughputGrid): ThroughputCase[] {
+  return grid.clientCounts.flatMap((clients, clientsIndex) =>
+    grid.valueSizes.flatMap((valueBytes, sizeIndex) =>
+      grid.pipelines.flatMap((pipeline) =>
+        grid.tests
           .filter((test) => sizeIndex === 0 || TESTS_WITH_VALUES.includes(test))
-          .filter((test) => clientsIndex === 0 || isStringTest(test))
-          .map((test) => (
-            { test, pipeline, valueBytes, clients, isPrepared, keySpace }
-          ))
+          .filter((test) => clientsIndex === 0 || STRING_TESTS.includes(test))
+          .map((test) => ({ test, pipeline, valueBytes, clients }))
       )
     )
   );
 }
 
-/** Measures every case on two running servers, printing a line a case. */
-export async function measureThroughput(
-  reference: BenchServer,
-  candidate: BenchServer,
-  options: ThroughputOptions,
-): Promise<ThroughputResult[]> {
-  const results: ThroughputResult[] = [];
-  let filledBytes = -1;
-  for (const one of throughputCases(options)) {
-    if (filledBytes !== one.valueBytes) {
-      // So that every GET finds a value of the size under measurement.
-      await Promise.all([
-        fillKeySpace(reference.port, one),
-        fillKeySpace(candidate.port, one),
-      ]);
-      filledBytes = one.valueBytes;
-    }
-    const result = await measureCase(reference, candidate, one, options);
-    results.push(result);
-    console.log(caseLine(result));
-  }
-  return results;
-}
-
-/** The heading of the lines that {@linkcode measureThroughput} prints. */
-export function throughputHeading(): string {
-  return "test          -P   -d   -c    reference    candidate   ratio   " +
-    "CPU µs/request (user+system)";
-}
-
-function caseLine(result: ThroughputResult): string {
-  const cpu = (figures: ThroughputFigures) =>
-    `${figures.userUs.toFixed(2)}+${figures.systemUs.toFixed(2)}`;
+/** The name of a case in the report, without its pipeline depth. */
+export function caseName(one: Omit<ThroughputCase, "pipeline">): string {
+  const { test, valueBytes, clients } = one;
   return [
-    result.test.padEnd(12),
-    String(result.pipeline).padStart(4),
-    String(result.valueBytes).padStart(4),
-    String(result.clients).padStart(4),
-    formatRate(result.reference.requestsPerSecond).padStart(12),
-    formatRate(result.candidate.requestsPerSecond).padStart(12),
-    result.ratio.toFixed(2).padStart(7),
-    `  ${cpu(result.reference)} → ${cpu(result.candidate)}`,
-  ].join(" ");
+    TITLES[test] ?? test.toUpperCase(),
+    ...valueBytes === STANDARD_LOAD.valueBytes ? [] : [`${valueBytes} bytes`],
+    ...clients === STANDARD_LOAD.clients ? [] : [`${clients} clients`],
+  ].join(", ");
 }
 
-async function fillKeySpace(
-  port: number,
-  { keySpace, valueBytes }: ThroughputCase,
-): Promise<void> {
-  using client = await RawClient.connect(port);
-  await loadKeys(client, { keyCount: keySpace, valueBytes });
+/** How to measure a case. */
+export interface ThroughputOptions {
+  readonly rounds: number;
+  /** Requests per run; chosen to last `seconds` when not given. */
+  readonly requests?: number;
+  readonly seconds: number;
+  /** Whether the load is prepared requests (_load.ts) instead of `redis-benchmark`. */
+  readonly isPrepared: boolean;
+  /** How many keys `redis-benchmark` chooses from. */
+  readonly keySpace: number;
 }
 
-async function measureCase(
-  reference: BenchServer,
-  candidate: BenchServer,
-  one: ThroughputCase,
+/** A case with the figures `perSecond` and `cpuUs`. */
+export interface ThroughputRow extends Row {
+  readonly pipeline: number;
+}
+
+/** Measures the cases on running servers, printing a line for each. */
+export async function measureThroughput(
+  servers: readonly BenchServer[],
+  cases: readonly ThroughputCase[],
   options: ThroughputOptions,
-): Promise<ThroughputResult> {
-  const requests = await warmUp([reference, candidate], one, options);
-  const samples = { reference: new Samples(), candidate: new Samples() };
-  const ratios: number[] = [];
-  for (let round = 0; round < options.rounds; round++) {
-    // Whoever goes first changes, so that a drift of the machine favours nobody.
-    const order = round % 2 === 0
-      ? (["reference", "candidate"] as const)
-      : (["candidate", "reference"] as const);
-    const servers = { reference, candidate };
-    const rates = { reference: NaN, candidate: NaN };
-    for (const side of order) {
-      rates[side] = await samples[side].measure(servers[side], one, requests);
-    }
-    ratios.push(rates.candidate / rates.reference);
+): Promise<ThroughputRow[]> {
+  const rows: ThroughputRow[] = [];
+  for (const one of cases) {
+    for (const server of servers) await prepare(server, one, options);
+    const requests = await warmUp(servers, one, options);
+    const measure = async (server: BenchServer) => {
+      const beforeNs = server.cpuNs();
+      const perSecond = await runLoad(server.port, one, requests, options);
+      const cpuUs = (server.cpuNs() - beforeNs) / 1000 / requests;
+      return { perSecond, cpuUs };
+    };
+    const name = caseName(one);
+    const row = await alternate(name, servers, options.rounds, measure);
+    rows.push({ ...row, pipeline: one.pipeline });
+    const [aikv, reference] = row.figures;
+    console.log(
+      `  ${name}, pipeline ${one.pipeline}: ` +
+        `${(aikv.perSecond / reference.perSecond).toFixed(2)} of the rate, ` +
+        `${(aikv.cpuUs / reference.cpuUs).toFixed(2)} of the CPU time ` +
+        `of ${servers[1].label}`,
+    );
   }
-  return {
-    ...one,
-    rounds: options.rounds,
-    requests,
-    reference: samples.reference.figures(),
-    candidate: samples.candidate.figures(),
-    ratio: median(ratios),
-  };
+  return rows;
 }
 
-/** Runs the case briefly on each server; returns how many requests a round is to have. */
+/** Stores what the test reads, so that it never measures a miss. */
+async function prepare(
+  server: BenchServer,
+  { test, valueBytes }: ThroughputCase,
+  { keySpace }: ThroughputOptions,
+): Promise<void> {
+  using client = await server.connect();
+  if (TESTS_WITH_VALUES.includes(test)) {
+    await loadKeys(client, { keyCount: keySpace, valueBytes });
+  } else if (test.startsWith("lrange")) {
+    await fillFor(server.port, test);
+  } else if (test === "zrange") {
+    for (let rank = 0; rank < 10; rank++) {
+      await client.call("ZADD", "ranking", rank * 10.5, `player:${rank}`);
+    }
+  } else if (test === "evalsha") {
+    await client.call("SCRIPT", "LOAD", SCRIPT);
+  }
+}
+
+/** Runs the case briefly on each server; returns the number of requests for a run. */
 async function warmUp(
   servers: readonly BenchServer[],
   one: ThroughputCase,
   options: ThroughputOptions,
 ): Promise<number> {
+  // Every connection sends whole pipelines.
+  const step = one.clients * one.pipeline;
+  const whole = (requests: number) => Math.ceil(requests / step) * step;
   let slowest = Infinity;
-  for (const server of servers) {
-    const guess = await runBenchmark(server.port, one, WARM_UP_REQUESTS);
-    const warmUpRequests = Math.round(guess * WARM_UP_SECONDS);
-    const rate = warmUpRequests > WARM_UP_REQUESTS
-      ? await runBenchmark(server.port, one, warmUpRequests)
-      : guess;
-    slowest = Math.min(slowest, rate);
+  for (const { port } of servers) {
+    const run = (requests: number) =>
+      runLoad(port, one, whole(requests), options);
+    const guess = await run(WARM_UP_REQUESTS);
+    slowest = Math.min(slowest, await run(guess * WARM_UP_SECONDS));
   }
-  return options.requests ??
-    Math.max(REQUESTS_MIN, Math.round(slowest * options.seconds));
-}
-
-class Samples {
-  readonly #rates: number[] = [];
-  #requests = 0;
-  #userUs = 0;
-  #systemUs = 0;
-
-  async measure(
-    server: BenchServer,
-    one: ThroughputCase,
-    requests: number,
-  ): Promise<number> {
-    const before = server.cpuTime();
-    const rate = await runBenchmark(server.port, one, requests);
-    const after = server.cpuTime();
-    this.#rates.push(rate);
-    this.#requests += requests;
-    this.#userUs += after.userUs - before.userUs;
-    this.#systemUs += after.systemUs - before.systemUs;
-    return rate;
-  }
-
-  figures(): ThroughputFigures {
-    return {
-      requestsPerSecond: median(this.#rates),
-      userUs: this.#userUs / this.#requests,
-      systemUs: this.#systemUs / this.#requests,
-    };
-  }
+  return whole(
+    options.requests ??
+      Math.max(
+        one.clients * REQUESTS_PER_CLIENT_MIN,
+        slowest * options.seconds,
+      ),
+  );
 }
 
 /** One run; returns requests per second. */
-async function runBenchmark(
+async function runLoad(
   port: number,
   one: ThroughputCase,
   requests: number,
+  { isPrepared, keySpace }: ThroughputOptions,
 ): Promise<number> {
-  if (!one.isPrepared) return await runRedisBenchmark(port, one, requests);
-  // `redis-benchmark` fills the list for LRANGE by itself.
-  if (one.test.startsWith("lrange")) await fillFor(port, one.test);
-  using load = await Load.connect(port, one);
-  return await load.run(Math.ceil(requests / one.clients / one.pipeline));
-}
-
-async function runRedisBenchmark(
-  port: number,
-  one: ThroughputCase,
-  requests: number,
-): Promise<number> {
+  const words = COMMANDS[one.test];
+  if (isPrepared) {
+    using load = await Load.connect(port, { ...one, words });
+    return await load.run(requests / one.clients / one.pipeline);
+  }
   const { success, stdout, stderr } = await new Deno.Command(
     "redis-benchmark",
     {
       args: [
         ...["-h", "127.0.0.1", "-p", String(port), "--csv"],
-        ...["-n", String(requests), "-r", String(one.keySpace)],
+        ...["-n", String(requests), "-r", String(keySpace)],
         ...["-P", String(one.pipeline), "-c", String(one.clients)],
         ...["-d", String(one.valueBytes)],
-        ...COMMANDS[one.test] ?? ["-t", one.test],
+        ...words ?? ["-t", one.test],
       ],
       stdin: "null",
     },
   ).output();
   const text = new TextDecoder().decode(stdout);
-  // The tests of LRANGE fill the list first: theirs is the last line.
-  const rate = [...text.matchAll(/^"[^"]*","([0-9.]+)"/gm)].at(-1)?.[1];
+  const rate = /^"[^"]*","([0-9.]+)"/m.exec(text)?.[1];
   if (!success || rate === undefined) {
     const errors = new TextDecoder().decode(stderr);
     throw new Error(`redis-benchmark failed: ${text}${errors}`);

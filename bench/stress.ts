@@ -3,15 +3,13 @@
  *
  *     deno run --allow-all bench/stress.ts [--quick] [--only=idle,value,…]
  *
- * Prints a PASS or FAIL line each with what was measured. A full run keeps the outcome for the
- * report in `docs/reference/performance.md`; `deno task bench --report` writes that again.
+ * Prints a PASS or FAIL line each with what was measured.
  *
  * @module
  */
 
 import { parseArgs } from "node:util";
-import { BenchServer, DEFAULT_SERVER, machineFacts } from "./_process.ts";
-import { storePart } from "./_report.ts";
+import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { connectionScenarios, quickCounts } from "./_stress_connections.ts";
 import { boundedMix, fuzzedFrames } from "./_stress_load.ts";
 import type { StressResult } from "./_stress_result.ts";
@@ -113,9 +111,6 @@ async function main(): Promise<number> {
     console.log(`${result.verdict}  ${result.name}: ${result.figure}`);
     results.push(result);
   }
-  const isFull = results.length === SCENARIOS.length &&
-    JSON.stringify(counts) === JSON.stringify(FULL_COUNTS);
-  if (isFull) await storePart("stress", { facts: machineFacts(), results });
   return results.every(({ verdict }) => verdict === "PASS") ? 0 : 1;
 }
 
