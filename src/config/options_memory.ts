@@ -13,7 +13,7 @@ export const MEMORY_OPTIONS = [
     "maxmemory",
     0n,
     [0n, ULONG_MAX],
-    "Memory limit for data. At the limit, keys are evicted or writes are refused, according to `maxmemory-policy`; the LSM engine keeps the excess on disk. With 0, only the built-in limit of 3.75 GiB applies; the LSM engine takes 0 at startup as 3 GiB.",
+    "Memory limit for data. At the limit, keys are evicted or writes are refused, according to `maxmemory-policy`; the LSM engine keeps the excess on disk. With 0, only the built-in limit of 3.75 GiB applies; the LSM engine takes 0 as 3 GiB.",
     { form: "memory", isUnsigned: true },
   ),
   oneOf(
