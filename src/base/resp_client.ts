@@ -165,11 +165,11 @@ export class RespClient {
         return elements;
       }
     }
-    return this.#fail("the other side does not speak RESP");
+    return this.#fail("the peer does not speak RESP");
   }
 
   #integer(text: string): bigint {
-    if (!/^-?\d{1,19}$/.test(text)) this.#fail("a reply has no valid number");
+    if (!/^-?\d{1,19}$/.test(text)) this.#fail("invalid number in a reply");
     return BigInt(text);
   }
 
@@ -185,7 +185,7 @@ export class RespClient {
     for (let at = buffered.length; at < length;) {
       at += await this.#read(bytes.subarray(at));
     }
-    if (await this.#line() !== "") this.#fail("a bulk string has no end");
+    if (await this.#line() !== "") this.#fail("unterminated bulk string");
     return bytes;
   }
 
@@ -203,7 +203,7 @@ export class RespClient {
         return line.replace(/\r$/, "");
       }
       const seen = this.#inputEnd - this.#inputStart;
-      if (seen === BUFFER_BYTES) this.#fail("a line of a reply is too long");
+      if (seen === BUFFER_BYTES) this.#fail("a reply line is too long");
       this.#input.copyWithin(0, this.#inputStart, this.#inputEnd);
       this.#inputStart = 0;
       this.#inputEnd = seen;
@@ -219,7 +219,7 @@ export class RespClient {
 
   async #read(bytes: Uint8Array): Promise<number> {
     const length = await this.#within(this.stream.read(bytes));
-    return length > 0 ? length : this.#fail("the other side has hung up");
+    return length > 0 ? length : this.#fail("connection closed by peer");
   }
 
   // ----------------------------------------------------------------- failing
@@ -234,7 +234,7 @@ export class RespClient {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.close();
-        reject(new RespConnectionError("the other side is silent", true));
+        reject(new RespConnectionError("timed out waiting for a reply", true));
       }, this.timeoutMs);
       operation.then((result) => {
         clearTimeout(timer);

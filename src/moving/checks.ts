@@ -69,8 +69,8 @@ function checkIdentity(
     !isFollowing(from, to, options.from)
   ) {
     return stop(
-      `--from is ${options.from.host}, which is another machine for the new server. ` +
-        "Give the address at which the new server reaches the old one.",
+      `--from is ${options.from.host}, a loopback address that the new server cannot use. ` +
+        "Specify an address at which the new server can reach the old one.",
     );
   }
   return NOTHING;
@@ -87,15 +87,15 @@ function checkCommands(from: ServerFacts, to: ServerFacts): Found {
   const found: Finding[] = [];
   if (forFollowing.length > 0) {
     found.push(...stop(
-      `${tellOf("old", forFollowing)} Nothing can follow it then; ` +
-        "docs/operating/migrating-from-redis.md has other ways.",
+      `${tellOf("old", forFollowing)} It cannot be replicated; see ` +
+        "docs/operating/migrating-from-redis.md for other methods.",
     ));
   } else if (forSwitching.length > 0) {
     found.push(...stop(
       `${
         tellOf("old", forSwitching)
-      } --switch needs that. Without it you can ` +
-        "follow, stop your clients when it is safe, and send REPLICAOF NO ONE to the new server.",
+      } --switch cannot work without that. Instead, run without --switch, ` +
+        "stop your clients once the servers are in sync, and send REPLICAOF NO ONE to the new server.",
     ));
   }
   if (to.refusals.size > 0) {
@@ -111,8 +111,8 @@ function checkRoles(
 ): Found {
   if (from.number("cluster_enabled")) {
     return stop(
-      "The old server is a node of a cluster, of which the new one cannot take the place alone. " +
-        "Start the new one with --cluster-enabled yes, and give it all slots: CLUSTER ADDSLOTSRANGE 0 16383.",
+      "The old server is a cluster node, which a standalone server cannot replace. " +
+        "Start the new server with --cluster-enabled yes and assign it all slots: CLUSTER ADDSLOTSRANGE 0 16383.",
     );
   }
   const found: Finding[] = [];
@@ -120,12 +120,12 @@ function checkRoles(
     const master = `${from.get("master_host")}:${from.get("master_port")}`;
     if (from.get("master_link_status") !== "up") {
       return stop(
-        `The old server is itself a replica of ${master}, and may not have all data: its link is down.`,
+        `The old server is itself a replica of ${master} and may be missing data, because its link is down.`,
       );
     }
     if (options.isSwitching) {
       return stop(
-        `The old server is itself a replica of ${master}. Give that one as --from.`,
+        `The old server is itself a replica of ${master}. Use that master as --from.`,
       );
     }
     found.push({
@@ -135,22 +135,22 @@ function checkRoles(
   }
   if (options.isSwitching && !from.isSince(6, 2)) {
     found.push(...stop(
-      `--switch holds back writes for a moment, which Redis can do since 6.2; this is ${from.product}. ` +
-        "Stop your clients, wait until nothing is behind, and send REPLICAOF NO ONE to the new server.",
+      `--switch pauses writes briefly, which requires Redis 6.2 or later; the old server is ${from.product}. ` +
+        "Stop your clients, wait until the replication lag is zero, and send REPLICAOF NO ONE to the new server.",
     ));
   }
   if (options.isSwitching && sentinels > 0) {
     found.push(...risk(
       "sentinel",
-      `${count(sentinels, "Sentinel")} would take the switch for a failure. ` +
-        "Have them forget the old server before (SENTINEL REMOVE), and watch the new one after it.",
+      `${count(sentinels, "Sentinel")} would treat the cutover as a failure. ` +
+        "Remove the old server from Sentinel first (SENTINEL REMOVE), and monitor the new one afterwards.",
     ));
   }
   if (settings.get("replica-read-only") === "no") {
     found.push(...risk(
       "writable-replica",
-      "The new server takes writes while it follows, so its data may come to differ. " +
-        "Send it CONFIG SET replica-read-only yes.",
+      "The new server accepts writes as a replica, so its data may diverge. " +
+        "Run CONFIG SET replica-read-only yes on it.",
     ));
   }
   return found;
@@ -172,8 +172,8 @@ export function checkKeys(to: Info, { isReplacing }: MovingOptions): Found {
   return stop(
     `The new server has ${
       count(to.keys, "key")
-    }, which following the old one deletes. ` +
-      "If that is right, add --replace.",
+    }, which replication will delete. ` +
+      "To confirm, add --replace.",
   );
 }
 
@@ -193,7 +193,7 @@ function checkDatabases(
   const databases = Number(toSettings.get("databases") ?? Infinity);
   if (highest < databases) return NOTHING;
   return stop(
-    `The old server uses database ${highest}, and the new one has ${databases}. ` +
+    `The old server uses database ${highest}, but the new one has only ${databases} databases. ` +
       `Start the new one with --databases ${
         fromSettings.get("databases") ?? highest + 1
       }.`,
@@ -225,12 +225,12 @@ export function checkMemoryOf(
   if (dataBytes <= limitBytes) return NOTHING;
   return risk(
     "memory",
-    `The old server's data take ${
+    `The old server has ${
       megabytes(dataBytes)
-    }, and the new one has room for ${megabytes(limitBytes)}. ` +
+    } of data, but the new one can hold only ${megabytes(limitBytes)}. ` +
       (limitBytes === ownLimitBytes
-        ? "Start it with --storage-engine lsm, which keeps them on disk."
-        : "Raise its maxmemory, or take a larger machine."),
+        ? "Start it with --storage-engine lsm to keep the data on disk."
+        : "Raise its maxmemory or use a larger machine."),
   );
 }
 
@@ -253,7 +253,7 @@ export function checkData(
       "modules",
       `The old server has modules that the new one lacks: ${
         missing.join(", ")
-      }. If there are keys of their types, it cannot follow.`,
+      }. Replication will fail if any keys use their data types.`,
     ));
   }
   const isUntried = from.isValkey
@@ -263,7 +263,7 @@ export function checkData(
     found.push(...risk(
       "version",
       `${from.product} is newer than Redis 8.8 and Valkey 9.1, which AiKv is tested with. ` +
-        "If it has data or sends commands that AiKv does not know, AiKv cannot follow.",
+        "Replication will fail if it sends data or commands that AiKv does not support.",
     ));
   }
   return found;
@@ -274,7 +274,7 @@ function checkForRedis(to: Info): Found {
   const found: Finding[] = [];
   if (!to.isSince(7, 0)) {
     found.push(...stop(
-      `${to.product} cannot read AiKv's snapshots, which are for Redis 7.0 and later.`,
+      `${to.product} cannot read AiKv's snapshots, which require Redis 7.0 or later.`,
     ));
   }
   return found;
@@ -289,7 +289,7 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
   if (missing.length > 0) {
     found.push({
       kind: "copy",
-      text: `ACL users that the new server lacks: ${missing.join(", ")}`,
+      text: `ACL users missing on the new server: ${missing.join(", ")}`,
     });
   }
   const hasPassword = ({ settings }: ServerFacts) =>
@@ -297,7 +297,7 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
   if (hasPassword(from) && !hasPassword(to)) {
     found.push({
       kind: "copy",
-      text: "requirepass: the new server asks for no password",
+      text: "requirepass: the new server has no password",
     });
   }
   for (const name of COPIED_SETTINGS) {
@@ -306,7 +306,7 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
     if (old === undefined || present === undefined || old === present) continue;
     found.push({
       kind: "copy",
-      text: `${name}: "${old}" there, "${present}" here`,
+      text: `${name}: "${old}" on the old server, "${present}" on the new one`,
     });
   }
   return found;

@@ -51,18 +51,20 @@ const DATATYPES: readonly Datatype[] = [{
       "hashes with fields that expire",
     ),
   remedy:
-    "Follow with Redis 7.4, Valkey 9 or later, or take the expiries away with HPERSIST.",
+    "Use Redis 7.4, Valkey 9 or later as the new server, or remove the TTLs with HPERSIST.",
 }, {
   name: "arrays",
   isHeldBy: isRedis88,
   amountOf: (info) => counted(info.number("arrays"), "array"),
-  remedy: "Follow with Redis 8.8, or delete them: SCAN 0 TYPE array.",
+  remedy:
+    "Use Redis 8.8 as the new server, or delete them (find them with SCAN 0 TYPE array).",
 }, {
   name: "vector sets",
   isHeldBy: (info) =>
     isRedis88(info) && info.text.includes("module:name=vectorset,"),
   amountOf: (info) => counted(info.number("vector_sets"), "vector set"),
-  remedy: "Follow with Redis 8.8, or delete them: SCAN 0 TYPE vectorset.",
+  remedy:
+    "Use Redis 8.8 as the new server, or delete them (find them with SCAN 0 TYPE vectorset).",
 }, {
   name: "set members that expire",
   isHeldBy: () => false,
@@ -70,7 +72,7 @@ const DATATYPES: readonly Datatype[] = [{
     info.number("set_members_expire") > 0
       ? "sets with members that expire"
       : undefined,
-  remedy: "Take the expiries away with SPERSIST.",
+  remedy: "Remove the TTLs with SPERSIST.",
 }, {
   name: STREAM_STATE,
   isHeldBy: isRedis88,
@@ -98,10 +100,13 @@ export function checkDatatypes(
     const amount = amountOf(from);
     if (amount === undefined) return [];
     return remedy === undefined
-      ? [{ kind: "loss", text: `${amount}: ${to.product} does not keep them` }]
+      ? [{
+        kind: "loss",
+        text: `${amount}: ${to.product} does not preserve them`,
+      }]
       : [{
         kind: "stop",
-        text: `${amount}: ${to.product} cannot hold such data. ${remedy}`,
+        text: `${amount}: ${to.product} does not support such data. ${remedy}`,
       }];
   });
 }
@@ -121,7 +126,7 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
   if (!isRedis88(other.info)) return [];
   const loss = (condition: string): Found => [{
     kind: other === to ? "loss" : "note",
-    text: `${STREAM_STATE} do not reach ${product} ${condition}`,
+    text: `${STREAM_STATE} are not replicated to ${product} ${condition}`,
   }];
   if (aikv.lacksEval) return loss("while AiKv has no EVAL");
   return other.settings.get("repl-rdb-channel") === "no"
@@ -135,13 +140,13 @@ export function datatypeNotes(from: Info, to: Info): Found {
   const other = to.isAikv ? from : to;
   const lacked = lackedBy(other);
   if (lacked.length === 0 || !to.isAikv && !isOnDisk) return [];
-  const limits = `${other.product} cannot hold ${
+  const limits = `${other.product} does not support ${
     namesOf(lacked.filter(({ remedy }) => remedy !== undefined))
-  }, and does not keep ${
+  }, and does not preserve ${
     namesOf(lacked.filter(({ remedy }) => remedy === undefined))
   }.`;
   const text = to.isAikv
-    ? `For the way back: ${limits}`
+    ? `If you need to switch back: ${limits}`
     : `Keys on disk were not checked: ${limits}`;
   return [{ kind: "note", text }];
 }

@@ -6,11 +6,11 @@ import { EXIT } from "./parts.ts";
 import type { Screen } from "./screen.ts";
 
 const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
-  stop: "This cannot work:",
-  risk: "This may go wrong (--waive goes on despite one, --force despite all):",
-  loss: "The new server will hold these as something else:",
-  copy: "Replicas are not sent these; copy by hand what you need:",
-  note: "Good to know:",
+  stop: "Errors:",
+  risk: "Warnings (use --waive to ignore one, or --force to ignore all):",
+  loss: "Data that the new server will convert or drop:",
+  copy: "Settings that are not replicated (copy the ones you need):",
+  note: "Notes:",
 };
 
 /** Tells what the checks have found; an exit code if that is the end. */
@@ -40,6 +40,6 @@ export function tellFindings(
     return EXIT.checkFailed;
   }
   if (!onlyChecks) return undefined;
-  screen.line("All is well. Nothing was changed.");
+  screen.line("All checks passed. Nothing was changed.");
   return EXIT.done;
 }

@@ -41,7 +41,7 @@ export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
     return [{
       kind: "note",
       text:
-        `AiKv will be set to ${MODULE_SETTING}, so that ${redis.info.product} gets JSON documents as such.`,
+        `AiKv will be set to ${MODULE_SETTING}, so that ${redis.info.product} receives JSON documents in the RedisJSON format.`,
     }];
   }
   if (canKeepDocuments(aikv, redis)) return [];
@@ -49,8 +49,8 @@ export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
     return [{
       kind: "stop",
       text:
-        `AiKv writes JSON documents for the RedisJSON module, which ${redis.info.product} lacks. ` +
-        `Load the module, or send AiKv CONFIG SET ${SETTING} aikv.`,
+        `AiKv exports JSON documents for the RedisJSON module, which ${redis.info.product} does not have. ` +
+        `Load the module, or run CONFIG SET ${SETTING} aikv on AiKv.`,
     }];
   }
   const documents = aikv.info.number("json_documents");
@@ -58,10 +58,11 @@ export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
   const isOnDisk = aikv.info.get("lsm_file_bytes") !== "";
   if (documents === 0 && !isOnDisk) return [];
   const amount = isOnDisk
-    ? "JSON documents, if there are any,"
+    ? "JSON documents, if any"
     : count(documents, "JSON document");
   return [{
     kind: "loss",
-    text: `${amount}: strings with their text there, for GET and SET`,
+    text:
+      `${amount}: converted to strings of JSON text, accessible with GET and SET`,
   }];
 }

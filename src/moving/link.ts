@@ -52,8 +52,8 @@ export async function restoreLink(
 export function checkHistory(from: Info, to: Info): void {
   if (from.get("master_replid") === to.get("master_replid")) return;
   throw new ServerError(
-    "The new server follows another server than the one that --from is for this machine. " +
-      "Give an address that means the same on both.",
+    "The new server is replicating from a different server, because the --from address leads elsewhere on its machine. " +
+      "Specify an address that refers to the same server on both machines.",
   );
 }
 

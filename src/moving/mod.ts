@@ -102,7 +102,7 @@ class Move {
     this.#screen.line(`New: ${this.#to.name}, ${sizeText(to.info)}`);
     if (isFollowing(to.info, from.info, this.#options.to)) {
       this.#screen.line(
-        "The old server follows the new one already. To go back, exchange --from and --to.",
+        "The old server is already a replica of the new one. To switch back, swap --from and --to.",
       );
       return isSwitching ? EXIT.done : EXIT.checkFailed;
     }
@@ -116,7 +116,7 @@ class Move {
     if (isSwitching && needsModuleFormat(to, from)) {
       await useModuleFormat(this.#to);
       this.#screen.line(
-        `For the way back, the new server is set to ${MODULE_SETTING}.`,
+        `To allow switching back, the new server was set to ${MODULE_SETTING}.`,
       );
     }
     await this.#follow(from.info, to.info);
@@ -128,7 +128,7 @@ class Move {
     const to = this.#to;
     const { from } = this.#options;
     if (isFollowing(fromInfo, toInfo, from)) {
-      this.#screen.line("The new server follows the old one already.");
+      this.#screen.line("The new server is already a replica of the old one.");
       return;
     }
     const settings = await prepareLink(to, from);
@@ -176,7 +176,7 @@ class Move {
       if (standing.advice !== undefined) this.#screen.line(standing.advice);
       if (standing.phase === "independent") {
         this.#screen.line(
-          "Somebody, or a restart, has made it a master. Run this again to follow anew.",
+          "The new server was made a master by a command or a restart. Run this command again to restart replication.",
         );
         return EXIT.unusable;
       }
@@ -194,7 +194,7 @@ class Move {
       }
     }
     this.#screen.line(
-      "Not watching any more; the new server goes on following.",
+      "Monitoring stopped; the new server continues to replicate.",
     );
     return wasInSync ? EXIT.done : EXIT.interrupted;
   }
@@ -203,12 +203,12 @@ class Move {
   async #giveUp(wasLinked: boolean): Promise<number> {
     if (wasLinked) {
       this.#screen.line(
-        "The new server has lost the old one, and goes on trying. Run this again to go on watching.",
+        "The new server lost its connection to the old one and keeps retrying. Run this command again to resume monitoring.",
       );
     } else {
       await this.#stopFollowing();
       this.#screen.line(
-        "Given up: the new server cannot follow the old one, and does not try to any more.",
+        "Giving up: the new server cannot replicate from the old one, so replication was stopped.",
       );
     }
     return EXIT.unusable;
@@ -234,7 +234,7 @@ class Move {
     const address = addressOfNew(await from.info(), await to.info(), options);
     if (address === undefined) {
       throw new SwitchError(
-        `The old server cannot find the new one at ${options.to.host}. Give --to as the old server reaches it.`,
+        `The old server cannot reach the new one at ${options.to.host}. For --to, use an address that the old server can reach.`,
       );
     }
     const settings = await prepareLink(from, options.to);
@@ -247,7 +247,7 @@ class Move {
       throw error;
     }
     this.#screen.line(
-      `Switched: ${to.name} is the master. Writes were held back for ${
+      `Switched: ${to.name} is the master. Writes were paused for ${
         Math.ceil(heldMs)
       } ms.`,
     );
@@ -255,7 +255,7 @@ class Move {
     await this.#remember(to, "");
     await this.#remember(
       from,
-      `, so after a restart it would follow nobody: start it with --replicaof "${address.host} ${address.port}"`,
+      `, so it will not be a replica after a restart: start it with --replicaof "${address.host} ${address.port}"`,
     );
     return EXIT.done;
   }
@@ -269,7 +269,7 @@ class Move {
       const info = await this.#from.info().catch(() => undefined);
       if (info?.get("master_link_status") === "up") {
         this.#screen.line(
-          "The old server follows it, so you can go back with " +
+          "The old server is now its replica, so you can switch back with " +
             `--from ${urlOf({ ...to, ...address })} --to ${
               urlOf(from)
             } --switch`,
@@ -279,7 +279,7 @@ class Move {
       await sleep(POLL_MS);
     }
     this.#screen.line(
-      `The old server does not follow it yet, at ${address.host}:${address.port}. Its log says why; until it does, there is no way back without losing what is written now.`,
+      `The old server is not yet replicating from the new one at ${address.host}:${address.port}; see its log for the reason. Until it is, switching back would lose new writes.`,
     );
   }
 
@@ -291,7 +291,7 @@ class Move {
       if (!(error instanceof ServerError)) throw error;
       if (consequence === "") return;
       this.#screen.line(
-        `${server.name} has no configuration file that it can write${consequence}.`,
+        `${server.name} has no writable configuration file${consequence}.`,
       );
     }
   }

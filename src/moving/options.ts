@@ -120,7 +120,7 @@ export function parseOptions(
     if (flag !== undefined) flags.add(flag);
     else if (name !== undefined) {
       const value = rest.length > 0 ? rest.join("=") : args[++index];
-      if (value === undefined) throw new UsageError(`${name} needs a value`);
+      if (value === undefined) throw new UsageError(`${name} requires a value`);
       if (name === "--waive") waived.add(riskOf(value));
       else values.set(name, value);
     } // An argument that is unknown may hold a password.
@@ -156,14 +156,14 @@ function withoutSecrets(word: string): string {
 function riskOf(text: string): Risk {
   const risk = RISKS.find((one) => one === text);
   if (risk !== undefined) return risk;
-  throw new UsageError(`--waive takes one of ${RISKS.join(", ")}`);
+  throw new UsageError(`--waive must be one of ${RISKS.join(", ")}`);
 }
 
 function holdMs(text: string | undefined): number {
   const seconds = Number(text ?? HOLD_SECONDS_DEFAULT);
   if (!(seconds > 0 && seconds <= HOLD_SECONDS_MAX)) {
     throw new UsageError(
-      `--hold takes a number of seconds up to ${HOLD_SECONDS_MAX}`,
+      `--hold must be a number of seconds up to ${HOLD_SECONDS_MAX}`,
     );
   }
   return seconds * 1000;
@@ -178,13 +178,13 @@ function parseEndpoint(
   const port = Number(match?.groups?.port ?? PORT_DEFAULT);
   if (match === null || port < 1 || port > PORT_MAX) {
     throw new UsageError(
-      `${name} takes redis://[user:password@]host[:port], or rediss:// for TLS`,
+      `${name} must be redis://[user:password@]host[:port], or rediss:// for TLS`,
     );
   }
   const { scheme, host, user = "", secret, database = "" } = match.groups!;
   if (Number(database) !== 0) {
     throw new UsageError(
-      `${name} names a server, all of whose databases are replicated: leave out /${database}`,
+      `${name} cannot select a database, because all databases are replicated: remove /${database}`,
     );
   }
   return {

@@ -105,11 +105,11 @@ export class Progress {
   ): string {
     switch (phase) {
       case "independent":
-        return "The new server follows nobody";
+        return "The new server is not a replica";
       case "connecting":
-        return "The new server connects to the old one";
+        return "The new server is connecting to the old one";
       case "waiting":
-        return "The old server begins a snapshot";
+        return "Waiting for a snapshot from the old server";
       case "receiving":
         return `Snapshot: ${this.#snapshotText(from, to)}`;
       case "loading":
@@ -121,7 +121,7 @@ export class Progress {
         }, ${count(to.keys, "key")}`;
       case "following": {
         const rate = `${megabytes(this.#rate())}/s`;
-        return `Following: ${count(to.keys, "key")}, ${
+        return `Replicating: ${count(to.keys, "key")}, ${
           count(lagBytes, "byte")
         } (${(lagMs / 1000).toFixed(1)} s) behind, ${rate}`;
       }
@@ -191,12 +191,12 @@ export class Progress {
     let advice: string | undefined = undefined;
     if (phase === "connecting" && nowMs - since.nowMs > CONNECTING_MS_MAX) {
       advice =
-        "The new server does not get through to the old one. Its log says why: an address " +
-        "that only this machine knows, a firewall, protected mode, a password, TLS.";
+        "The new server cannot connect to the old one; see its log for the reason. Common causes are " +
+        "an address that works only on this machine, a firewall, protected mode, a wrong password and TLS settings.";
     } else if (restarts >= RESTARTS_ADVISED) {
       advice =
-        "The snapshot has begun anew several times. The new server's log says whether there is data " +
-        "that it cannot read. If the old server's log speaks of output buffer limits, send that one " +
+        "The full sync has restarted several times. Check the new server's log for data " +
+        "that it cannot load. If the old server's log mentions output buffer limits, run these on the old server: " +
         'CONFIG SET client-output-buffer-limit "replica 0 0 0" and CONFIG SET repl-backlog-size 256mb.';
     }
     if (advice === undefined || this.#advised.has(advice)) return undefined;

@@ -188,7 +188,7 @@ export class Server {
     if (!(reply instanceof RespError)) return;
     connection.close();
     throw new ServerError(
-      `${this.name} refuses the log-in: ${toText(reply.text)}`,
+      `Authentication with ${this.name} failed: ${toText(reply.text)}`,
     );
   }
 
@@ -197,8 +197,8 @@ export class Server {
     const text = toText(reply.text);
     throw new ServerError(
       text.startsWith("NOAUTH")
-        ? `${this.name} asks for a password: put it into the URL, or into AIKV_FROM_PASSWORD or AIKV_TO_PASSWORD.`
-        : `${this.name} answers ${command[0]} with: ${text}`,
+        ? `${this.name} requires a password: put it in the URL, or in AIKV_FROM_PASSWORD or AIKV_TO_PASSWORD.`
+        : `${this.name} replied to ${command[0]} with: ${text}`,
     );
   }
 

@@ -60,7 +60,7 @@ export async function switchOver(
       const offset = await catchUp(parts, deadlineMs);
       if (await demote(from, toAddress, offset)) break;
       if (tries === TRIES_MAX) {
-        throw new SwitchError("The old server went on writing while paused.");
+        throw new SwitchError("The old server kept writing while paused.");
       }
     }
   } catch (error) {
@@ -70,8 +70,8 @@ export async function switchOver(
   if (!await promote(parts)) {
     await restore(parts);
     throw new SwitchError(
-      `${parts.to.name} does not answer, so ${from.name} is the master again. ` +
-        "Before the new server comes back, see that no client uses it: it may have become a master, too.",
+      `${parts.to.name} is not responding, so ${from.name} is the master again. ` +
+        "Keep clients away from the new server when it comes back: it may also have become a master.",
     );
   }
   await release(from);
@@ -90,7 +90,7 @@ async function catchUp(
   deadlineMs: number,
 ): Promise<number> {
   while (true) {
-    if (isInterrupted()) throw new SwitchError("It was interrupted.");
+    if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
     const offset = (await from.info()).number("master_repl_offset");
     const info = await to.info();
     const isLinked = info.get("master_link_status") === "up";
@@ -100,7 +100,7 @@ async function catchUp(
         isLinked
           ? `The new server was still ${
             count(missing, "byte")
-          } behind when the time was up.`
+          } behind when the --hold time ran out.`
           : "The new server lost its connection to the old one.",
       );
     }
@@ -150,8 +150,8 @@ async function restore({ from }: SwitchParts): Promise<void> {
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     throw new SwitchError(
-      `${error.message}. If ${from.name} comes back, see that it is a master: ROLE tells, and ` +
-        "REPLICAOF NO ONE makes it one. If it is gone for good, send that to the new server.",
+      `${error.message}. If ${from.name} comes back, check with ROLE that it is a master, and send it ` +
+        "REPLICAOF NO ONE if it is not. If it is permanently lost, send REPLICAOF NO ONE to the new server.",
     );
   }
 }

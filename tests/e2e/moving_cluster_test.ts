@@ -218,7 +218,7 @@ redisTest(
       } finally {
         await Promise.all([writers, ...breakers].map((one) => one.end()));
       }
-      assert.match(text, /Switched: the new cluster has everything\./);
+      assert.match(text, /Switched: the new cluster has all the data\./);
       await assertWritten(writers, to);
       await assertSame(from, to);
       await assertRefuses(from);

@@ -49,8 +49,12 @@ for (const kind of ["redis", "valkey"] as const) {
       await using load = new Load(kind, [from, to]);
       await load.progress();
       const text = await switchOver(from, to);
-      assert.equal(/For the way back: /.test(text), to === aikv, text);
-      assert.match(text, /so you can go back/);
+      assert.equal(
+        /If you need to switch back: /.test(text),
+        to === aikv,
+        text,
+      );
+      assert.match(text, /so you can switch back/);
       await load.progress();
       await load.end();
       using master = await to.connect();
@@ -107,13 +111,13 @@ latestTest(
     const refused = await follow(aikv, valkey, "--switch", "--force");
     assert.equal(refused.code, 3, refused.text);
     for (const name of ["1 array", "1 vector set", "sets with members that"]) {
-      assert.match(refused.text, new RegExp(`${name}.* cannot hold`));
+      assert.match(refused.text, new RegExp(`${name}.* does not support`));
     }
     await client.call("DEL", "a", "v", "s");
     const text = await switchOver(aikv, valkey);
     assert.match(
       text,
-      /producers .* does not keep them[^]*1 BLESS flag[^]*Switched/,
+      /producers .* does not preserve them[^]*1 BLESS flag[^]*Switched/,
     );
   },
 );

@@ -52,7 +52,7 @@ export function checkMaps(from: ClusterMap, to: ClusterMap): Found {
     found.push(...stop(
       `${count(map.missingSlots, "slot")} of the ${name} cluster ${
         map.missingSlots === 1 ? "is" : "are"
-      } served by nobody: redis-cli --cluster check tells more.`,
+      } not served by any node. Run redis-cli --cluster check for details.`,
     ));
   }
   return found;
@@ -76,7 +76,7 @@ function checkVersions(from: ClusterFacts, to: ClusterFacts): Found {
     const old = infos.find((info) => !info.isSince(7, 0));
     if (old !== undefined) {
       return stop(
-        `${old.product} is too old: clusters can be moved since Redis 7.0.`,
+        `${old.product} is too old: migrating a cluster requires Redis 7.0 or later.`,
       );
     }
   }
@@ -90,6 +90,6 @@ function checkVersions(from: ClusterFacts, to: ClusterFacts): Found {
   }
   const highest = highestDatabase(from.info);
   return highest < databasesOf(to) ? [] : stop(
-    `The old cluster has keys in database ${highest}, which is not among the databases of the new one.`,
+    `The old cluster has keys in database ${highest}, which the new one does not have.`,
   );
 }

@@ -37,7 +37,7 @@ async function nodesOf(server: Server): Promise<string> {
   }
   if ((await server.info()).get("role") === "slave") {
     throw new ServerError(
-      `${server.name} is a replica of another server. Give that one.`,
+      `${server.name} is a replica. Specify its master instead.`,
     );
   }
   const { port } = server.endpoint;

@@ -53,9 +53,9 @@ export class ClusterFigures {
       confirmedOffset,
       copiedBytes: follower?.copiedBytes ?? 0,
       problem: silentMs > SILENCE_MS_MAX
-        ? "it does not answer"
+        ? "not responding"
         : follower === undefined
-        ? "not followed yet"
+        ? "not replicating yet"
         : follower.problem,
     };
   }

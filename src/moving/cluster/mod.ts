@@ -124,12 +124,12 @@ class ClusterMove {
     const { isSwitching, holdMs, to } = this.#options;
     if (!isSwitching) {
       screen.line(
-        "Another run of this program follows already. Add --switch to have that one switch, or end it.",
+        "Another aikv-follow process is already replicating to this cluster. Add --switch to have it perform the cutover, or stop it.",
       );
       return EXIT.checkFailed;
     }
     screen.line(
-      "Another run of this program follows already, and is to switch.",
+      "Another aikv-follow process is already replicating to this cluster; asking it to perform the cutover.",
     );
     const server = new Server(to, connect);
     try {
@@ -207,12 +207,12 @@ class ClusterMove {
         return await this.#switch(copy, holdMs, (line) => screen.line(line));
       }
       screen.line(
-        `${text} It is safe to switch: run the same command with --switch, while this one goes on.`,
+        `${text} It is safe to switch: leave this process running, and run the same command with --switch.`,
       );
       if (endsInSync) return EXIT.done;
     }
     screen.line(
-      "The new cluster does not follow the old one any more. To begin anew, add --replace.",
+      "Replication to the new cluster has stopped. To start over, add --replace.",
     );
     return wasInSync ? EXIT.done : EXIT.interrupted;
   }
@@ -251,16 +251,14 @@ class ClusterMove {
     }
     const addresses = to.map.masters.map(({ host, port }) => `${host}:${port}`);
     tell(
-      `Switched: the new cluster has everything. Writes were held back for ${
+      `Switched: the new cluster has all the data. Writes were paused for ${
         Math.ceil(heldMs)
       } ms.`,
     );
     tell(
       `The old ${
         from.isSingle ? "server" : "cluster"
-      } refuses writes from now on. Point your clients to ${
-        addresses.join(", ")
-      }`,
+      } now rejects writes. Point your clients to ${addresses.join(", ")}`,
     );
     return EXIT.done;
   }

@@ -83,7 +83,7 @@ export class ClusterProgress {
     return {
       phase: isCopying ? "copying" : "following",
       lines: [
-        isSettled ? first : `${first}; slots are on the move`,
+        isSettled ? first : `${first}; slot migration in progress`,
         ...lines.filter((_, index) =>
           isShort || lagsMs[index] > 0 || !shards[index].isCopied
         ).slice(0, SHARDS_SHOWN_MAX),
@@ -119,7 +119,7 @@ export class ClusterProgress {
 
   #followingText(keys: number, lagBytes: number, lagMs: number): string {
     const rate = this.#rate((sample) => sample.confirmedBytes);
-    return `Following: ${count(keys, "key")}, ${behind(lagBytes, lagMs)}, ${
+    return `Replicating: ${count(keys, "key")}, ${behind(lagBytes, lagMs)}, ${
       megabytes(rate)
     }/s`;
   }

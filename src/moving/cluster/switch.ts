@@ -110,13 +110,13 @@ async function catchUp(
   await from.refresh();
   copy.shards.update();
   for (;;) {
-    if (isInterrupted()) throw new SwitchError("It was interrupted.");
+    if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
     const ids = from.map.masters.map(({ id }) => id);
     const isSame = ids.length === ends.size &&
       [...ends.keys()].every(({ id }) => ids.includes(id));
     if (!isSame || from.map.movingSlots > 0) {
       throw new SwitchError(
-        "The old cluster is changing: masters take over, or slots are moved. Try again when that is done.",
+        "A failover or slot migration is in progress in the old cluster. Try again when it has finished.",
       );
     }
     const missing = [...ends].filter(([master, info]) => {
@@ -126,9 +126,9 @@ async function catchUp(
     if (missing.length === 0) return;
     if (clock.monotonicMs() > deadlineMs) {
       throw new SwitchError(
-        `The new cluster did not have everything of ${
+        `The new cluster had not caught up with ${
           count(missing.length, "master")
-        } when the time was up.`,
+        } when the --hold time ran out.`,
       );
     }
     await sleep(POLL_MS);
@@ -150,9 +150,9 @@ function compare(
   throw new SwitchError(
     `The old cluster has ${
       count(expected, "key")
-    } that do not expire, and the new one has ${
+    } without a TTL, but the new one has ${
       present.toLocaleString("en-US")
-    }. Does somebody else write to the new one?`,
+    }. Check whether another client is writing to the new cluster.`,
   );
 }
 
@@ -174,8 +174,8 @@ async function restore(masters: Crew): Promise<void> {
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     throw new SwitchError(
-      `${error.message}. See that each master of the old cluster takes writes: ` +
-        "CLIENT UNPAUSE, and CONFIG GET min-replicas-to-write must not tell a billion.",
+      `${error.message}. Make sure that every master of the old cluster accepts writes: ` +
+        "run CLIENT UNPAUSE, and reset min-replicas-to-write if it is set to a billion.",
     );
   }
 }

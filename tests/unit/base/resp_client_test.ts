@@ -107,14 +107,14 @@ Deno.test("whoever does not speak RESP, says too much or hangs up is left", asyn
   for (
     const [text, problem] of [
       ["HTTP/1.1 400 Bad Request\r\n", /does not speak RESP/],
-      ["$x\r\n", /no valid number/],
+      ["$x\r\n", /invalid number/],
       ["$2000\r\n", /too long/],
       ["*1000000000\r\n", /too long/],
       ["+" + "x".repeat(20_000), /too long/],
       ["*1\r\n".repeat(20), /too deeply/],
-      ["$1\r\nab\r\n", /no end/],
-      ["$5\r\nab", /hung up/],
-      ["", /hung up/],
+      ["$1\r\nab\r\n", /unterminated/],
+      ["$5\r\nab", /closed by peer/],
+      ["", /closed by peer/],
     ] as const
   ) {
     const script = new Script(text);

@@ -89,7 +89,7 @@ export class FakeServer {
         if (args[0] !== "INFO") this.commands.push(command);
         const failure = this.before(command);
         if (!this.isReachable) {
-          throw new RespConnectionError("the other side has hung up");
+          throw new RespConnectionError("connection closed by peer");
         }
         return Promise.resolve(failure ?? this.#take(args));
       },

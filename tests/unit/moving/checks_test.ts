@@ -84,7 +84,7 @@ Deno.test("what cannot work is refused: itself, clusters, chains, too few databa
   assertFound(found({}, { info: ["run_id:old"] }), /^stop: .*same server/);
   assertFound(
     found({ info: ["cluster_enabled:1"] }, {}),
-    /^stop: The old server is a node of a cluster/,
+    /^stop: The old server is a cluster node/,
   );
   const chained = {
     info: [
@@ -93,9 +93,9 @@ Deno.test("what cannot work is refused: itself, clusters, chains, too few databa
     ],
   };
   const lost = { info: [...chained.info, "master_link_status:down"] };
-  assertFound(found(lost, {}), /^stop: .*replica of m:1.*may not have all/);
+  assertFound(found(lost, {}), /^stop: .*replica of m:1.*may be missing data/);
   assertFound(found(chained, {}), /^note: .*replica of m:1/);
-  assertFound(found(chained, {}, "--switch"), /^stop: .*Give that one/);
+  assertFound(found(chained, {}, "--switch"), /^stop: .*Use that master/);
   assertFound(
     found({ info: ["db20:keys=1,expires=0,avg_ttl=0"] }, {
       settings: { databases: "16" },
@@ -104,14 +104,14 @@ Deno.test("what cannot work is refused: itself, clusters, chains, too few databa
   );
   assertFound(
     found({ info: ["redis_version:5.0.7"] }, {}, "--switch"),
-    /^stop: .*since 6\.2/,
+    /^stop: .*requires Redis 6\.2/,
   );
 });
 
 Deno.test("an address that only this machine knows is refused for the old server", () => {
   assertFound(
     found({}, {}, "--from localhost"),
-    /^stop: .*localhost, which is another machine/,
+    /^stop: .*localhost, a loopback address/,
   );
   assert.deepEqual(found({}, {}, "--from localhost --to 127.0.0.1"), []);
 });
@@ -146,7 +146,7 @@ Deno.test("commands that a server refuses are named with its reasons", () => {
   );
   assertFound(
     found(refuses("CLIENT"), {}),
-    /^stop: .*Without it you can follow/,
+    /^stop: .*Instead, run without --switch/,
   );
   assertFound(found({}, refuses("REPLICAOF")), /^stop: The new server/);
 });
@@ -202,9 +202,9 @@ Deno.test("users, passwords and settings that do not come along are listed witho
     },
   );
   assert.deepEqual(results, [
-    "copy: ACL users that the new server lacks: alice",
-    "copy: requirepass: the new server asks for no password",
-    'copy: maxmemory-policy: "allkeys-lru" there, "noeviction" here',
+    "copy: ACL users missing on the new server: alice",
+    "copy: requirepass: the new server has no password",
+    'copy: maxmemory-policy: "allkeys-lru" on the old server, "noeviction" on the new one',
   ]);
 });
 

@@ -78,10 +78,10 @@ Deno.test("--switch follows, switches, and says how to go back", async () => {
   assert.equal(from.master, to);
   assert.match(
     output(),
-    /go back with --from redis:\/\/127\.0\.0\.1:2 --to redis:\/\/127\.0\.0\.1:1 --switch/,
+    /switch back with --from redis:\/\/127\.0\.0\.1:2 --to redis:\/\/127\.0\.0\.1:1 --switch/,
   );
   assert.equal(await run("--switch"), EXIT.done, "a second time");
-  assert.match(output(), /follows the new one already/);
+  assert.match(output(), /is already a replica of the new one/);
   assert.equal(to.role, "master");
   assert.equal(await run("--replace"), EXIT.checkFailed);
   assert.equal(to.role, "master");
@@ -94,7 +94,7 @@ Deno.test("a server that refuses a command ends the program with its words", asy
       ? new RespError("NOPERM no")
       : undefined;
   assert.equal(await run(""), EXIT.unusable);
-  assert.match(output(), /answers REPLICAOF with: NOPERM no\n$/);
+  assert.match(output(), /replied to REPLICAOF with: NOPERM no\n$/);
 });
 
 Deno.test("a new server that never gets through is made what it was", async () => {
@@ -102,7 +102,10 @@ Deno.test("a new server that never gets through is made what it was", async () =
   to.extra = ["master_link_status:down"];
   to.settings.set("masterauth", "before");
   assert.equal(await run("--until-synced"), EXIT.unusable);
-  assert.match(output(), /Its log says why[^]*does not try to any more\.\n$/);
+  assert.match(
+    output(),
+    /see its log for the reason[^]*replication was stopped\.\n$/,
+  );
   assert.equal(to.role, "master");
   assert.equal(to.settings.get("masterauth"), "before");
   assert.equal(from.role, "master");
@@ -126,7 +129,7 @@ Deno.test("a new server that follows another one by the same address is found ou
     if (command === "INFO" && to.master !== undefined) to.historyId = "other";
   };
   assert.equal(await run(""), EXIT.unusable);
-  assert.match(output(), /follows another server/);
+  assert.match(output(), /replicating from a different server/);
 });
 
 Deno.test("a server may be away for a while, such as for a restart", async () => {
@@ -142,7 +145,7 @@ Deno.test("interrupting says that following goes on, and whether it was in sync"
   const { to, run, interruptAt, output } = program();
   interruptAt(600);
   assert.equal(await run(""), EXIT.interrupted);
-  assert.match(output(), /the new server goes on following\.\n$/);
+  assert.match(output(), /the new server continues to replicate\.\n$/);
   assert.notEqual(to.master, undefined);
   interruptAt(10_000);
   assert.equal(await run(""), EXIT.done);
@@ -168,6 +171,6 @@ Deno.test("--waive accepts one warning, and --force all", async () => {
     to.settings.set("replica-read-only", "no");
     assert.equal(await run(`--check ${options}`), exitCode, options);
     const hint = options === "" ? "--waive modules" : "waived";
-    assert.ok(output().includes(`it cannot follow. (${hint})`), output());
+    assert.ok(output().includes(`use their data types. (${hint})`), output());
   }
 });

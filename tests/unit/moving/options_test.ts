@@ -63,11 +63,11 @@ Deno.test("a command line that cannot be understood says why, without passwords"
     return "";
   };
   assert.match(messageOf("--from a"), /--to is missing/);
-  assert.match(messageOf("--from a --to"), /--to needs a value/);
-  assert.match(messageOf("--from a --to b --hold never"), /--hold takes/);
-  assert.match(messageOf("--from http://a --to b"), /--from takes redis:/);
-  assert.match(messageOf("--from a --to b:70000"), /--to takes redis:/);
-  assert.match(messageOf("--from redis://a/3 --to b"), /leave out \/3$/);
+  assert.match(messageOf("--from a --to"), /--to requires a value/);
+  assert.match(messageOf("--from a --to b --hold never"), /--hold must be/);
+  assert.match(messageOf("--from http://a --to b"), /--from must be redis:/);
+  assert.match(messageOf("--from a --to b:70000"), /--to must be redis:/);
+  assert.match(messageOf("--from redis://a/3 --to b"), /remove \/3$/);
   assert.equal(
     messageOf("redis://me:secret@old --to b"),
     "Unknown option redis://…@old",

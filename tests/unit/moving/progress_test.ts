@@ -122,7 +122,7 @@ Deno.test("a link that does not come about is explained once", () => {
     true,
     false,
   ]);
-  assert.match(advice[2]!, /Its log says why/);
+  assert.match(advice[2]!, /see its log for the reason/);
 });
 
 Deno.test("snapshots that come to nothing lead to advice, and to an end", () => {

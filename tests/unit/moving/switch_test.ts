@@ -113,7 +113,7 @@ Deno.test("an old server that may not follow anybody does not stay paused", asyn
   const { from, run } = syncedPair();
   from.before = (command) =>
     command.startsWith("REPLICAOF") ? new RespError("NOPERM no") : undefined;
-  await assertNotSwitched(run, /answers REPLICAOF with: NOPERM no/);
+  await assertNotSwitched(run, /replied to REPLICAOF with: NOPERM no/);
   assert.equal(from.role, "master");
   assert.equal(from.isPaused, false);
 });
@@ -124,7 +124,7 @@ Deno.test("an old server that goes on writing while paused stays the master", as
     if (command === "EXEC") from.offset += 14;
     else to.offset = from.offset;
   };
-  await assertNotSwitched(run, /went on writing/);
+  await assertNotSwitched(run, /kept writing/);
   assert.equal(from.role, "master");
   assert.equal(from.isPaused, false);
 });
@@ -144,6 +144,6 @@ Deno.test("an old server that cannot be reached any more is not replaced unasked
   from.before = (command) => {
     if (command === "EXEC") from.isReachable = false;
   };
-  await assertNotSwitched(run, /If it is gone for good/);
+  await assertNotSwitched(run, /If it is permanently lost/);
   assert.equal(to.master, from);
 });

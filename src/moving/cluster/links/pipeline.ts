@@ -186,7 +186,7 @@ export class Pipeline {
         start = 0;
       }
       const read = await this.#stream.read(input.subarray(end));
-      if (read === 0) throw new Error("the other side has hung up");
+      if (read === 0) throw new Error("connection closed by peer");
       this.receivedBytes += read;
       end += read;
       for (;;) {
@@ -204,7 +204,7 @@ export class Pipeline {
   #take(reply: Uint8Array): void {
     if (reply[0] === PUSH) return this.#events.onPush(reply);
     const request = this.#requests[this.#first];
-    if (request === undefined) throw new Error("a reply that nobody waits for");
+    if (request === undefined) throw new Error("unsolicited reply");
     request.repliesLeft--;
     if (request.repliesLeft === 0) {
       this.#pendingBytes -= request.bytes.length;

@@ -193,7 +193,7 @@ export class ShardFollower {
     this.#stream = stream;
     const { isAikv, form } = this.#parts;
     const self = { user, password, isAikv, form };
-    if (takesSnapshot) this.problem = "it begins a snapshot";
+    if (takesSnapshot) this.problem = "waiting for a snapshot";
     const beginning = await stream.begin(self, wanted);
     this.problem = undefined;
     const { position, isContinued, snapshot } = beginning;
@@ -260,7 +260,9 @@ export class ShardFollower {
 
   async #readInfo(): Promise<Info> {
     const reader = await this.#openReader();
-    if (reader === undefined) throw new LinkLost("the master does not answer");
+    if (reader === undefined) {
+      throw new LinkLost("the master is not responding");
+    }
     return await new Promise((resolve, reject) =>
       reader.read(0, [["INFO", "replication"]], (results, _offset, problem) => {
         if (results === undefined) reject(new LinkLost(problem));

@@ -67,7 +67,7 @@ export class HashTemplates {
   #get(id: number): Template {
     const template = this.#templates.get(id);
     if (template !== undefined) return template;
-    throw new RdbProblem(`there is no hash template ${id}`);
+    throw new RdbProblem(`unknown hash template ${id}`);
   }
 }
 

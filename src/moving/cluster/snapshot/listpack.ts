@@ -42,7 +42,7 @@ export function* listpackElements(pack: Uint8Array): Generator<Uint8Array> {
     } else if (first === 0xf3) element = number(5, view.getInt32(at + 1, true));
     else if (first === 0xf4) {
       element = number(9, view.getBigInt64(at + 1, true));
-    } else throw new RdbProblem("a listpack is damaged");
+    } else throw new RdbProblem("corrupt listpack");
     yield element;
     at += bytes!;
     at += lengthBytes(bytes!, pack[at]);

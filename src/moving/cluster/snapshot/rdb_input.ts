@@ -70,7 +70,7 @@ export class RdbInput {
   /** A length or count. */
   length(): number {
     const value = this.#lengthOrEncoding();
-    if (this.#isEncoding) throw new RdbProblem("a length is none");
+    if (this.#isEncoding) throw new RdbProblem("invalid length encoding");
     return value;
   }
 
@@ -82,7 +82,7 @@ export class RdbInput {
       this.length();
       this.skip(packed);
     } else if (value < COMPRESSED) this.skip(1 << value);
-    else throw new RdbProblem("a string has an unknown encoding");
+    else throw new RdbProblem("unknown string encoding");
   }
 
   /** A string; in the input where it stands there as it is. */
@@ -99,7 +99,7 @@ export class RdbInput {
       return decompress(this.bytes.subarray(start, start + packed), length);
     }
     if (value > COMPRESSED) {
-      throw new RdbProblem("a string has an unknown encoding");
+      throw new RdbProblem("unknown string encoding");
     }
     const length = 1 << value;
     const unsigned = this.number(length);
@@ -131,7 +131,7 @@ function decompress(packed: Uint8Array, length: number): Uint8Array {
     else for (; run > 0; run--) text[written++] = text[from++];
   }
   if (written !== length) {
-    throw new RdbProblem("a compressed string is damaged");
+    throw new RdbProblem("corrupt compressed string");
   }
   return text;
 }

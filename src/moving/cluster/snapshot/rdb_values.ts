@@ -127,7 +127,7 @@ function skipPattern(input: RdbInput, pattern: string, start: number): void {
 function skipPart(input: RdbInput, kind: number): boolean {
   const pattern = ["", "L", "L", "4", "8", "S"][kind];
   if (pattern === undefined) {
-    throw new RdbProblem("a module's value has an unknown part");
+    throw new RdbProblem("unknown opcode in a module value");
   }
   skipPattern(input, pattern, 0);
   return pattern !== "";

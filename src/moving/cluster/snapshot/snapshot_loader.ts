@@ -40,7 +40,9 @@ export class SnapshotLoader {
   finish(): void {
     this.#reader.finish();
     this.#sendAll();
-    if (!this.#reader.isOver) throw new RdbProblem("the snapshot is not whole");
+    if (!this.#reader.isOver) {
+      throw new RdbProblem("the snapshot is incomplete");
+    }
   }
 
   #sendAll(): void {

@@ -146,7 +146,7 @@ export class SnapshotReader {
     const magic = String.fromCharCode(
       ...this.#buffer.subarray(start, start + MAGIC_BYTES),
     );
-    if (!MAGIC.test(magic)) throw new RdbProblem("this is no snapshot");
+    if (!MAGIC.test(magic)) throw new RdbProblem("not an RDB snapshot");
     this.#hasBegun = true;
     this.#isValkey = magic.startsWith("VALKEY");
   }

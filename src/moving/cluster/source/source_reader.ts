@@ -116,12 +116,12 @@ class Reading implements Request {
     const results = elementsOf(reply)!;
     const role = elementsOf(results.pop()!)!;
     if (fromBytes(bulkOf(role[0])!) !== "master") {
-      return this.#take(undefined, 0, "it is no master any more");
+      return this.#take(undefined, 0, "the node is no longer a master");
     }
     this.#take(results, Number(lineOf(role[1])), "");
   }
 
   onLost(): void {
-    this.#take(undefined, 0, "the connection is lost");
+    this.#take(undefined, 0, "connection lost");
   }
 }

@@ -113,9 +113,9 @@ export class SourceStream {
         return { position, isContinued: false, snapshot: undefined };
       }
       case "later":
-        throw new LinkLost("the master cannot send its stream now");
+        throw new LinkLost("the master is not ready for replication");
       default:
-        throw new LinkLost("the master refuses to send its stream", true);
+        throw new LinkLost("the master refused the replication request", true);
     }
   }
 

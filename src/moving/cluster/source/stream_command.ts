@@ -160,7 +160,7 @@ export class CommandSplitter {
     const buffer = this.#buffer;
     if (buffer[start] !== first) {
       throw new StreamError(
-        "the master's stream holds something else than commands",
+        "protocol error in the replication stream: expected a command",
       );
     }
     let value = 0;
@@ -171,7 +171,9 @@ export class CommandSplitter {
         this.#lineEnd = at + 1;
         return value;
       } else if (buffer[at] !== RETURN) {
-        throw new StreamError("a length in the master's stream is no number");
+        throw new StreamError(
+          "protocol error in the replication stream: invalid length",
+        );
       }
     }
     return undefined;

@@ -96,7 +96,7 @@ export class TargetNode {
         this.#heardBytes = receivedBytes;
         this.#heardMs = nowMs;
       } else if (nowMs - this.#heardMs > SILENCE_MS_MAX) {
-        pipeline.close("it does not answer");
+        pipeline.close("not responding");
       }
       return;
     }

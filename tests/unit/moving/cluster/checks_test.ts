@@ -68,9 +68,12 @@ Deno.test("a server that cannot read the data is refused, and one that is too ol
   const newer = factsOf("redis_version:7.4.1");
   assert.match(found(newer, factsOf(REDIS))[0], /^stop: .*cannot read/);
   const old = factsOf("redis_version:6.2.14");
-  assert.match(found(old, factsOf(AIKV))[0], /^stop: .*since Redis 7\.0/);
+  assert.match(found(old, factsOf(AIKV))[0], /^stop: .*requires Redis 7\.0/);
   const databases = factsOf(`${AIKV}\r\ndb3:keys=1,expires=0,avg_ttl=0`);
-  assert.match(found(databases, factsOf(REDIS))[0], /^stop: .*databases/);
+  assert.match(
+    found(databases, factsOf(REDIS))[0],
+    /^stop: .*database 3, which the new one does not have/,
+  );
 });
 
 Deno.test("clusters must be two, and have all slots", () => {

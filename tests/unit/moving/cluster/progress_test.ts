@@ -50,7 +50,7 @@ Deno.test("a lag is as old as the latest moment of which the target has all", ()
   at(1000, 800, 500);
   const { lines } = at(3000, 2000, 900);
   assert.deepEqual(lines, [
-    "Following: 1,000 keys, 1,100 bytes (2.0 s) behind, 0.0 MB/s",
+    "Replicating: 1,000 keys, 1,100 bytes (2.0 s) behind, 0.0 MB/s",
     "  a: 1,100 bytes (2.0 s) behind",
   ]);
 });
