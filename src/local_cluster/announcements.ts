@@ -10,10 +10,10 @@ export function readyLines(nodes: readonly LocalNode[]): string[] {
   const { port, clusterForward } = settings;
   const lines = clusterForward
     ? [
-      `Ready. Any client can use any node: redis-cli -p ${port}`,
+      `Ready. Connect to any node: redis-cli -p ${port}`,
       directPortsLine(nodes),
     ]
-    : [`Ready. Clients have to know Redis Cluster: redis-cli -c -p ${port}`];
+    : [`Ready. Connect with a cluster-aware client: redis-cli -c -p ${port}`];
   if (refusesAnnouncedAddress(settings)) {
     lines.push(`Warning: ${PROTECTED_MODE}.`);
   }
@@ -25,7 +25,7 @@ function directPortsLine(nodes: readonly LocalNode[]): string {
     directPortOf(settings.port, settings)
   );
   if (ports.includes(0)) {
-    return `Warning: cluster-aware clients count and scan every key once per master. Start with --cluster-direct-port-offset ${DIRECT_PORT_OFFSET} to give them ports of their own.`;
+    return `Warning: cluster-aware clients count and scan every key once per master. Start with --cluster-direct-port-offset ${DIRECT_PORT_OFFSET} to give them separate ports.`;
   }
   const range = ports.length === 1
     ? `port ${ports[0]}`

@@ -85,7 +85,7 @@ export class ClusterFolder {
   get facts(): ClusterFacts {
     if (!this.isUsed) {
       throw new FolderError(
-        `There is no cluster in ${this.path}. --dir names the folder of one.`,
+        `No cluster found in ${this.path}. Use --dir to specify its directory.`,
       );
     }
     const text = toText(fromBytes(this.#files.readFile(this.#factsPath)));
@@ -94,7 +94,7 @@ export class ClusterFolder {
       [nodes, replicas, joined].every(Number.isInteger);
     if (isSound) return { nodes, replicas, joined };
     throw new FolderError(
-      `${this.#factsPath} is damaged, or of a newer AiKv.`,
+      `${this.#factsPath} is corrupt or was written by a newer version of AiKv.`,
     );
   }
 
@@ -294,7 +294,7 @@ function newFacts(options: StartOptions, cores: number): ClusterFacts {
   const nodes = options.nodes ?? Math.max(cores, replicas + 1);
   if (nodes <= replicas) {
     throw new FolderError(
-      `A master with ${replicas} replicas takes --nodes ${
+      `A master with ${replicas} replicas requires --nodes ${
         replicas + 1
       } or more.`,
     );
@@ -309,18 +309,18 @@ function changedFacts(
   const { nodes = facts.nodes, replicas = facts.replicas } = options;
   if (replicas !== facts.replicas) {
     throw new FolderError(
-      `The masters of this cluster have --replicas ${facts.replicas} each. Another one takes another --dir.`,
+      `This cluster was created with --replicas ${facts.replicas}, which cannot be changed. To create another cluster, use a different --dir.`,
     );
   }
   const added = nodes - facts.nodes;
   if (added < 0) {
     throw new FolderError(
-      `This cluster has ${facts.nodes} nodes already. It can only have more.`,
+      `This cluster already has ${facts.nodes} nodes. Nodes can be added but not removed.`,
     );
   }
   if (added % (replicas + 1) !== 0) {
     throw new FolderError(
-      `A master and its replicas are added together, ${
+      `A master and its replicas must be added together, ${
         replicas + 1
       } nodes at a time.`,
     );
@@ -342,12 +342,12 @@ const LOCAL_ADDRESSES =
 function check({ port, bind }: ConfigValues): void {
   if (!bind.some((address) => LOCAL_ADDRESSES.test(address))) {
     throw new FolderError(
-      "--bind lacks 127.0.0.1, where the nodes are looked after. Name it besides.",
+      "--bind must include 127.0.0.1, which aikv-cluster uses to manage the nodes.",
     );
   }
   if (port === 0) {
     throw new FolderError(
-      "--port 0 would leave no way to the nodes. With TLS for clients, keep it besides --tls-port.",
+      "--port cannot be 0, because aikv-cluster uses it to manage the nodes. For TLS clients, set --tls-port in addition to --port.",
     );
   }
 }

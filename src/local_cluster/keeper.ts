@@ -72,7 +72,7 @@ export class NodeKeeper {
       this.#program = undefined;
       if (this.#isEnding) return;
       if (end.signal === undefined && end.code === EXIT_OK) {
-        log(`${name} was shut down, and stays so.`);
+        log(`${name} was shut down and will not be restarted.`);
         return;
       }
       const reason = this.#reasonOf(program.id, end);
@@ -80,7 +80,7 @@ export class NodeKeeper {
       const ranMs = clock.monotonicMs() - startedMs;
       if (ranMs > STEADY_MS) pauseMs = PAUSE_MS_MIN;
       log(
-        `${name} has ended: ${reason}. It starts again in ${pauseMs / 1000} s.`,
+        `${name} exited: ${reason}. Restarting it in ${pauseMs / 1000} s.`,
       );
       await Promise.race([sleep(pauseMs), this.#whenEnding]);
       pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);

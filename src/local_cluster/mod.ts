@@ -84,7 +84,7 @@ async function start(
     printError(failure);
     return EXIT_ENVIRONMENT;
   }
-  log("All nodes have ended.");
+  log("All nodes have stopped.");
   return EXIT_OK;
 }
 
@@ -98,7 +98,7 @@ async function extend(
   const { nodes = 0, directives } = options;
   if (nodes <= folder.facts.nodes || directives.length > 0) {
     printError(
-      `The cluster in ${folder.path} runs already. Meanwhile it can only get more --nodes.`,
+      `The cluster in ${folder.path} is already running. While it runs, the only possible change is to increase --nodes.`,
     );
     return EXIT_ENVIRONMENT;
   }
@@ -108,7 +108,7 @@ async function extend(
     isDone = folder.facts.joined === nodes;
     for (const line of newLines()) print(line);
     if (!folder.isLocked()) {
-      printError("The cluster has ended.");
+      printError("The cluster has stopped.");
       return EXIT_ENVIRONMENT;
     }
   }
@@ -165,7 +165,7 @@ async function stop(
   folder: ClusterFolder,
 ): Promise<number> {
   const hasRun = await shutDown(parts, folder);
-  parts.print(hasRun ? "All nodes have ended." : "No node runs.");
+  parts.print(hasRun ? "All nodes have stopped." : "No nodes are running.");
   return EXIT_OK;
 }
 

@@ -59,7 +59,7 @@ export class NodeClient {
       stream = await connect(port);
     } catch (error) {
       if (!(error instanceof ConnectError)) throw error;
-      throw new NodeError(node, "does not answer", true);
+      throw new NodeError(node, "is not responding", true);
     }
     const client = new NodeClient(
       node,
@@ -75,7 +75,7 @@ export class NodeClient {
       if (isSame(files, path, node.configurationPath)) return client;
       throw new NodeError(
         node,
-        `does not answer: another server has port ${port}`,
+        `is not responding: another server is using port ${port}`,
         true,
       );
     } catch (error) {
@@ -92,12 +92,12 @@ export class NodeClient {
     } catch (error) {
       if (!(error instanceof RespConnectionError)) throw error;
       const { isTimeout, message } = error;
-      throw new NodeError(this.#node, `is lost: ${message}`, !isTimeout);
+      throw new NodeError(this.#node, `is unreachable: ${message}`, !isTimeout);
     }
     if (!(reply instanceof RespError)) return textOf(reply);
     throw new NodeError(
       this.#node,
-      `answers ${args[0]} with: ${toText(reply.text)}`,
+      `replied to ${args[0]} with: ${toText(reply.text)}`,
     );
   }
 

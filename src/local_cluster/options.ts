@@ -60,8 +60,8 @@ const NODES_MAX = 1000;
 
 /** Settings that every node has to itself, or that make it a node of this cluster. */
 const OWN_SETTINGS: Readonly<Record<string, string>> = {
-  "cluster-enabled": "All nodes are nodes of a cluster",
-  "cluster-config-file": "Each node has its file in its own folder",
+  "cluster-enabled": "Cluster mode is always enabled",
+  "cluster-config-file": "Each node keeps this file in its own directory",
 };
 
 /** Reads the words behind `aikv-cluster` by the rules of `aikv-server`. */
@@ -75,8 +75,8 @@ export function parseOptions(
   if (command !== "start" && command !== "status" && command !== "stop") {
     throw new UsageError(
       command === undefined
-        ? "A command is missing: start, status or stop"
-        : `There is no command ${command}, only start, status and stop`,
+        ? "Missing command: expected start, status or stop"
+        : `Unknown command ${command}: expected start, status or stop`,
     );
   }
   const own = new Map<string, string>();
@@ -84,7 +84,9 @@ export function parseOptions(
   for (const directive of directivesOf(rest, absolute)) {
     const [name, ...values] = directive;
     if (["nodes", "replicas", "dir", "daemonize"].includes(name)) {
-      if (values.length !== 1) throw new UsageError(`--${name} takes a value`);
+      if (values.length !== 1) {
+        throw new UsageError(`--${name} requires a value`);
+      }
       own.set(name, toText(values[0]));
     } else directives.push(directive);
   }
@@ -101,7 +103,7 @@ export function parseOptions(
   own.delete("dir");
   const [unknown] = [...own.keys(), ...directives.map(([name]) => name)];
   if (unknown === undefined) return { command, directory };
-  throw new UsageError(`${command} takes no option but --dir, not ${unknown}`);
+  throw new UsageError(`${command} accepts only --dir, not ${unknown}`);
 }
 
 /** Lines of configuration that the words stand for. */
@@ -111,10 +113,12 @@ function directivesOf(
 ): Directive[] {
   const line = parseCommandLine(args);
   if (line.action === "exit") {
-    throw new UsageError(`aikv-cluster has no option ${args[0]}`);
+    throw new UsageError(`aikv-cluster does not support the option ${args[0]}`);
   }
   if (line.readsStandardInput) {
-    throw new UsageError("aikv-cluster reads no configuration from a pipe");
+    throw new UsageError(
+      "aikv-cluster cannot read its configuration from standard input",
+    );
   }
   const options = line.options.split("\n").flatMap((text) => {
     const words = splitArguments(text);
@@ -128,7 +132,7 @@ function readDirective([word, ...values]: readonly string[]): Directive {
   const name = lowerCase(word);
   const reason = OWN_SETTINGS[name];
   if (reason !== undefined) {
-    throw new UsageError(`${reason}: leave out --${name}`);
+    throw new UsageError(`${reason}: remove --${name}`);
   }
   return [name === "forward" ? "cluster-forward" : name, ...values];
 }
@@ -141,10 +145,12 @@ function count(
   if (text === undefined) return undefined;
   const number = /^\d+$/.test(text) ? Number(text) : NaN;
   if (number >= least && number <= NODES_MAX) return number;
-  throw new UsageError(`${name} takes a number from ${least} to ${NODES_MAX}`);
+  throw new UsageError(
+    `${name} must be a number from ${least} to ${NODES_MAX}`,
+  );
 }
 
 function yesOrNo(name: string, text: string): boolean {
   if (text === "yes" || text === "no") return text === "yes";
-  throw new UsageError(`${name} takes yes or no`);
+  throw new UsageError(`${name} must be yes or no`);
 }

@@ -158,12 +158,14 @@ export class Service {
   ): Promise<void> {
     const parts = this.#parts;
     const masters = newcomers.slice(0, masterCount(newcomers.length, replicas));
-    parts.log(`Slots move to ${masters.map(({ name }) => name).join(", ")}`);
+    parts.log(
+      `Migrating slots to ${masters.map(({ name }) => name).join(", ")}`,
+    );
     for (let isLeft = true; isLeft;) {
       await this.#insist(async () => isLeft = await moveShare(parts, masters));
       if (this.#isEnding) return;
     }
-    parts.log("All masters have their share of the slots.");
+    parts.log("Slots are balanced across all masters.");
   }
 
   /** Does something again until it works, or the cluster ends; at first, it has to work at once. */
@@ -175,7 +177,7 @@ export class Service {
       } catch (error) {
         if (!(error instanceof NodeError)) throw error;
         if (!this.#isProven) return this.#fail(error.message);
-        this.#parts.log(`${error.message}. Trying again.`);
+        this.#parts.log(`${error.message}. Retrying.`);
         await this.#parts.sleep(RETRY_MS);
       }
     }

@@ -57,7 +57,7 @@ async function move(
     if (state === undefined || state === "failed" || state === "canceled") {
       throw new NodeError(
         node,
-        `did not get its slots: ${field("last_error")}`,
+        `did not receive its slots: ${field("last_error")}`,
       );
     }
     await parts.sleep(POLL_MS);

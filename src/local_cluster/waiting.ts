@@ -51,7 +51,7 @@ async function problemOf(
     using client = await NodeClient.connect(parts, node);
     const info = await client.call("CLUSTER", "INFO");
     if (info.includes(sign)) return undefined;
-    return `${node.name} does not see all slots served`;
+    return `${node.name} reports that not all slots are served`;
   } catch (error) {
     if (error instanceof NodeError) return error.message;
     throw error;

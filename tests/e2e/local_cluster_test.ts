@@ -85,7 +85,7 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
       using client = await clients.connect(port);
       const pid = pidIn(await client.call("INFO", "server"));
       Deno.kill(pid, "SIGKILL");
-      await readUntil("node2 has ended: killed by SIGKILL");
+      await readUntil("node2 exited: killed by SIGKILL");
       await eventually(async () => {
         using client = await clients.connect(port);
         assert.notEqual(pidIn(await client.call("INFO", "server")), pid);
@@ -96,7 +96,7 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
     await context.step("a second start is refused", async () => {
       const { code, text } = await run("start", ...folder);
       assert.equal(code, 1);
-      assert.match(text, /runs already/);
+      assert.match(text, /is already running/);
     });
 
     await context.step("SIGINT ends all nodes", async () => {
@@ -105,7 +105,7 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
       await assert.rejects(clients.connect(clients.port));
       const { code, text } = await run("status", ...folder);
       assert.equal(code, 1);
-      assert.match(text, /^node3 +\d+ +does not answer$/m);
+      assert.match(text, /^node3 +\d+ +is not responding$/m);
     });
 
     await context.step(
@@ -113,7 +113,7 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
       async () => {
         const started = await run("start", ...folder, "--daemonize", "yes");
         assert.equal(started.code, 0, started.text);
-        assert.match(started.text, /^Ready. Any client/);
+        assert.match(started.text, /^Ready. Connect to any node/);
         await clients.assertKeys();
         const stopped = await run("stop", ...folder);
         assert.equal(stopped.code, 0, stopped.text);
@@ -155,7 +155,7 @@ Deno.test("a running cluster gets more nodes while clients write, and nobody not
     const { code, text } = await run("start", ...folder, "--nodes", "2");
     const counts = await endWriting();
     assert.equal(code, 0, text);
-    assert.match(text, /^All masters have their share of the slots.$/m);
+    assert.match(text, /^Slots are balanced across all masters.$/m);
     for (const [key, count] of counts) {
       assert.equal(await clients.call("GET", key), String(count));
     }

@@ -119,16 +119,16 @@ Deno.test("options that a cluster cannot have change nothing", () => {
   const refuse = (options: Partial<StartOptions>, reason: RegExp) =>
     assert.throws(() => configure(files, options), reason);
   refuse({ directives: [["nodse", "8"]] }, /Bad directive/);
-  refuse({ directives: [["port", "0"]] }, /--port 0/);
-  refuse({ directives: [["bind", "10.0.0.1", "::1"]] }, /--bind lacks/);
-  refuse({ nodes: 2, replicas: 2 }, /takes --nodes 3 or more/);
+  refuse({ directives: [["port", "0"]] }, /--port cannot be 0/);
+  refuse({ directives: [["bind", "10.0.0.1", "::1"]] }, /--bind must include/);
+  refuse({ nodes: 2, replicas: 2 }, /requires --nodes 3 or more/);
   assert.equal(new ClusterFolder(files, "/c").isUsed, false);
   assert.throws(() => new ClusterFolder(files, "/c").nodes, FolderError);
   configure(files, { nodes: 4, replicas: 1 });
   const before = fromBytes(files.readFile("/c/node1/redis.conf"));
   refuse({ nodes: 5 }, /2 nodes at a time/);
-  refuse({ nodes: 3 }, /only have more/);
-  refuse({ replicas: 0 }, /have --replicas 1 each/);
+  refuse({ nodes: 3 }, /added but not removed/);
+  refuse({ replicas: 0 }, /created with --replicas 1,/);
   refuse({ directives: [["maxmemory", "lots"]] }, /memory value/);
   assert.equal(fromBytes(files.readFile("/c/node1/redis.conf")), before);
 });

@@ -42,9 +42,9 @@ Deno.test("a node that dies is started again after pauses that grow, and shrink 
   assert.deepEqual(clock.pausesMs, [100, 200, 400, 100, 200]);
   assert.equal(
     lines[1],
-    "node1 has ended: killed by SIGKILL. It starts again in 0.2 s.",
+    "node1 exited: killed by SIGKILL. Restarting it in 0.2 s.",
   );
-  assert.equal(lines.at(-1), "node1 was shut down, and stays so.");
+  assert.equal(lines.at(-1), "node1 was shut down and will not be restarted.");
   const { args, directory } = programs.started[0].settings;
   assert.deepEqual([args, directory], [["/c/node1/redis.conf"], "/c/node1"]);
 });

@@ -55,19 +55,19 @@ Deno.test("start keeps its own options, and has the others for the nodes", () =>
 
 Deno.test("a command line that cannot be meant says what is wrong", () => {
   const refused: Readonly<Record<string, RegExp>> = {
-    "": /^A command is missing/,
-    "restart": /no command restart/,
-    "--nodes 8": /no command --nodes/,
-    "start --nodes": /^--nodes takes a value/,
-    "start --nodes 0": /^--nodes takes a number from 1/,
-    "start --nodes 1e3": /^--nodes takes a number/,
-    "start --replicas -1": /^--replicas takes a number from 0/,
-    "start --daemonize maybe": /^--daemonize takes yes or no/,
-    "start --cluster-enabled no": /leave out --cluster-enabled/,
-    "start -": /from a pipe/,
-    "start --version": /no option --version/,
-    "stop --nodes 3": /^stop takes no option but --dir, not nodes/,
-    "status --port 7000": /^status takes no option but --dir, not port/,
+    "": /^Missing command/,
+    "restart": /Unknown command restart/,
+    "--nodes 8": /Unknown command --nodes/,
+    "start --nodes": /^--nodes requires a value/,
+    "start --nodes 0": /^--nodes must be a number from 1/,
+    "start --nodes 1e3": /^--nodes must be a number/,
+    "start --replicas -1": /^--replicas must be a number from 0/,
+    "start --daemonize maybe": /^--daemonize must be yes or no/,
+    "start --cluster-enabled no": /remove --cluster-enabled/,
+    "start -": /from standard input/,
+    "start --version": /does not support the option --version/,
+    "stop --nodes 3": /^stop accepts only --dir, not nodes/,
+    "status --port 7000": /^status accepts only --dir, not port/,
   };
   for (const [line, message] of Object.entries(refused)) {
     assert.throws(() => parse(line), (error) => {

@@ -58,7 +58,7 @@ Deno.test("the wait for replication ends with a reason", async () => {
   };
   assert.equal(
     await awaitReplication(parts, nodesWith(), () => false),
-    "node1 does not answer",
+    "node1 is not responding",
   );
 });
 
