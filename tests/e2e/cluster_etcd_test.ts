@@ -12,16 +12,16 @@ const FAULTS = {
   unreachable: {
     begin: (etcd: TestEtcd) => etcd.signal(0, "SIGSTOP"),
     end: (etcd: TestEtcd) => etcd.signal(0, "SIGCONT"),
-    reason: /store is unreachable: .* gives no answer/,
+    reason: /store is unreachable: .* no response from /,
     reachable: 0,
-    refusal: /store is out of reach/,
+    refusal: /ERR The cluster store is unreachable/,
   },
   unwritable: {
     begin: (etcd: TestEtcd) => etcd.exceedQuota(),
     end: (etcd: TestEtcd) => etcd.freeSpace(),
     reason: /store is unwritable: etcd is over its quota/,
     reachable: 1,
-    refusal: /store takes no changes/,
+    refusal: /store is not accepting writes/,
   },
 };
 

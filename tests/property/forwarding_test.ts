@@ -27,7 +27,7 @@ type Words = readonly string[];
 const UNEQUAL = new Set(["SPOP", "JSON.MSET"]);
 /** The order of their replies depends on secrets of the server. */
 const UNORDERED = /^(KEYS|SMEMBERS|HGETALL|SUNION)$/;
-const REFUSED = /^(CROSSSLOT |ERR '.*' concerns |ERR SWAPDB is not allowed)/;
+const REFUSED = /^(CROSSSLOT |ERR '.*' runs on |ERR SWAPDB is not allowed)/;
 
 /**
  * They delete messages. One that a consumer has not acknowledged is pending no longer

@@ -89,7 +89,7 @@ for (
       await untilLeads(world, replica);
       await untilLogged(world, master, /cannot write to its disk/);
       await master.call("CLUSTER", "FAILOVER");
-      await untilLogged(world, master, /given up: disk-error/);
+      await untilLogged(world, master, /aborted: disk-error/);
       replica.stop();
       await untilLogged(world, master, /is down.*cannot write to its disk/);
       assert.equal(await roleOf(master), "slave");

@@ -157,7 +157,7 @@ Deno.test("a change of the cluster that the store does not confirm is reported a
     world.network.block(world.store.machine, node.machine);
     await assert.rejects(
       node.call("CLUSTER", "DELSLOTS", 0),
-      /has not confirmed the change, which may have been made/,
+      /did not confirm the change; it may have been applied/,
     );
     world.network.heal();
     await world.until(

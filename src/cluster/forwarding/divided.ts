@@ -58,7 +58,9 @@ export async function runDivided(
   } catch (error) {
     // Such as from a node of another version.
     if (!(error instanceof ReplyError)) throw error;
-    return errorReply(`ERR Replies do not fit together: ${error.message}`);
+    return errorReply(
+      `ERR Cannot merge the replies of the shards: ${error.message}`,
+    );
   }
 }
 

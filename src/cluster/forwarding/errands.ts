@@ -22,8 +22,7 @@ export class ErrandLost extends Error {
 
 /** The reply to a part of a command whose keys are not in the same place. */
 export const APART = "TRYAGAIN Keys have moved apart";
-const TOO_LONG =
-  "ERR The replies of the shards are too long to be put together";
+const TOO_LONG = "ERR The replies of the shards are too large to merge";
 
 /** See the top of the file. */
 export class Errands {

@@ -30,14 +30,16 @@ export function isError([first]: Uint8Array): boolean {
 /** The number that a reply is. */
 export function numberOf(reply: Uint8Array): number {
   const text = fromBytes(reply);
-  if (!/^:-?\d+\r\n$/.test(text)) throw new ReplyError("no number in a reply");
+  if (!/^:-?\d+\r\n$/.test(text)) {
+    throw new ReplyError("expected an integer reply");
+  }
   return Number(text.slice(1, -2));
 }
 
 /** The elements of a reply that must be an array. */
 export function elements(reply: Uint8Array): Uint8Array[] {
   const found = elementsOf(reply);
-  if (found === undefined) throw new ReplyError("no array in a reply");
+  if (found === undefined) throw new ReplyError("expected an array reply");
   return found;
 }
 
@@ -101,7 +103,9 @@ export function interleave(
   replies.forEach((reply, index) => {
     const found = elements(reply);
     if (found.length !== places[index].length) {
-      throw new ReplyError(`${found.length} elements in a reply`);
+      throw new ReplyError(
+        `unexpected number of elements in a reply: ${found.length}`,
+      );
     }
     found.forEach((element, at) => pieces[places[index][at]] = element);
   });

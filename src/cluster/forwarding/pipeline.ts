@@ -87,9 +87,10 @@ const RETRY_MS_MAX = 100;
 const DETOURS_MAX = 4;
 
 const ASKING = toBytes("*1\r\n$6\r\nASKING\r\n");
-const UNREACHABLE = "CLUSTERDOWN The node that serves the keys is out of reach";
-const UNSETTLED = "CLUSTERDOWN The nodes do not agree who serves the keys";
-const APART = "CROSSSLOT Keys in request are in several shards by now";
+const UNREACHABLE = "CLUSTERDOWN The node that serves the keys is unreachable";
+const UNSETTLED =
+  "CLUSTERDOWN The nodes disagree about which one serves the keys";
+const APART = "CROSSSLOT Keys in request no longer hash to the same shard";
 
 /** The node that the first order was sent on to. */
 interface Detour {
@@ -354,7 +355,7 @@ export class Pipeline implements SessionUser {
 
   #deliver(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length && !this.#isClosed;) {
-      if (this.#sentCount === 0) throw new ReplyError("nobody has asked");
+      if (this.#sentCount === 0) throw new ReplyError("unsolicited reply");
       const end = this.#scanner.scan(bytes, at);
       const isComplete = end >= 0;
       const next = isComplete ? end : bytes.length;

@@ -227,7 +227,7 @@ export class TransactionPlan {
       case "scan":
       case "random":
         return division.shardCount > 1
-          ? `ERR '${name}' concerns all shards, and cannot be part of a transaction`
+          ? `ERR '${name}' runs on all shards and is not allowed in a transaction`
           : undefined;
       case "here":
         if (!TRAVELLERS.has(name)) this.#stayer ??= name;
@@ -253,7 +253,7 @@ export class TransactionPlan {
     const isElsewhere = this.slot !== undefined &&
       division.ownerOf(this.slot) !== division.own;
     return this.#stayer !== undefined && isElsewhere
-      ? `ERR '${this.#stayer}' concerns this node, and cannot be part of a transaction of another shard`
+      ? `ERR '${this.#stayer}' runs on this node and is not allowed in a transaction on another shard`
       : undefined;
   }
 }

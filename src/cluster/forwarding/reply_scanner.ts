@@ -80,7 +80,7 @@ export class ReplyScanner {
 
   #begin(first: number): void {
     this.#kind = KINDS[first];
-    if (this.#kind === Kind.None) throw new ReplyError("no reply");
+    if (this.#kind === Kind.None) throw new ReplyError("invalid reply type");
     this.#number = 0;
     this.#isNegative = false;
   }
@@ -104,7 +104,9 @@ export class ReplyScanner {
         this.#endLine();
         return at + 1;
       } else if (byte === MINUS) this.#isNegative = true;
-      else if (byte !== RETURN) throw new ReplyError("a length is no number");
+      else if (byte !== RETURN) {
+        throw new ReplyError("invalid length in a reply");
+      }
     }
     return at;
   }
@@ -130,7 +132,7 @@ export function elementsOf(reply: Uint8Array): Uint8Array[] | undefined {
   const elements: Uint8Array[] = [];
   for (let at = reply.indexOf(NEW_LINE) + 1; at < reply.length;) {
     const end = scanner.scan(reply, at);
-    if (end < 0) throw new ReplyError("a reply has no end");
+    if (end < 0) throw new ReplyError("unterminated reply");
     elements.push(reply.subarray(at, end));
     at = end;
   }

@@ -152,7 +152,7 @@ class Queue implements FlowEvents {
   /** Loses all that waits, and the link. */
   drop(): void {
     const bytes = this.waitingBytes + this.linkBytes;
-    const reason = `${bytes} bytes of published messages waited`;
+    const reason = `${bytes} bytes of published messages were queued`;
     this.#links.renew(this.#node, "publish", reason);
     if (this.#isReaching) this.#giveUp();
   }
@@ -246,7 +246,7 @@ class Subscribers implements FlowEvents {
       if (frame === undefined) return;
       const [kind, channel, message] = frame;
       const audience = kind.length === "shard".length ? "shard" : "channel";
-      if (frame.length !== 3) throw new FrameError("no message to publish");
+      if (frame.length !== 3) throw new FrameError("invalid publish message");
       this.#deliver(audience, channel, message);
     }
   }

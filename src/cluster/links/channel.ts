@@ -36,7 +36,7 @@ export class Channel<Message> {
       try {
         message = JSON.parse(decoder.decode(payload));
       } catch {
-        throw new FrameError(`no message of the channel '${this.#name}'`);
+        throw new FrameError(`invalid message on channel '${this.#name}'`);
       }
       receiver(message, from);
     });

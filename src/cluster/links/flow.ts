@@ -115,7 +115,7 @@ export class Flow {
   addRoom(count: number): void {
     this.#roomBytes += count;
     if (this.#roomBytes > FLOW_WINDOW_BYTES) {
-      throw new FrameError("more was taken than had been sent");
+      throw new FrameError("the peer acknowledged more bytes than were sent");
     }
   }
 }
@@ -192,7 +192,7 @@ export class Flows {
 
   /** Takes a message. Throws {@linkcode FrameError} if it is none of a flow's. */
   onFrame(frame: Frame): void {
-    if (frame.length < 2) throw new FrameError("no message of a flow");
+    if (frame.length < 2) throw new FrameError("invalid flow message");
     const [first, second] = frame;
     if (first[0] <= NINE) {
       // One that has just been ended here may still get something.
@@ -208,7 +208,7 @@ export class Flows {
 
   #open(id: number, words: readonly string[]): void {
     if (this.#accept === undefined || id <= this.#lastId) {
-      throw new FrameError("a flow that must not be opened");
+      throw new FrameError("unexpected request to open a flow");
     }
     this.#lastId = id;
     const flow = new Flow(this, id);
@@ -236,7 +236,7 @@ export class Flows {
         flow.events.onEnd(words);
         return;
     }
-    throw new FrameError("no message of a flow");
+    throw new FrameError("invalid flow message");
   }
 
   /** The link is lost, and all that flowed with it. */
@@ -254,11 +254,11 @@ export class Flows {
 function numberOf(digits: Uint8Array): number {
   let value = 0;
   for (const byte of digits) {
-    if (byte < ZERO || byte > NINE) throw new FrameError("no number");
+    if (byte < ZERO || byte > NINE) throw new FrameError("invalid number");
     value = value * 10 + byte - ZERO;
   }
   if (digits.length === 0 || value > Number.MAX_SAFE_INTEGER) {
-    throw new FrameError("no number");
+    throw new FrameError("invalid number");
   }
   return value;
 }

@@ -88,7 +88,7 @@ export class FrameReader {
     const count = this.#number(this.#start, ARRAY);
     if (count === INCOMPLETE) return undefined;
     if (count === 0 || count > PARTS_MAX) {
-      throw new FrameError(`message of ${count} parts`);
+      throw new FrameError(`invalid number of message parts: ${count}`);
     }
     const frame: Uint8Array[] = [];
     while (frame.length < count) {
@@ -109,7 +109,7 @@ export class FrameReader {
   #has(end: number): boolean {
     const needed = end - this.#start;
     if (needed > this.#bytesMax) {
-      throw new FrameError(`message of more than ${this.#bytesMax} bytes`);
+      throw new FrameError(`message exceeds ${this.#bytesMax} bytes`);
     }
     if (end <= this.#end) return true;
     this.#needed = needed;
@@ -120,7 +120,7 @@ export class FrameReader {
   #number(start: number, kind: number): number {
     const buffer = this.#buffer;
     if (!this.#has(start + 1)) return INCOMPLETE;
-    if (buffer[start] !== kind) throw new FrameError("no message");
+    if (buffer[start] !== kind) throw new FrameError("invalid message header");
     let value = 0;
     let at = start + 1;
     for (;; at++) {
@@ -130,7 +130,7 @@ export class FrameReader {
       if (at - start > DIGITS_MAX) throw new FrameError("length too long");
       value = value * 10 + digit;
     }
-    if (at === start + 1) throw new FrameError("no length");
+    if (at === start + 1) throw new FrameError("invalid length");
     if (!this.#has(at + 2)) return INCOMPLETE;
     this.#expectLineEnd(at);
     this.#at = at + 2;
@@ -139,7 +139,7 @@ export class FrameReader {
 
   #expectLineEnd(at: number): void {
     if (this.#buffer[at] !== RETURN || this.#buffer[at + 1] !== NEW_LINE) {
-      throw new FrameError("no end of a line");
+      throw new FrameError("missing line terminator");
     }
   }
 }

@@ -74,7 +74,7 @@ interface Talk {
 }
 
 const STRANGER =
-  "it does not know the secret of this cluster, or is no node of AiKv";
+  "authentication failed: the peer has a different cluster secret or is not an AiKv node";
 
 function proofOf(
   secret: Uint8Array,
@@ -98,7 +98,7 @@ async function expect(
   const [first, ...words] = await wire.receive();
   const isValid = first === name && words.length === count &&
     words.every((word) => /^[\w*]{1,64}$/.test(word));
-  if (!isValid) throw new GreetingError("it speaks another language");
+  if (!isValid) throw new GreetingError("invalid cluster bus handshake");
   return words;
 }
 
@@ -115,7 +115,7 @@ export async function introduce(
   wire.send("AIKV", String(VERSION), purpose, number);
   const [version, theirNumber] = await expect(wire, "NUMBER", 2);
   if (version !== String(VERSION)) {
-    throw new GreetingError(`it speaks version ${version}`);
+    throw new GreetingError(`unsupported cluster bus version ${version}`);
   }
   const talk: Talk = {
     version,
@@ -134,7 +134,7 @@ export async function introduce(
     throw new GreetingError(STRANGER);
   }
   if (target !== ANYBODY && node !== target) {
-    throw new AnotherNode(`it is node ${node}, not ${target}`);
+    throw new AnotherNode(`the peer is node ${node}, not ${target}`);
   }
   return { node, run };
 }
@@ -149,7 +149,9 @@ export async function admit(
   const version = String(Math.min(VERSION, Number(offered) || 0));
   const purpose = PURPOSES.find((each) => each === purposeWord);
   if (version !== String(VERSION) || purpose === undefined) {
-    throw new GreetingError(`it speaks version ${offered}, for ${purposeWord}`);
+    throw new GreetingError(
+      `unsupported cluster bus version ${offered} or connection type ${purposeWord}`,
+    );
   }
   const secret = parts.secret();
   const number = randomId(random);
@@ -169,6 +171,6 @@ export async function admit(
     (target === ANYBODY && purpose === "question");
   // A node that looks for another one is told, too: that has this address no more.
   wire.send("WELCOME", proofOf(secret, self, talk), self.node, self.run);
-  if (!isMeant) throw new GreetingError(`it looks for node ${target}`);
+  if (!isMeant) throw new GreetingError(`the peer expected node ${target}`);
   return { node, run, purpose };
 }

@@ -119,7 +119,7 @@ export class Link implements WireEvents {
     this.#isHeard = false;
     const patienceMs = Math.max(timeoutMs, LATE * this.#promisedMs);
     if (nowMs - this.heardMs > patienceMs) {
-      this.lose(`nothing heard for ${Math.round(nowMs - this.heardMs)} ms`);
+      this.lose(`no data received for ${Math.round(nowMs - this.heardMs)} ms`);
     } else if (this.isOutgoing && this.pingedMs === undefined) {
       this.pingedMs = nowMs;
       this.send(PING + Math.ceil(intervalMs));

@@ -200,7 +200,9 @@ export class Links {
 
   /** Closes the link for a use of flows, whatever waits there, and makes another. */
   renew(node: string, use: FlowUse, reason: string): void {
-    this.#parts.log.warning(`A link to node ${node} is made anew: ${reason}`);
+    this.#parts.log.warning(
+      `Resetting the cluster bus connection to node ${node}: ${reason}`,
+    );
     this.#peer(node).wayOf(use).renew(reason);
   }
 
@@ -212,7 +214,7 @@ export class Links {
 
   /** Breaks the links to a node, as a fault would that lasts a moment, or those that it has made. */
   cut(node: string, direction: "to" | "from"): void {
-    const reason = "cut on demand";
+    const reason = "closed on request";
     if (direction === "to") {
       for (const way of this.#peers.get(node)?.ways ?? []) way.cut(reason);
       return;
@@ -250,7 +252,9 @@ export class Links {
         connect: (...how) => this.#reach(node, ...how),
         onChange: () => this.#parts.onChange?.(node),
         onFailure: (reason) =>
-          this.#parts.log.verbose(`No link to node ${node}: ${reason}`),
+          this.#parts.log.verbose(
+            `No cluster bus connection to node ${node}: ${reason}`,
+          ),
       });
       this.#peers.set(node, peer);
     }
@@ -260,7 +264,7 @@ export class Links {
   close(): void {
     clearTimeout(this.#timer);
     this.keep([]);
-    for (const link of [...this.#incoming.values()]) link.lose("the end");
+    for (const link of [...this.#incoming.values()]) link.lose("shutting down");
     this.#strangers.close();
   }
 
@@ -322,7 +326,7 @@ export class Links {
       return this.#linkOf(wire, events, peer, purpose, true);
     } catch (error) {
       close();
-      throw isLate ? new GreetingError("it does not answer in time") : error;
+      throw isLate ? new GreetingError("handshake timed out") : error;
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", close);
@@ -370,7 +374,9 @@ export class Links {
       purpose,
       false,
     );
-    this.#incoming.get(name)?.lose("the node has made another");
+    this.#incoming.get(name)?.lose(
+      "replaced by a new connection from the same node",
+    );
     this.#incoming.set(name, link);
     link.start();
     this.hurry(peer.node);
@@ -381,7 +387,7 @@ export class Links {
     return new Flows(wire, (flow, [kind = "", ...words]) => {
       const acceptor = this.#acceptors.get(kind);
       if (acceptor !== undefined) return acceptor(flow, words, from);
-      throw new FrameError(`a flow of an unknown kind: ${kind}`);
+      throw new FrameError(`unknown flow type: ${kind}`);
     });
   }
 
@@ -394,7 +400,7 @@ export class Links {
     const [kind, channel, payload] = frame;
     const receiver = this.#receivers.get(fromBytes(channel));
     if (kind.length !== 1 || kind[0] !== MESSAGE || receiver === undefined) {
-      throw new FrameError("a message for nobody");
+      throw new FrameError("no handler for the message");
     }
     receiver(payload, peer);
   }

@@ -103,7 +103,9 @@ export class Outgoing {
   reach(): Promise<Link> {
     if (this.link !== undefined) return Promise.resolve(this.link);
     if (!this.call()) {
-      return Promise.reject(new Error(this.problem ?? "the link is closed"));
+      return Promise.reject(
+        new Error(this.problem ?? "the cluster bus connection is closed"),
+      );
     }
     return new Promise((resolve, reject) =>
       this.#callers.push({ resolve, reject })
@@ -177,6 +179,6 @@ export class Outgoing {
     this.link?.close();
     this.link = undefined;
     this.#endAttempt();
-    this.#giveUp("the link is closed");
+    this.#giveUp("the cluster bus connection is closed");
   }
 }

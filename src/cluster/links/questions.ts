@@ -41,12 +41,12 @@ export class Questions {
     const number = String(++this.#count);
     return new Promise((resolve, reject) => {
       const timer = setTimeout(
-        () => this.#take(number)?.reject(new Error("no answer")),
+        () => this.#take(number)?.reject(new Error("request timed out")),
         timeoutMs,
       );
       this.#asked.set(number, { resolve, reject, timer });
       if (send("q", number, name, fromText(text)) !== false) return;
-      this.#take(number)!.reject(new Error("it cannot be reached"));
+      this.#take(number)!.reject(new Error("the node is unreachable"));
     });
   }
 
@@ -62,7 +62,7 @@ export class Questions {
   onFrame(frame: Frame): void {
     const [kind, number, text, ...rest] = frame.map(fromBytes);
     if (text === undefined || rest.length > 0 || !/^[ax]$/.test(kind)) {
-      throw new FrameError("no answer");
+      throw new FrameError("invalid response");
     }
     // One that comes too late is nobody's.
     const asked = this.#take(number);
@@ -86,7 +86,9 @@ export function answer(
   send: Send,
 ): void {
   const [kind, number, name, text] = frame.map(fromBytes);
-  if (frame.length !== 4 || kind !== "q") throw new FrameError("no question");
+  if (frame.length !== 4 || kind !== "q") {
+    throw new FrameError("invalid request");
+  }
   answerTo(name, toText(text), from, answerers).then(
     (answer) => send("a", number, fromText(answer)),
     (error) => send("x", number, fromText(`${error?.message ?? error}`)),
@@ -101,5 +103,5 @@ async function answerTo(
 ): Promise<string> {
   const answerer = answerers.get(name);
   if (answerer !== undefined) return await answerer(text, from);
-  throw new Error(`it does not know the question '${name}'`);
+  throw new Error(`the node does not support the request '${name}'`);
 }

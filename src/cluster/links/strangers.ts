@@ -74,7 +74,7 @@ export class Strangers {
     this.#loggedMs = nowMs;
     const reason = error instanceof Error ? error.message : error;
     this.#parts.log.warning(
-      `${stream.remoteAddress} was not let in at the cluster's port: ${reason}`,
+      `Rejected a cluster bus connection from ${stream.remoteAddress}: ${reason}`,
     );
   }
 

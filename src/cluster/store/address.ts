@@ -51,11 +51,13 @@ export function parseStoreAddress(text: string): StoreAddress {
   const signs = text.split("@").length - 1;
   if (signs > (groups?.user === undefined ? 0 : 1)) {
     throw new StoreError(
-      "cluster-store: in a user and a password, @ is written as %40, and / as %2F",
+      "cluster-store: in the user name and password, write @ as %40 and / as %2F",
     );
   }
   if (groups !== undefined) return parseEtcd(groups);
-  throw new StoreError("cluster-store begins with file:, etcd:// or etcds://");
+  throw new StoreError(
+    "cluster-store must start with file:, etcd:// or etcds://",
+  );
 }
 
 function parseFolder(text: string): FolderAddress {
@@ -64,7 +66,7 @@ function parseFolder(text: string): FolderAddress {
   if (path === "") return { kind: "folder", path: undefined };
   if (/^\/(?!\/)/.test(path)) return { kind: "folder", path };
   throw new StoreError(
-    `file:${path} has no absolute path, as file:/var/lib/aikv/cluster has`,
+    `file:${path} must have an absolute path, such as file:/var/lib/aikv/cluster`,
   );
 }
 
@@ -89,8 +91,8 @@ function parseHost(text: string): string {
   }
   throw new StoreError(
     text === ""
-      ? "cluster-store lacks a host, as etcd://10.0.0.1:2379,10.0.0.2:2379 has"
-      : `cluster-store: ${text} is no host, nor host:port`,
+      ? "cluster-store must name a host, such as etcd://10.0.0.1:2379,10.0.0.2:2379"
+      : `cluster-store: ${text} is not a valid host or host:port`,
   );
 }
 
@@ -102,7 +104,7 @@ function parseUser(text: string): { name: string; password: string } {
       password: decode(text.slice(colon + 1)),
     };
   }
-  throw new StoreError("cluster-store has user:password before the @");
+  throw new StoreError("cluster-store: expected user:password before the @");
 }
 
 function parseQuery(
@@ -116,14 +118,16 @@ function parseQuery(
   );
   if (unknown !== undefined) {
     throw new StoreError(
-      `cluster-store: there is no ${unknown}, only ${PEM_NAMES.join(", ")}`,
+      `cluster-store: unknown parameter ${unknown}; expected one of ${
+        PEM_NAMES.join(", ")
+      }`,
     );
   }
   if (names.length > 0 && !isTls) {
-    throw new StoreError(`cluster-store: ${names[0]} is for etcds://`);
+    throw new StoreError(`cluster-store: ${names[0]} requires etcds://`);
   }
   if (names.includes("cert") !== names.includes("key")) {
-    throw new StoreError("cluster-store: cert and key go together");
+    throw new StoreError("cluster-store: cert and key must be given together");
   }
   return paths;
 }
@@ -132,6 +136,6 @@ function decode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw new StoreError("cluster-store: % is written as %25");
+    throw new StoreError("cluster-store: write % as %25");
   }
 }

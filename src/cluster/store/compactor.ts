@@ -30,7 +30,7 @@ const SHARED_ROUNDS = 30;
 const REVISIONS_MIN = 100;
 
 const SHARED =
-  "AiKv does not compact the cluster's etcd, which has or may have keys of others. Run etcd with --auto-compaction-retention and set cluster-store-compaction no, or set it to yes";
+  "AiKv does not compact etcd, because other applications may have keys in it. Either run etcd with --auto-compaction-retention and set cluster-store-compaction to no, or set cluster-store-compaction to yes";
 
 /** See the top of the file. */
 export class StoreCompactor {
@@ -67,7 +67,7 @@ export class StoreCompactor {
       await this.#compact(store.history);
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      const text = `Cannot compact the cluster's store: ${error.message}`;
+      const text = `Cannot compact the cluster store: ${error.message}`;
       this.#logOnce("warning", text);
     }
   }

@@ -180,7 +180,7 @@ export class MemoryStore implements Store {
     let timer: ReturnType<typeof setTimeout> | undefined = undefined;
     const silence = new Promise<never>((_, reject) => {
       timer = setTimeout(
-        () => reject(new StoreError("the store gives no answer")),
+        () => reject(new StoreError("the store is not responding")),
         this.#answerMsMax,
       );
     });

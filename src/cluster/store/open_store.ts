@@ -63,9 +63,9 @@ function ownFolder({ files, homePath }: StoreWorld): string {
     if (!(error instanceof FileError)) throw error;
   }
   throw new StoreError(
-    `file: is a folder in the home directory, and ${
-      homePath || "there"
-    } is none that can be written to: name another one, as file:/var/lib/aikv/cluster`,
+    `file: needs a writable home directory (found: ${
+      homePath || "none"
+    }); specify a directory instead, such as file:/var/lib/aikv/cluster`,
   );
 }
 
@@ -106,5 +106,5 @@ function readPem(files: Files, path: string): string {
   }
   // The runtime passes over files without certificates.
   if (text.includes("-----BEGIN ")) return text;
-  throw new StoreError(`${path} is no PEM file`);
+  throw new StoreError(`${path} is not a PEM file`);
 }

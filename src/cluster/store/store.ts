@@ -186,6 +186,8 @@ export async function storeIdentity(
   const identity = await find();
   if (identity !== undefined) return identity;
   throw new StoreError(
-    outcome.kind === "done" ? "its identity was removed" : outcome.reason,
+    outcome.kind === "done"
+      ? "the store's identity key was deleted"
+      : outcome.reason,
   );
 }

@@ -110,7 +110,7 @@ export class StoreTable {
     const orphan = changes.find(({ lease }) =>
       lease !== undefined && !this.#leases.has(lease.id)
     );
-    if (orphan !== undefined) return `the lease of ${orphan.key} has ended`;
+    if (orphan !== undefined) return `the lease of ${orphan.key} has expired`;
     return this.#stepOf(
       changes.map(({ key, value, lease }) => ({
         key,

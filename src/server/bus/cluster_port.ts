@@ -81,7 +81,9 @@ export class ClusterPort {
       connect: (node, timeoutMs) => {
         const address = settings.addressOf(node);
         if (address !== undefined) return this.connect(address, timeoutMs);
-        return Promise.reject(new ConnectError("nobody knows where it is"));
+        return Promise.reject(
+          new ConnectError("the node's address is unknown"),
+        );
       },
     });
     this.#sockets = new SocketSet(parts, {
@@ -89,11 +91,11 @@ export class ClusterPort {
       keepAlive: () => true,
       onFailure: (error) =>
         parts.log.cluster.warning(
-          `The cluster's port was lost: ${error.message}`,
+          `Stopped listening on the cluster bus port: ${error.message}`,
         ),
       onRefused: (reason, address) =>
         parts.log.cluster.warning(
-          `${address} was not let in at the cluster's port: ${reason}`,
+          `Rejected a cluster bus connection from ${address}: ${reason}`,
         ),
     });
   }
@@ -102,7 +104,9 @@ export class ClusterPort {
   #reportCertificate(problem: string): void {
     if (!problem.includes("certificate") || this.#reported.has(problem)) return;
     this.#reported.add(problem);
-    this.#parts.log.cluster.warning(`No TLS link to the node at ${problem}`);
+    this.#parts.log.cluster.warning(
+      `Cannot establish a TLS connection to the node at ${problem}`,
+    );
   }
 
   /** How to connect to a node's cluster port. Throws `TlsFileError`. */
@@ -142,7 +146,7 @@ export class ClusterPort {
       () =>
         this.#reopen()
           ? null
-          : "Unable to listen for other nodes. Check server logs.",
+          : "Unable to listen on the cluster bus port. Check server logs.",
     );
     await this.#sockets.whenListening();
     return true;

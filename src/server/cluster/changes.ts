@@ -66,7 +66,8 @@ export interface Acquaintance {
 
 const OK: Answer = { reply: "OK" };
 const NOT_STORED: Answer = {
-  error: "ERR The cluster's store does not have the cluster at the moment",
+  error:
+    "ERR The cluster configuration is currently missing from the cluster store",
 };
 
 const HAS_KEYS: Answer = {
@@ -75,16 +76,16 @@ const HAS_KEYS: Answer = {
 
 const STILL_NEEDED: Answer = {
   error:
-    "ERR This node has left the cluster, but others still need its data: try again when one of them has taken its place",
+    "ERR This node has left the cluster, but other nodes still need its data: try again after one of them has taken over",
 };
 
 const UNWRITABLE: Answer = {
-  error: "ERR The cluster's store takes no changes at the moment: see the log",
+  error: "ERR The cluster store is not accepting writes. Check server logs.",
 };
 
 const UNCONFIRMED: Answer = {
   error:
-    "ERR The cluster's store has not confirmed the change, which may have been made or may still be",
+    "ERR The cluster store did not confirm the change; it may have been applied or may still be applied",
 };
 
 /** A client waits so long for the store to confirm a change. */
@@ -324,7 +325,7 @@ function join(
 function anotherStore({ node }: Acquaintance): Answer {
   return {
     error:
-      `ERR Node ${node} uses another cluster-store: only nodes that use the same one can meet`,
+      `ERR Node ${node} uses a different cluster-store: all nodes of a cluster must use the same one`,
   };
 }
 
@@ -332,6 +333,6 @@ function anotherStore({ node }: Acquaintance): Answer {
 function outOfReach(error: unknown): Answer {
   if (!(error instanceof StoreError)) throw error;
   return {
-    error: `ERR The cluster's store is out of reach: ${error.message}`,
+    error: `ERR The cluster store is unreachable: ${error.message}`,
   };
 }

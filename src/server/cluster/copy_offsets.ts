@@ -31,7 +31,7 @@ export class CopyOffsets {
     this.#parts = parts;
     parts.links.receive(CHANNEL, (payload, { node }) => {
       const offset = Number(fromBytes(payload));
-      if (!Number.isSafeInteger(offset)) throw new FrameError("no offset");
+      if (!Number.isSafeInteger(offset)) throw new FrameError("invalid offset");
       this.#offsets.set(node, offset);
     });
     this.#timer = setInterval(() => this.#tell(), INTERVAL_MS);

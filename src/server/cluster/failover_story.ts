@@ -15,13 +15,15 @@ const REMOVALS: Readonly<Record<RemovalReason, string>> = {
   disconnected: "its connection was lost",
   silent:
     "no acknowledgement for half of cluster-failover-timeout, or for its cluster-busy-timeout if it was busy",
-  stuck: "it answers, but does not advance in the replication stream",
+  stuck: "it is responding, but its replication offset is not advancing",
   left: "it has left the shard",
 };
 
 const ADVICE: Readonly<Partial<Record<GiveUpReason, string>>> = {
-  "copies-in-sync": " (a node that is in sync answers; send the command there)",
-  "newer-copy": " (a node with newer data answers; send the command there)",
+  "copies-in-sync":
+    " (an in-sync node is reachable; send the command to that node)",
+  "newer-copy":
+    " (a node with newer data is reachable; send the command to that node)",
   "disk-error": " (this node cannot write to its disk)",
 };
 
@@ -54,7 +56,7 @@ export class FailoverStory {
         // A node that has just started misses nobody.
         if (!this.#hasFollowed) return;
         this.#missedMs ??= this.#clock.monotonicMs() - note.silentMs;
-        return this.#tell("The master is missed, and the others are asked");
+        return this.#tell("Master unreachable; starting a pre-vote");
       case "leader-heard":
         this.#missedMs = undefined;
         return;
@@ -63,18 +65,16 @@ export class FailoverStory {
           `Delaying the election by ${note.delayMs} ms: masters that this node replaced recently were still alive`,
         );
       case "stands":
-        return this.#tell(`Standing for election in epoch ${note.epoch}`);
+        return this.#tell(`Starting an election for epoch ${note.epoch}`);
       case "awaits":
         return this.#log.notice(
-          `All copies in sync are gone. These nodes may have newer data, and are waited for: ${
+          `All in-sync copies are lost. Waiting for nodes that may have newer data: ${
             note.nodes.join(", ")
           }`,
         );
       case "failover-given-up":
         return this.#log.notice(
-          `The failover is given up: ${note.reason}${
-            ADVICE[note.reason] ?? ""
-          }`,
+          `Failover aborted: ${note.reason}${ADVICE[note.reason] ?? ""}`,
         );
       case "removes":
         return this.#log.warning(
@@ -115,19 +115,19 @@ export class FailoverStory {
   noteElected(epoch: number, lost: readonly string[]): void {
     if (lost.length > 0) {
       this.#log.warning(
-        `Copies of the shard on these nodes are gone, and writes that only they had with them: ${
+        `The shard's copies on these nodes are lost, including any writes that only they had: ${
           lost.join(", ")
         }`,
       );
     }
     if (this.#hasFollowed) this.takenOverMs = this.#clock.monotonicMs();
-    this.#tell(`This node leads its shard in epoch ${epoch}`);
+    this.#tell(`This node is the master of its shard in epoch ${epoch}`);
   }
 
   /** Clients may write again. */
   noteServing(): void {
     if (this.#missedMs === undefined) return;
-    this.#tell("Clients are served in the place of the former master");
+    this.#tell("Failover complete; serving clients");
     this.#onEnd(this.#clock.monotonicMs() - this.#missedMs);
     this.#missedMs = undefined;
   }
@@ -136,9 +136,9 @@ export class FailoverStory {
     const sinceMs = this.#missedMs;
     const time = sinceMs === undefined
       ? ""
-      : `, ${
+      : ` (${
         Math.round(this.#clock.monotonicMs() - sinceMs)
-      } ms after the last sign of the former one`;
+      } ms since the last contact with the previous master)`;
     this.#log.notice(`${text}${time}`);
   }
 }
@@ -149,20 +149,20 @@ function obstacleText(obstacle: Obstacle): string {
     "To make it the master anyway, run CLUSTER FAILOVER FORCE on this node";
   switch (obstacle.kind) {
     case "store":
-      return "the cluster's store does not answer, or has no record of the shard. Elections and changes of the in-sync set wait for it";
+      return "the cluster store is unreachable or has no record of the shard. Elections and changes to the in-sync set are blocked until it recovers";
     case "too-few":
-      return `only ${obstacle.count} of the ${obstacle.needed} nodes that cluster-min-in-sync requires answer. Start another, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on those that run`;
+      return `only ${obstacle.count} of the ${obstacle.needed} nodes required by cluster-min-in-sync are reachable. Start another node, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on the running nodes`;
     case "priority":
-      return `this node does not stand for election (cluster-replica-no-failover, or replica-priority 0). ${force}`;
+      return `this node is not eligible for election (cluster-replica-no-failover, or replica-priority 0). ${force}`;
     case "disk-error":
-      return `this node does not stand for election, since it cannot write to its disk. ${force}`;
+      return `this node is not eligible for election, because it cannot write to its disk. ${force}`;
   }
   const nodes = obstacle.nodes.join(", ") || "another node";
   const reason = obstacle.kind === "unconfirmed"
-    ? `the store's record may be out of date, and no answer confirms it from ${nodes}`
-    : `this node is not in sync, and no answer comes from those that are: ${nodes}`;
+    ? `the store's record may be out of date, and the nodes that could confirm it are unreachable: ${nodes}`
+    : `this node is not in sync, and the in-sync nodes are unreachable: ${nodes}`;
   const place = obstacle.best === undefined
     ? "this node"
     : `node ${obstacle.best}`;
-  return `${reason}. Start them. If they are gone for good, run CLUSTER FAILOVER TAKEOVER on ${place}; writes that only they have are lost then`;
+  return `${reason}. Start them. If they are permanently lost, run CLUSTER FAILOVER TAKEOVER on ${place}, which discards any writes that only they have`;
 }

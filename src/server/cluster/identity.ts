@@ -122,7 +122,7 @@ function parse(path: string, bytes: Uint8Array): Ids {
   const text = new TextDecoder().decode(bytes);
   if (/^[0-9a-f]{40} \S+ \S+/m.test(text)) {
     throw new IdentityError(
-      `${path} is the configuration file of a Redis Cluster node. AiKv keeps another one: name a file that does not exist with cluster-config-file.`,
+      `${path} is a Redis Cluster configuration file, and AiKv uses a different format. Set cluster-config-file to a file that does not exist yet.`,
     );
   }
   const { format, node, cluster } = parseChecked(text) ?? {};
@@ -130,6 +130,6 @@ function parse(path: string, bytes: Uint8Array): Ids {
     return { node, cluster };
   }
   throw new IdentityError(
-    `The cluster configuration file ${path} is damaged. Put it back from a copy; without it, this node comes back as a new one, and its slots must be given to it again.`,
+    `The cluster configuration file ${path} is corrupt. Restore it from a backup. Without it, this node starts as a new node and its slots must be reassigned.`,
   );
 }

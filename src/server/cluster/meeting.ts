@@ -34,6 +34,6 @@ export async function lookUp(
     };
   } catch (error) {
     const reason = error instanceof Error ? error.message : error;
-    return `ERR Cannot reach the node at ${host}, port ${busPort} for other nodes: ${reason}`;
+    return `ERR Cannot reach the node at ${host} on cluster bus port ${busPort}: ${reason}`;
   }
 }

@@ -50,11 +50,11 @@ export async function openCluster(
         : `Node configuration loaded, I'm ${node}`,
     );
     const { store, name, folder } = open();
-    log.cluster.notice(`The cluster's store is ${name}`);
+    log.cluster.notice(`Using cluster store ${name}`);
     const secret = clusterSecret(parts, folder);
     if (secret === undefined) {
       log.cluster.warning(
-        "cluster-secret is not set: nodes that do not meet in a folder of one machine need one, the same for all, to know each other by.",
+        "cluster-secret is not set. Unless the nodes share a file: store on one machine, set the same secret on all of them so that they can authenticate each other.",
       );
       return undefined;
     }
@@ -63,7 +63,7 @@ export async function openCluster(
       : new ProcessLocks(files, folder, parts.lifecycle.runId);
     if (processes?.takeNode(node) === false) {
       log.cluster.warning(
-        `Another process runs as node ${node}. Each node needs a ${path} of its own: remove the copy, and this one becomes a new node.`,
+        `Another process is running as node ${node}. Each node needs its own ${path}: remove the copied file to start this one as a new node.`,
       );
       return undefined;
     }

@@ -45,7 +45,7 @@ export class ProcessLocks {
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       log.warning(
-        `Other nodes will not see at once when this process ends: ${
+        `Other nodes will not detect immediately when this process exits: ${
           fileErrorText(error)
         }`,
       );

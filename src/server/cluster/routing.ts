@@ -403,7 +403,7 @@ function farSlots(view: ClusterView): Uint8Array<ArrayBuffer> {
 }
 
 const MOVING =
-  "TRYAGAIN Script attempted to access keys of a slot that is moving to another node";
+  "TRYAGAIN Script attempted to access keys of a slot that is being migrated to another node";
 
 function placesOf(
   { firstKey, flagBits, fullName, spec }: CommandEntry,

@@ -85,7 +85,7 @@ export class ShardFile {
   #warn(error: unknown): void {
     if (!(error instanceof FileError)) throw error;
     this.#log.warning(
-      `Cannot use ${this.#path}, so this node may need all data anew when it starts again: ${
+      `Cannot use ${this.#path}, so this node may need a full sync after a restart: ${
         fileErrorText(error)
       }`,
     );

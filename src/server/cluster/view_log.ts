@@ -15,7 +15,9 @@ export function logChanges(
     if (health === "failed" && former !== "failed") {
       log.cluster.notice(`Marking node ${name} as failing.`);
     } else if (health === "online" && former === "failed") {
-      log.cluster.notice(`Clear FAIL state for node ${name}: it runs again.`);
+      log.cluster.notice(
+        `Clear FAIL state for node ${name}: it is running again.`,
+      );
     }
   }
   if (view.isOk === before.isOk) return;

@@ -28,7 +28,7 @@ export function scriptScopeRefusal(
   const slot = slotOfPattern(core, entry);
   return slot >= 0 && view.ownerOf(slot) === myShard
     ? undefined
-    : `ERR '${fullName}' concerns all shards, and cannot be called from a script`;
+    : `ERR '${fullName}' runs on all shards and cannot be called from a script`;
 }
 
 /** The one slot that the pattern of KEYS or SCAN can match; negative if there is none. */

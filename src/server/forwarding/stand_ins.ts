@@ -73,7 +73,7 @@ function accept(
 ): FlowEvents {
   const stream = new FlowStream(flow, address);
   // In case that it does not come into being.
-  stream.refusal = "CLUSTERDOWN No memory for a client of another node";
+  stream.refusal = "CLUSTERDOWN Out of memory for a forwarded client";
   const isTaken = parts.clients.takeStandIn(stream, (client) => {
     reader.apply(client, NOBODY);
     client.origin = {
@@ -86,7 +86,8 @@ function accept(
     stream.onNote = ([kind, ...words]) => {
       if (kind === "unblock") unblock(parts, client, words[0]);
       else if (kind !== "as" || !reader.apply(client, words)) {
-        stream.refusal = "ERR The node of the keys does not know such a client";
+        stream.refusal =
+          "ERR The node that serves the keys does not recognize the forwarded client";
         stream.close();
       }
     };

@@ -39,7 +39,7 @@ Deno.test("a question that is not answered to its end is given up, also after ga
     const answer = client.ask("/v3/kv/range", {});
     await new Promise((resolve) => setTimeout(resolve, ANSWER_MS_MAX / 3));
     new DenoProcess().collectGarbage();
-    await assert.rejects(answer, /gives no answer/);
+    await assert.rejects(answer, /no response from/);
   }));
 
 Deno.test("a stream can be ended, also after garbage was collected", () =>

@@ -95,7 +95,7 @@ etcdTest(
       };
       const outcome = await store.commit(transaction);
       assert.equal(outcome.kind, "unknown", JSON.stringify(outcome));
-      assert.match(JSON.stringify(outcome), /gives no answer/);
+      assert.match(JSON.stringify(outcome), /no response from/);
       const reading = await store.read("");
       assert.deepEqual(valuesOf(reading), { epoch: "2" });
       assert.equal((await store.commit(transaction)).kind, "refused");
@@ -121,7 +121,7 @@ etcdTest(
       changes: [{ key: "a", value: "2" }],
     });
     assert.equal(outcome.kind, "refused", JSON.stringify(outcome));
-    await assert.rejects(store.read(""), /cannot use etcd: .* gives no answer/);
+    await assert.rejects(store.read(""), /cannot use etcd: no response from /);
     etcd.signal(0, "SIGCONT");
     await until(
       () => store.read("").then(() => true, () => false),
@@ -370,7 +370,7 @@ redisTest(
       operator.close();
       await assert.rejects(
         etcd.open({ user }).read(""),
-        /refuses client certificates with a Common Name/,
+        /rejects client certificates that have a Common Name/,
       );
       const nameless = { ...trust, own: await authority.issue("") };
       const settings = { endpoints: etcd.endpoints, user };

@@ -212,20 +212,20 @@ Deno.test("a store in files says why it cannot be used", async () => {
     assert.equal(await messageOf(open, false), "none");
     assert.equal(
       await messageOf(open, true),
-      `cannot use the store in ${open}: it must be this user's, and closed to all others`,
+      `cannot use the store in ${open}: it must be owned by this user and inaccessible to other users`,
     );
     await Deno.mkdir(`${directory}/own`, { mode: 0o700 });
     await Deno.symlink(`${directory}/own`, `${directory}/link`);
     assert.equal(await messageOf(`${directory}/own`, true), "none");
     assert.match(
       await messageOf(`${directory}/link`, true),
-      /must be this user's/,
+      /must be owned by this user/,
     );
     assert.equal(await messageOf(`${directory}/new`, true), "none");
     assert.equal((await Deno.stat(`${directory}/new`)).mode! & 0o777, 0o700);
     assert.match(
       await messageOf(`${directory}/no/where`, false),
-      new RegExp(`there is no directory ${directory}/no$`),
+      new RegExp(`the directory ${directory}/no does not exist$`),
     );
   } finally {
     await Deno.remove(directory, { recursive: true });

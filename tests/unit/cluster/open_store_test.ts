@@ -43,7 +43,7 @@ Deno.test("without a home directory file: needs a folder", () => {
         ...WORLD,
         homePath: "/nonexistent",
       }),
-    /nonexistent is none that can be written to: name another one/,
+    /writable home directory \(found: \/nonexistent\); specify a directory/,
   );
 });
 
@@ -63,7 +63,10 @@ Deno.test("files for TLS that cannot be used are named", async () => {
       open("cacert=/nowhere/ca.pem"),
       /cannot read \/nowhere\/ca.pem: No such file or directory/,
     );
-    assert.throws(open(`cacert=${path}`), new RegExp(`${path} is no PEM file`));
+    assert.throws(
+      open(`cacert=${path}`),
+      new RegExp(`${path} is not a PEM file`),
+    );
     await Deno.writeTextFile(path, "-----BEGIN CERTIFICATE-----\nx\n");
     assert.throws(
       open(`cert=${path}&key=${path}`),

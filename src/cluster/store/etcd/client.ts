@@ -218,10 +218,10 @@ export class EtcdClient {
       // To its end, so that the connection can be used again.
       for await (const answer of messagesOf(response)) first ??= answer;
       if (first !== undefined) return first;
-      throw new EtcdError("unanswered", `${endpoint} gives an empty answer`);
+      throw new EtcdError("unanswered", `empty response from ${endpoint}`);
     } catch (error) {
       throw alarm.hasRung
-        ? new EtcdError("unanswered", `${endpoint} gives no answer`)
+        ? new EtcdError("unanswered", `no response from ${endpoint}`)
         : toEtcdError(error);
     } finally {
       alarm.clear();
@@ -301,13 +301,13 @@ function messageOf(line: string): EtcdMessage {
   if (line.startsWith("CommonName of client")) {
     throw new EtcdError(
       "refused",
-      "etcd has authentication enabled, and its JSON gateway then refuses client certificates with a Common Name (CN): give cluster-store a cert whose subject has no CN, and user:password",
+      "etcd has authentication enabled, so its JSON gateway rejects client certificates that have a Common Name (CN): in cluster-store, use user:password and a cert without a CN",
     );
   }
   // Maybe of a proxy, which may have passed on the request.
   throw new EtcdError(
     "unanswered",
-    `this is no etcd since 3.4, or its option enable-grpc-gateway is not true: it says ${
+    `the endpoint is not etcd 3.4 or later, or enable-grpc-gateway is off; it replied: ${
       line.slice(0, 80)
     }`,
   );

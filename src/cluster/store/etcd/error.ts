@@ -21,7 +21,7 @@ export class EtcdError extends Error {
 /** An answer above the limit on its length: asking for the same again is in vain. */
 export class AnswerTooLongError extends EtcdError {
   constructor() {
-    super("unanswered", "etcd's answer is too long");
+    super("unanswered", "the response from etcd is too large");
   }
 }
 

@@ -69,7 +69,7 @@ export class EtcdStore implements Store {
       const answer = await this.#client.askOnce("/v3/kv/txn", message);
       return answer.succeeded === true
         ? { kind: "done", revision: revisionOf(answer) }
-        : { kind: "refused", reason: "a condition does not hold" };
+        : { kind: "refused", reason: "a transaction condition failed" };
     } catch (error) {
       const isUnknown = error instanceof EtcdError &&
         error.kind === "unanswered";

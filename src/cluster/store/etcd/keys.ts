@@ -18,7 +18,9 @@ function decode(value: unknown): string {
 /** A revision or another long number of a message. */
 export function numberOf(value: unknown): number {
   const number = Number(value ?? 0);
-  if (!Number.isSafeInteger(number)) throw new Error(`${value} is no number`);
+  if (!Number.isSafeInteger(number)) {
+    throw new Error(`${value} is not a number`);
+  }
   return number;
 }
 

@@ -89,7 +89,9 @@ export class LogFile {
   async read(): Promise<readonly WishRecord[]> {
     const { sizeBytes } = this.#reader.stat();
     if (sizeBytes === this.#seenBytes) return [];
-    if (this.#isDoubtful) throw new StoreError("the disk has failed");
+    if (this.#isDoubtful) {
+      throw new StoreError("an earlier disk operation failed");
+    }
     try {
       await this.#writer.syncInBackground();
     } catch (error) {

@@ -79,7 +79,7 @@ export class LogFolder {
       if (log !== undefined) return log;
       next = this.last;
     }
-    throw new StoreError("somebody removes its files again and again");
+    throw new StoreError("another process keeps removing its files");
   }
 
   /** Resolves to `undefined` if there is no such file, or it is nobody's log. */
@@ -169,14 +169,16 @@ export function makeFolder(
   const isThere = files.stat(path) !== null;
   // One that is missing may be of a disk that is not mounted yet.
   if (files.stat(parent) === null) {
-    throw new StoreError(`there is no directory ${parent}`);
+    throw new StoreError(`the directory ${parent} does not exist`);
   }
   try {
     if (isOwn) files.makeOwnDirectory(path);
     else files.makeDirectory(path);
   } catch (error) {
     if (!isFileError(error, "EPERM")) throw error;
-    throw new StoreError("it must be this user's, and closed to all others");
+    throw new StoreError(
+      "it must be owned by this user and inaccessible to other users",
+    );
   }
   return !isThere;
 }

@@ -105,7 +105,7 @@ export function imageOf(record: unknown): TableImage {
   if (version === FORMAT_VERSION) return image;
   throw new StoreError(
     version === undefined
-      ? "the log is damaged at its beginning"
-      : `the log has format ${version}: another version of AiKv has written it`,
+      ? "the start of the log is corrupt"
+      : `unsupported log format ${version}, written by another version of AiKv`,
   );
 }

@@ -128,7 +128,7 @@ export class SharedLog {
     this.#served = this.#waiting;
     this.#waiting = new Map();
     try {
-      if (this.#isClosed) throw new StoreError("it has been closed");
+      if (this.#isClosed) throw new StoreError("the store is closed");
       do {
         while (this.#file === undefined || this.#isSealed) {
           if (!await this.#goOn()) return;
@@ -197,7 +197,7 @@ export class SharedLog {
     }
     for (const asked of this.#served.values()) {
       if (asked.isWritten && !this.#isSealed) {
-        throw new StoreError("the log lacks what was written to it");
+        throw new StoreError("a record written to the log is missing from it");
       }
       // Behind the seal nobody will ever take it.
       asked.isWritten = false;
@@ -266,7 +266,7 @@ function replay(
   for (const { id, known, wish } of records) {
     if (table.revision < known) {
       throw new StoreError(
-        `the log is damaged: changes up to revision ${known} are missing`,
+        `the log is corrupt: changes up to revision ${known} are missing`,
       );
     }
     if ("seal" in wish) return true;

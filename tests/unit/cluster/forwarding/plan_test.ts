@@ -268,11 +268,11 @@ Deno.test("a transaction runs where its keys are, and takes along what may run a
   assert.deepEqual(transaction("CONFIG GET x", "GET a{3}"), ["3"]);
   assert.deepEqual(transaction("MGET a{12} b{13}", "PUBLISH a b"), ["12"]);
   assert.deepEqual(transaction("GET a{12}", "CONFIG GET x"), [
-    "ERR 'config|get' concerns this node, and cannot be part of a transaction of another shard",
+    "ERR 'config|get' runs on this node and is not allowed in a transaction on another shard",
     "12",
   ]);
   assert.deepEqual(transaction("CONFIG GET x", "GET a{12}"), [
-    "ERR 'config|get' concerns this node, and cannot be part of a transaction of another shard",
+    "ERR 'config|get' runs on this node and is not allowed in a transaction on another shard",
     "12",
   ]);
   assert.deepEqual(transaction("GET a{12}", "GET b{23}"), [
@@ -284,7 +284,7 @@ Deno.test("a transaction runs where its keys are, and takes along what may run a
     "undefined",
   ]);
   assert.deepEqual(transaction("DBSIZE", "GET a{90}"), [
-    "ERR 'dbsize' concerns all shards, and cannot be part of a transaction",
+    "ERR 'dbsize' runs on all shards and is not allowed in a transaction",
     "CLUSTERDOWN Hash slot not served",
     "undefined",
   ]);

@@ -103,7 +103,10 @@ Deno.test("a node that says nothing is given up, and found again when it is back
     other.actor.stop();
     await world.run(2 * TIMEOUT_MS);
     assert.equal([...one.links.all()].length, 0);
-    assert.match(one.links.problemWith(other.name) ?? "", /nothing heard|clos/);
+    assert.match(
+      one.links.problemWith(other.name) ?? "",
+      /no data received|clos/,
+    );
     world.time.resume(other.actor);
     await world.run(2 * TIMEOUT_MS);
     assert.equal([...one.links.all()].length, 1);
@@ -166,7 +169,7 @@ Deno.test("a node that is asked who it is, and does not answer, is not taken for
     await world.run(2 * TIMEOUT_MS);
     assert.equal(
       one.links.problemWith(other.name),
-      "it does not answer in time",
+      "handshake timed out",
     );
   });
 });
@@ -190,10 +193,10 @@ Deno.test("questions are answered, or it is said why not", async () => {
     assert.deepEqual(await ask("who"), ["ü 0 é", false]);
     assert.deepEqual(await ask("why"), ["error: I won't tell", false]);
     assert.deepEqual(await ask("where"), [
-      "error: it does not know the question 'where'",
+      "error: the node does not support the request 'where'",
       false,
     ]);
-    assert.deepEqual(await ask("when"), ["error: no answer", true]);
+    assert.deepEqual(await ask("when"), ["error: request timed out", true]);
     const lost = one.links.ask(other.name, "when", "");
     const rejected = assert.rejects(lost, /closed|reset/);
     await world.run(10);
@@ -229,7 +232,7 @@ Deno.test("a node with another secret is told nothing, and both logs say why", a
     const asking = other.network.connect(target, 1000).then((stream) =>
       other.links.askStranger(stream, "who", "", TIMEOUT_MS)
     );
-    const refused = assert.rejects(asking, /does not know the secret/);
+    const refused = assert.rejects(asking, /has a different cluster secret/);
     await world.run(3000);
     await refused;
     new Channel<Note>(one.links, "notes").send(other.name, { number: 1 });
@@ -237,9 +240,12 @@ Deno.test("a node with another secret is told nothing, and both logs say why", a
     assert.deepEqual(heard, []);
     assert.match(
       one.links.problemWith(other.name)!,
-      /does not know the secret/,
+      /has a different cluster secret/,
     );
-    assert.match(one.log.join("\n"), /was not let in .* the secret/);
+    assert.match(
+      one.log.join("\n"),
+      /Rejected a cluster bus connection .* cluster secret/,
+    );
   });
 });
 

@@ -52,7 +52,10 @@ async function assertUndisturbed(
   await world.run(1000);
   assert.deepEqual(records(), before);
   const lines = world.servers.flatMap(({ log }) => log);
-  assert.deepEqual(lines.filter((line) => /sync|link/i.test(line)), []);
+  assert.deepEqual(
+    lines.filter((line) => /sync|link|cluster bus connection/i.test(line)),
+    [],
+  );
 }
 
 async function stall(
@@ -192,7 +195,11 @@ Deno.test("a busy process does not vouch for the dead master that its node was",
     await world.run(700);
     master.stall();
     assertBetween(await timeUntil(world, () => leads(replica)), 0, 2000);
-    assert(replica.log.every((line) => !/was not let in/.test(line)));
+    assert(
+      replica.log.every((line) =>
+        !/Rejected a cluster bus connection/.test(line)
+      ),
+    );
   }));
 
 Deno.test("a replica that is often busy replaces a master without power", () =>

@@ -40,13 +40,13 @@ Deno.test("a node keeps its ids, and nobody else gets them while it runs", () =>
 
 Deno.test("a damaged file of a node, or one of Redis, is left alone", () => {
   const texts = {
-    "": /is damaged/,
-    "{": /is damaged/,
-    '{"format":1,"node":"x","cluster":"y"}': /is damaged/,
+    "": /is corrupt/,
+    "{": /is corrupt/,
+    '{"format":1,"node":"x","cluster":"y"}': /is corrupt/,
     [`{"format":2,"node":"${nodeId(1)}","cluster":"${nodeId(1)}"}`]:
-      /is damaged/,
+      /is corrupt/,
     [`${nodeId(1)} 127.0.0.1:7000@17000 myself,master - 0 0 1 connected\n`]:
-      /of a Redis Cluster node/,
+      /is a Redis Cluster configuration file/,
   };
   for (const [text, problem] of Object.entries(texts)) {
     const files = new MemoryFiles();

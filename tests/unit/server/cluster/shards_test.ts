@@ -114,7 +114,7 @@ Deno.test("a master that ends in good order hands over first", async () => {
     await world.until("it has ended", () => !master.isAlive);
     await assert.rejects(client.reply(), /closed/i, "success is not answered");
     assert.equal(await replica.call("SET", "a", 1), "OK");
-    assert(!replica.log.some((line) => line.includes("are gone")));
+    assert(!replica.log.some((line) => /are (permanently )?lost/.test(line)));
   });
 });
 
@@ -134,7 +134,10 @@ Deno.test("a shard that ended in good order goes on with all of it, also after e
     }
     assert.equal(String(await nodes[0].call("GET", "b")), "1");
     for (const { log } of nodes) {
-      assert.deepEqual(log.filter((line) => line.includes("are gone")), []);
+      assert.deepEqual(
+        log.filter((line) => /are (permanently )?lost/.test(line)),
+        [],
+      );
     }
   });
 });
@@ -257,7 +260,7 @@ Deno.test("a master goes on for a replica that has to catch up, and leaves then"
     const client = await master.connect();
     await assert.rejects(
       client.call("CLUSTER", "RESET", "HARD"),
-      /others still need its data/,
+      /other nodes still need its data/,
     );
     assert.equal(await nodeIdOf(master), id);
     world.network.heal();

@@ -6,7 +6,7 @@ import { addReplicas } from "../cluster/_nodes.ts";
 import { ForwardingCluster } from "./_cluster.ts";
 
 const CALL = "return redis.call(unpack(ARGV))";
-const ALL_SHARDS = /concerns all shards, and cannot be called from a script/;
+const ALL_SHARDS = /runs on all shards and cannot be called from a script/;
 
 Deno.test("a script cannot call a command that would see only one of the shards", async () => {
   await simulate(async (world) => {
