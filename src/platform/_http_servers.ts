@@ -109,7 +109,7 @@ export abstract class SharedHttpServers implements HttpServers {
     const upgrade = this.#upgrades.get(request);
     const key = request.headers.get("sec-websocket-key");
     if (upgrade === undefined || key === null) {
-      throw new Error("a request for no WebSocket");
+      throw new Error("not a WebSocket upgrade request");
     }
     const { socket, head } = upgrade;
     upgrade.isTaken = true;

@@ -68,7 +68,7 @@ export function connectSocket(
       if (target.kind === "tls") {
         // With TLS 1.3 a client learns only now that its certificate was refused.
         stream.silenceError = new ConnectError(
-          "connection closed behind the TLS handshake, maybe for the certificate that was shown",
+          "connection closed after the TLS handshake; the client certificate may have been rejected",
         );
       }
       resolve(stream);

@@ -83,10 +83,10 @@ function refusalOf(
   const { raw } = socket.getPeerCertificate();
   // A certificate may be left out with `optional`, but an invalid one is refused.
   if (raw === undefined) {
-    return wanted === "yes" ? "it shows no certificate" : undefined;
+    return wanted === "yes" ? "it presented no certificate" : undefined;
   }
   return unverifiable?.(raw) ??
     (socket.authorized
       ? undefined
-      : `its certificate is not valid here: ${socket.authorizationError}`);
+      : `its certificate was rejected: ${socket.authorizationError}`);
 }

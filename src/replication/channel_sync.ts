@@ -56,7 +56,10 @@ export async function beginChannelSync(
   }
   const answer = await main.request(position, false);
   if (answer.kind !== "continue") {
-    throw new LinkLost("Master does not go on behind its snapshot", true);
+    throw new LinkLost(
+      "Master did not accept a partial resync after sending its snapshot",
+      true,
+    );
   }
   const held = new HeldStream(main.input, heldStreamParts);
   const transfer = await Transfer.begin(channel.input);

@@ -47,13 +47,15 @@ export function checkAnswer(
 ): void {
   if (answer.kind === "full") return checkSnapshot(historyId, copy, answer);
   if (answer.kind === "later" || answer.kind === "refused") {
-    throw new LinkLost("the master cannot be followed now", true);
+    throw new LinkLost("the master is not accepting replicas right now", true);
   }
   const isWanted = answer.kind === "channel"
     ? copy !== undefined
     : answer.kind === "continue" && copy === undefined &&
       answer.id === historyId;
-  if (!isWanted) throw new LinkLost("the master has another stream", true);
+  if (!isWanted) {
+    throw new LinkLost("the master has a different replication history", true);
+  }
 }
 
 /** Refuses a snapshot that is not what the replica is to take. */
@@ -63,7 +65,7 @@ export function checkSnapshot(
   { position }: { readonly position: Position },
 ): void {
   if (copy === undefined || position.id !== historyId) {
-    throw new LinkLost("the master has another stream", true);
+    throw new LinkLost("the master has a different replication history", true);
   }
   if (position.offset < copy.leastOffset) {
     throw new LinkLost("the master's snapshot is too old", true);

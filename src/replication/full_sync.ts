@@ -219,7 +219,7 @@ export class SocketSync extends FullSync implements RdbSink {
     log.notice("Background RDB transfer terminated with success");
     for (const link of [...this.links]) {
       log.notice(
-        `Streamed replica with replica ${link.name} via socket: waiting for the acknowledgement that enables its stream`,
+        `Streamed RDB transfer to replica ${link.name} succeeded (socket); waiting for its acknowledgement before sending the replication stream`,
       );
       this.events.onDelivered(link);
     }
@@ -308,7 +308,9 @@ export class FileSync extends FullSync {
       const buffer = new Uint8Array(PIECE_BYTES);
       for (let offset = 0; offset < sizeBytes;) {
         const read = await file.readAtInBackground(buffer, offset);
-        if (read === 0) throw new Error("the file has become shorter");
+        if (read === 0) {
+          throw new Error("the RDB file was truncated during the transfer");
+        }
         await link.sendAll(buffer.subarray(0, read));
         offset += read;
       }

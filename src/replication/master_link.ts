@@ -377,7 +377,7 @@ export class MasterLink {
     }
     this.#failedChannels++;
     const sync = await this.#openChannel(session, attempt);
-    if (!this.#isCurrent(attempt)) throw new LinkLost("given up");
+    if (!this.#isCurrent(attempt)) throw new LinkLost("attempt cancelled");
     this.#failedChannels = 0;
     this.#held = sync.held;
     if (this.#direction !== undefined) {
@@ -410,7 +410,7 @@ export class MasterLink {
     const stream = await this.#parts.connect(this.address, timeoutMs());
     if (!this.#isCurrent(attempt)) {
       stream.close();
-      throw new LinkLost("given up");
+      throw new LinkLost("attempt cancelled");
     }
     const channel = new MasterSession(stream, log, {
       onHeard: () => this.#noteHeard(),

@@ -153,7 +153,7 @@ export class MasterSession {
     const reply = await this.reply();
     if (!reply.startsWith("-")) return;
     throw new LinkLost(
-      `Master does not send snapshots by a second connection: ${reply}`,
+      `Master does not support dual-channel replication: ${reply}`,
       true,
     );
   }

@@ -148,7 +148,7 @@ export class ReplicaLink implements ReplicaFigures, BacklogReader {
     for (let rest = bytes; rest.length > 0;) {
       this.sendingSinceMs = this.#nowMs();
       const sent = await this.port.send(rest);
-      if (this.isClosed) throw new Error("the replica has gone");
+      if (this.isClosed) throw new Error("the replica has disconnected");
       rest = rest.subarray(sent);
     }
     this.sendingSinceMs = 0;

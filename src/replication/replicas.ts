@@ -190,7 +190,7 @@ export class Replicas {
     const foreign = stream.foreignBehind(offset);
     if (foreign.some((form) => !this.#forms.knows(link, form))) {
       log.notice(
-        `Partial resynchronization not accepted: replica ${link.name} does not know all commands since`,
+        `Partial resynchronization not accepted: replica ${link.name} does not support all commands in the backlog`,
       );
       return false;
     }
@@ -222,7 +222,7 @@ export class Replicas {
     const link = this.#newLink(port, traits, isOldKind);
     const problem = parts.problemOf(this.#requestOf(link));
     if (problem !== undefined) {
-      log.warning(`Replica ${link.name} is refused: ${problem}`);
+      log.warning(`Rejected replica ${link.name}: ${problem}`);
       return problem;
     }
     this.#parts.counters.full++;
@@ -338,10 +338,10 @@ export class Replicas {
     for (const link of this.links) {
       const problem = this.#parts.problemOf(this.#requestOf(link)) ??
         (this.#forms.isInDoubt(link)
-          ? "a full sync must show that it is a Redis new enough for the data"
+          ? "a full sync is needed to confirm that its Redis version supports the data"
           : undefined);
       if (problem === undefined) continue;
-      this.#parts.log.warning(`Replica ${link.name} is closed: ${problem}`);
+      this.#parts.log.warning(`Disconnecting replica ${link.name}: ${problem}`);
       link.close();
     }
   }
@@ -355,7 +355,9 @@ export class Replicas {
     this.requestAcknowledgements();
     for (const link of this.links) {
       if (!this.#isRedisServer(link) || this.#forms.isAikv(link)) continue;
-      log.notice(`Replica ${link.name} is closed for a full sync: ${reason}`);
+      log.notice(
+        `Disconnecting replica ${link.name} to force a full sync: ${reason}`,
+      );
       link.close();
     }
   }
@@ -369,7 +371,7 @@ export class Replicas {
   #lose(): void {
     const { log, stream } = this.#parts;
     log.warning(
-      "Out of memory for the replication stream: replicas must start anew",
+      "Out of memory for the replication stream: replicas need a full sync",
     );
     stream.begin();
     stream.restart(stream.offset);

@@ -147,7 +147,11 @@ Deno.test("over TLS a replica that does not believe its master, or that the mast
     for (
       const [certificate, believed, words] of [
         [ownCertificate, stranger, "SYNC: self-signed certificate in"],
-        [strangersCertificate, authority, "maybe for the certificate that"],
+        [
+          strangersCertificate,
+          authority,
+          "the client certificate may have been",
+        ],
       ] as const
     ) {
       await using replica = await startReplica(

@@ -20,7 +20,7 @@ import { randomCommand } from "./_script_commands.ts";
 /** Time for all links to be made again, with what a broken connection costs. */
 const AGREEMENT_MS_MAX = 1_200_000;
 const CLIENTS_PER_SERVER = 3;
-const PROBLEM = /stream of the master is of no use|== CRITICAL ==/;
+const PROBLEM = /Cannot apply the replication stream|== CRITICAL ==/;
 const SYNC_STEP =
   /DB loaded from (?:disk|append only)|sync: receiving|accepted a Partial/;
 const LIBRARIES = ["one", "two"];

@@ -35,6 +35,6 @@ export function tryLock(descriptor: number, path: string): boolean {
   throw new FileError(
     "EUNKNOWN",
     path,
-    "No locks available: the file system has none, or the program flock is missing",
+    "No locks available: the file system does not support locking, or the flock program is not installed",
   );
 }

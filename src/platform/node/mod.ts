@@ -45,7 +45,7 @@ export function nodePlatform(packing: Packing): Platform {
     process: new NodeProcess(),
     openHttpClient: (trust) => new NodeHttpClient(trust),
     openNotifySocket: () => {
-      throw new Error("Node.js has no datagrams for Unix sockets");
+      throw new Error("Node.js does not support Unix datagram sockets");
     },
     startTablesThread: (beginning) => packing.startTablesThread(beginning),
     ...canSharePorts() && {

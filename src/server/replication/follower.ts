@@ -116,7 +116,7 @@ export class Follower implements Copy {
     this.#masterStream = new MasterStream(parts, stream);
     this.#masterStream.onBroken = (reason) => {
       log.warning(
-        `The stream of the master is of no use: ${reason}`,
+        `Cannot apply the replication stream from the master: ${reason}`,
       );
       this.#isWhole = false;
       this.#link?.reconnect();
@@ -413,7 +413,7 @@ export class Follower implements Copy {
       this.#parts.stats.replicationInputBytes += transfer.readBytes
     );
     // Somebody may have chosen another master, or none, at the very end.
-    if (this.#intake.isGivenUp) throw new LinkLost("given up");
+    if (this.#intake.isGivenUp) throw new LinkLost("attempt cancelled");
     stream.history.replace(position.id);
     stream.restart(position.offset);
     this.#syncedOffset = 0;

@@ -244,7 +244,11 @@ export class MasterStream {
       if (stop === "waiting") return true;
       if (stop === "grown") return false;
       if (stop !== "more") {
-        this.onBroken(stop === "outOfMemory" ? "out of memory" : "no commands");
+        this.onBroken(
+          stop === "outOfMemory"
+            ? "out of memory"
+            : "protocol error: expected a command",
+        );
         return true;
       }
       if (taken > 0) stepBytes = STREAM_STEP_BYTES;

@@ -284,13 +284,17 @@ export class Replication implements ReplicationControl {
     if (unfit !== undefined) {
       const newType = NEW_TYPES[unfit.kind];
       if (newType !== undefined) {
-        return `ERR this replica cannot hold ${newType}, which SCAN finds with TYPE ${unfit.kind}. Use DEL on them, or Redis 8.8 or AiKv for the replica`;
+        return `ERR this replica does not support ${newType}. Find them with SCAN 0 TYPE ${unfit.kind} and DEL them, or use Redis 8.8 or AiKv as the replica`;
       }
       const [kind, command, others] = unfit.kind === "set"
-        ? ["sets of which members", "SPERSIST", "AiKv"]
-        : ["hashes of which fields", "HPERSIST", "Redis 7.4, Valkey 9 or AiKv"];
+        ? ["sets with members that", "SPERSIST", "AiKv"]
+        : [
+          "hashes with fields that",
+          "HPERSIST",
+          "Redis 7.4, Valkey 9 or AiKv",
+        ];
       const place = `'${toText(unfit.key)}' in database ${unfit.db}`;
-      return `ERR this replica cannot hold ${kind} expire, such as ${place}. Use ${command} or DEL on them, or ${others} for the replica`;
+      return `ERR this replica does not support ${kind} expire, such as ${place}. Use ${command} or DEL on them, or use ${others} as the replica`;
     }
     return undefined;
   }
@@ -352,7 +356,7 @@ export class Replication implements ReplicationControl {
       !this.follower.speakForRedis()
     ) {
       reply.error(
-        "NOMASTERLINK My master must hear first that there is a Redis",
+        "NOMASTERLINK Can't SYNC until my master has been notified of a Redis replica",
       );
       return;
     }

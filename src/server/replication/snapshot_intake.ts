@@ -154,7 +154,7 @@ export class SnapshotIntake {
     if (result.kind === "loaded") return Math.max(0, result.position?.db ?? 0);
     throw new LinkLost(
       result.kind === "aborted"
-        ? "Loading the MASTER synchronization DB was given up"
+        ? "Loading the MASTER synchronization DB was aborted"
         : `Failed trying to load the MASTER synchronization DB from ${from}, check server logs.`,
       true,
     );

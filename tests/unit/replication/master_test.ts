@@ -146,7 +146,7 @@ Deno.test("a Redis that has not loaded fields that expire is refused for a while
   await again.send(`REPLCONF ${port}`);
   assert.match(
     await again.send("PSYNC ? -1"),
-    /^-ERR this replica cannot hold .*'h' in database 0/,
+    /^-ERR this replica does not support .*'h' in database 0/,
   );
   await server.elapse(60_000);
   await attach(server, port);
@@ -159,21 +159,21 @@ for (
       "version 8.0.1",
       "HEXPIRE h 100 FIELDS 1 f",
       "HPERSIST h FIELDS 1 f",
-      /^-ERR this replica cannot hold hashes .*'h' in database 0. Use HPERSIST/,
+      /^-ERR this replica does not support hashes .*'h' in database 0. Use HPERSIST/,
     ],
     [
       "whoever misses a field that is stored with its expiry",
       "version 8.0.1",
       "HSETEX h EX 100 FIELDS 1 f v",
       "HPERSIST h FIELDS 1 f",
-      /^-ERR this replica cannot hold hashes .*'h' in database 0. Use HPERSIST/,
+      /^-ERR this replica does not support hashes .*'h' in database 0. Use HPERSIST/,
     ],
     [
       "a Redis, which cannot hold members that expire,",
       "listening-port 7000",
       "SADDEX s EX 100 MEMBERS 1 m",
       "SPERSIST s MEMBERS 1 m",
-      /^-ERR this replica cannot hold sets .*'s' in database 0. Use SPERSIST/,
+      /^-ERR this replica does not support sets .*'s' in database 0. Use SPERSIST/,
     ],
   ] as const
 ) {

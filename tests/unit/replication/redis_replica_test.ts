@@ -190,7 +190,7 @@ for (
     await again.send(`REPLCONF ${REDIS}`);
     assert.match(
       await again.send("PSYNC ? -1"),
-      new RegExp(`^-ERR .* cannot hold ${name}`),
+      new RegExp(`^-ERR .* does not support ${name}`),
     );
     await client.send("DEL a");
     await attach(server, REDIS);
