@@ -40,14 +40,14 @@ export function moduleTypeName(id: bigint): string {
 export function moduleValueText(id: bigint): string {
   const version = BigInt.asUintN(MODULE_VERSION_BITS, id);
   const name = moduleTypeName(id);
-  return `A value of a module (type '${name}', encoding ${version}), which AiKv cannot load`;
+  return `Unsupported module value (type '${name}', encoding ${version}): AiKv does not load modules`;
 }
 
 /** The error for metadata that a module has attached to a key, and needs. */
 export function keyMetadataText(keyClass: bigint): string {
   const bits = keyClass >> CLASS_TRAITS_BITS;
   const name = unpackName(bits, CLASS_NAME_LENGTH, CLASS_ALPHABET);
-  return `A key with data of a module (class '${name}'), which AiKv cannot load`;
+  return `Unsupported module metadata on a key (class '${name}'): AiKv does not load modules`;
 }
 
 /** The error for the first byte of a record; Valkey numbers some differently. */

@@ -55,7 +55,7 @@ export class LsmCore {
     started.core = core;
     x.memoryInit();
     core.refreshViews();
-    if (!x.lsmInit()) throw new Error("no memory for the LSM store");
+    if (!x.lsmInit()) throw new Error("out of memory creating the LSM store");
     x.cacheSetLimit(cacheBytes);
     return core;
   }
@@ -102,7 +102,9 @@ export class LsmCore {
   alloc(bytes: number): number {
     const ptr = this.x.alloc(bytes);
     if (ptr === 0) {
-      throw new RangeError(`no memory for ${bytes} bytes in the LSM store`);
+      throw new RangeError(
+        `out of memory allocating ${bytes} bytes in the LSM store`,
+      );
     }
     return ptr;
   }
@@ -124,6 +126,6 @@ export class LsmCore {
 
 /** An address that the module returned, checked: throws `RangeError` for 0. */
 export function present(ptr: number): number {
-  if (ptr === 0) throw new RangeError("no memory in the LSM store");
+  if (ptr === 0) throw new RangeError("out of memory in the LSM store");
   return ptr;
 }

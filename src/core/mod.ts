@@ -135,7 +135,7 @@ export class Core {
     x.setHashSeed(words.getBigUint64(0, true), words.getBigUint64(8, true));
     x.randomSeed(words.getBigUint64(16, true));
     if (!x.coreInit(databases, hasSlots)) {
-      throw new Error("no memory for the key space");
+      throw new Error("out of memory creating the keyspace");
     }
     core.#scratch = x.alloc(SCRATCH_BYTES);
     core.refreshViews();

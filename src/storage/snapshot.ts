@@ -69,11 +69,11 @@ export type UnfitKind = "hash" | "set" | "array" | "vectorset";
 
 const UNFIT: Readonly<Record<UnfitKind, (place: string) => string>> = {
   hash: (place) =>
-    `fields of the hash ${place} expire, which Redis 7.0 cannot hold`,
+    `the hash ${place} has fields that expire, which Redis 7.0 does not support`,
   set: (place) =>
-    `members of the set ${place} expire, which Redis cannot hold in AiKv's form`,
-  array: () => "there are arrays, which Redis has since 8.8",
-  vectorset: () => "there are vector sets, which Redis has since 8.0",
+    `the set ${place} has members that expire, which Redis cannot load in AiKv's format`,
+  array: () => "the data contains arrays, which require Redis 8.8",
+  vectorset: () => "the data contains vector sets, which require Redis 8.0",
 };
 
 /** A key that the reader of an RDB cannot hold; the name of an array or a vector set is not known. */
@@ -370,7 +370,9 @@ export class Snapshots {
     form: RdbForm = "aikv",
     slots?: readonly number[],
   ): Snapshot {
-    if (this.#current !== undefined) throw new Error("a snapshot is under way");
+    if (this.#current !== undefined) {
+      throw new Error("a snapshot is already in progress");
+    }
     this.#current = new Snapshot(
       this.#core,
       this.#documents,
@@ -388,6 +390,6 @@ export class Snapshots {
 /** A snapshot that was given up on purpose. */
 export class SnapshotAborted extends Error {
   constructor() {
-    super("the snapshot was given up");
+    super("the snapshot was aborted");
   }
 }

@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 
 export const LSM = 'storage-engine lsm\nmaxmemory 64mb\nsave ""\n';
-export const UNREADABLE = /the key cannot be read from the disk/;
+export const UNREADABLE = /the key cannot be read from disk/;
 
 /** Runs commands in a pipeline, and returns their replies, errors as values. */
 export async function pipeline(

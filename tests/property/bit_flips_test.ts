@@ -36,7 +36,7 @@ import {
 /** Flips in each file, besides those that are aimed. */
 const FLIPS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 5);
 const REFUSAL =
-  /corrupt|damaged|missing|checksum|CRC|Bad file format|manifest|Unknown command|Unable to obtain|Fatal error|Unexpected end|RDB/i;
+  /corrupt|missing|checksum|CRC|Bad file format|manifest|Unknown command|Unable to obtain|Fatal error|Unexpected end|RDB/i;
 const AOF = 'appendonly yes\nsave ""\n';
 
 /** Commands that write a key of each type, whose name is the second word. */
@@ -194,7 +194,9 @@ for (const [name, kind] of Object.entries(KINDS)) {
           flipBit(server, path, offset, bit);
           if (!await starts(server)) continue;
           const isCutOff = path.endsWith("incr.aof") &&
-            server.log.some((line) => /bytes cut off the end/.test(line));
+            server.log.some((line) =>
+              /bytes truncated from the last file/.test(line)
+            );
           if (isNode) await untilServing(world, server);
           verify(await pipeline(server, reads), isCutOff);
           // What it makes of these files is right, too.
@@ -247,7 +249,7 @@ Deno.test("a flipped bit in the cluster's file store is an error, or costs only 
     const store = open(files);
     const found = await store.read("").catch((error) => error);
     await store.close();
-    if (found instanceof StoreError) assert.match(found.message, /damaged/);
+    if (found instanceof StoreError) assert.match(found.message, /corrupt/);
     else {
       // A last line that is not whole is what a writer leaves that was killed.
       const state = states.at(offset >= lastLineAt ? -2 : -1);

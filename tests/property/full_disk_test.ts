@@ -88,7 +88,7 @@ class Life {
       : await server.persistence.loadAtStart();
     assert.ok(isLoaded, test.log.join("\n"));
     // Loading passes over holes, but there is to be none.
-    assert.doesNotMatch(test.log.join("\n"), /where a disk was full once/);
+    assert.doesNotMatch(test.log.join("\n"), /left when the disk was full/);
     test.stopRecording();
     const life = new Life(test, test.connect());
     Object.assign(server.lifecycle, {

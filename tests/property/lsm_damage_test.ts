@@ -94,7 +94,7 @@ Deno.test("every command that needs a corrupt key gets an error, and its neighbo
     assert.deepEqual(await server.call("LRANGE", "list", 0, -1), ["a"]);
     assert.equal(await server.call("DBSIZE"), KEYS + 2);
     assert.equal(await server.info("lsm_corrupt_tables"), "1");
-    assert.equal(logged(server, /The LSM store is damaged/), 1);
+    assert.equal(logged(server, /The LSM store is corrupt/), 1);
   }));
 
 for (
@@ -210,7 +210,10 @@ Deno.test("snapshots, full syncs and compactions of a corrupt store fail and say
     await server.call("LSM", "COMPACT");
     await world.run(1000);
     assert.equal(logged(server, /compaction of the LSM store failed/), 1);
-    assert.equal(logged(server, /The LSM store is compacted/), 0);
+    assert.equal(
+      logged(server, /Full compaction of the LSM store completed/),
+      0,
+    );
     await assert.rejects(server.call("LSM", "COMPACT"), /is corrupt at byte/);
     assert.equal(await server.call("GET", "k1"), values[1]);
   }));

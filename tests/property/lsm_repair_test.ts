@@ -57,7 +57,7 @@ Deno.test("a repair names a key that is lost, one that is outdated, and none tha
       'Lost: database 0, key "lost"',
       'Outdated: database 0, key "old"',
     ]);
-    assert.match(report, /Database 0 has 2 keys in its tables instead of 3/);
+    assert.match(report, /Database 0 has 2 keys in its SSTables instead of 3/);
     assert.equal(await repair(world, server), "");
     await server.start();
     assert.deepEqual(

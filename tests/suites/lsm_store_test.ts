@@ -156,7 +156,7 @@ Deno.test("LSM BACKUP makes a store of its own, which a server opens", async () 
       ["copy", /copy is not empty/],
       ["lsm", /lsm is not empty/],
       ["dump", /dump is not a directory/],
-      ["/proc/none", /A backup cannot be made there: /],
+      ["/proc/none", /Cannot back up to that directory: /],
       ["", /invalid directory/],
     ] as const
   ) {
@@ -169,7 +169,10 @@ Deno.test("LSM BACKUP makes a store of its own, which a server opens", async () 
 Deno.test("with the memory engine, LSM says that there is no store", async () => {
   await using server = await start([]);
   using client = await server.connect();
-  await assert.rejects(client.call("LSM", "EVICT"), /storage-engine is lsm/);
+  await assert.rejects(
+    client.call("LSM", "EVICT"),
+    /require storage-engine lsm/,
+  );
   assert.equal(await infoField(client, "lsm_file_bytes"), "");
 });
 
@@ -232,7 +235,7 @@ for (const appendonly of ["no", "yes"]) {
       assert.equal(await reader.call("DEBUG", "DIGEST"), digest);
       const used = Number(await infoField(reader, "used_memory"));
       assert.ok(used < 24 * 2 ** 20, `${used} bytes are in use`);
-      const isTaken = /takes over the data/.test(heir.logs);
+      const isTaken = /is new; importing the data/.test(heir.logs);
       assert.equal(isTaken, round === 0, heir.logs);
       await reader.send("SHUTDOWN").catch(() => {});
       await heir.waitForExit();
@@ -260,15 +263,15 @@ Deno.test("a takeover that is cut short begins anew", async () => {
   {
     await using heir = await start([...options, "--key-load-delay", "1000"]);
     await until(() => Promise.resolve(tables() > 0));
-    assert.match(heir.logs, /takes over the data/);
-    assert.doesNotMatch(heir.logs, /are in the LSM store/);
+    assert.match(heir.logs, /is new; importing the data/);
+    assert.doesNotMatch(heir.logs, /Imported .* into the LSM store/);
     heir.signal("SIGKILL");
     await heir.waitForExit();
   }
   await using heir = await start(options);
   using reader = await heir.connect({ timeoutMs: 60_000 });
   await until(async () => await infoField(reader, "loading") === "0");
-  assert.match(heir.logs, /takes over the data/);
+  assert.match(heir.logs, /is new; importing the data/);
   assert.equal(await reader.call("DBSIZE"), 10_000);
   assert.equal(await reader.call("DEBUG", "DIGEST"), digest);
 });
@@ -316,7 +319,7 @@ Deno.test("a damaged table is found by aikv-check, by a scrub and by who reads i
   assert.equal(await infoField(client, "lsm_corrupt_table_names"), table);
   await assert.rejects(
     client.call("KEYS", "*"),
-    /cannot be read from the disk/,
+    /cannot be read from disk/,
   );
   assert.equal(await client.call("DBSIZE"), 5000);
   assert.equal(await client.call("SET", "new", "v"), "OK");

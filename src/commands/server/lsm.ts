@@ -29,8 +29,7 @@ function subcommand(
   };
 }
 
-const NO_STORE =
-  "ERR the data are in memory only: there is an LSM store where storage-engine is lsm";
+const NO_STORE = "ERR LSM commands require storage-engine lsm";
 
 const NO_BACKUP =
   'ERR LSM BACKUP command not allowed. If the enable-protected-configs option is set to "local", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.';
@@ -43,10 +42,10 @@ const CHECKPOINT_REPLIES = {
 function lsmCheckpoint(call: Call, lsm: LsmControl): void {
   const start = lsm.checkpoint();
   if (start === "running") {
-    call.reply.error("ERR A checkpoint is being made already");
+    call.reply.error("ERR A checkpoint is already in progress");
   } else if (start === "failed") {
     call.reply.error(
-      "ERR Can't make a checkpoint. Please check the server logs for more information.",
+      "ERR Can't start a checkpoint. Please check the server logs for more information.",
     );
   } else call.reply.simple(CHECKPOINT_REPLIES[start]);
 }
@@ -74,7 +73,7 @@ function lsmCompact(call: Call, lsm: LsmControl): void {
 
 function lsmScrub(call: Call, lsm: LsmControl): void {
   if (lsm.scrub()) call.reply.simple("Background scrub started");
-  else call.reply.error("ERR All tables are being verified already");
+  else call.reply.error("ERR A scrub is already in progress");
 }
 
 function lsmStats(call: Call, lsm: LsmControl): void {
@@ -90,17 +89,17 @@ function lsmStats(call: Call, lsm: LsmControl): void {
 
 const HELP = [
   "BACKUP <directory>",
-  "    Copy the store, with all that has changed up to now, to a new directory.",
+  "    Back up the store, including all changes so far, to a new directory.",
   "CHECKPOINT",
-  "    Write what has changed to the store.",
+  "    Write pending changes to the store.",
   "COMPACT",
-  "    Merge all tables, so that nothing is stored that is overwritten or deleted.",
+  "    Compact all SSTables, discarding overwritten and deleted entries.",
   "EVICT",
-  "    Take all keys out of memory that the store has as they are.",
+  "    Evict from memory all keys whose current value is in the store.",
   "SCRUB",
-  "    Verify the checksums of all tables.",
+  "    Verify the checksums of all SSTables.",
   "STATS",
-  "    Show figures of the store.",
+  "    Return statistics about the store.",
 ];
 
 /** `LSM` */
@@ -115,7 +114,7 @@ export const lsm: CommandSpec = {
   subcommands: [
     subcommand(
       "backup",
-      "Copies the store in the background, links where that is possible",
+      "Backs up the store in the background, using hard links where possible",
       lsmBackup,
       {
         complexity: "O(N) where N is the number of tables",
@@ -125,17 +124,17 @@ export const lsm: CommandSpec = {
     ),
     subcommand(
       "checkpoint",
-      "Writes what has changed to the store in the background",
+      "Writes pending changes to the store in the background",
       lsmCheckpoint,
     ),
     subcommand(
       "compact",
-      "Merges all tables of the store in the background",
+      "Compacts all SSTables in the background",
       lsmCompact,
     ),
     subcommand(
       "evict",
-      "Takes all keys out of memory that the store has as they are",
+      "Evicts from memory all keys whose current value is in the store",
       (call, control) => call.reply.integer(control.evictAll()),
       { complexity: "O(N) where N is the number of keys in memory" },
     ),
@@ -150,10 +149,10 @@ export const lsm: CommandSpec = {
     ),
     subcommand(
       "scrub",
-      "Verifies all tables of the store in the background",
+      "Verifies the checksums of all SSTables in the background",
       lsmScrub,
     ),
-    subcommand("stats", "Returns figures of the store", lsmStats, {
+    subcommand("stats", "Returns statistics about the store", lsmStats, {
       tips: ["nondeterministic_output"],
     }),
   ],

@@ -207,7 +207,7 @@ export class AppendOnly implements AofControl {
     }
     if (this.#mustResume) {
       this.#log.warning(
-        "The append-only file cannot begin anew with the data received; AiKv tries again",
+        "Cannot restart the append-only file after loading the received data; will retry",
       );
     }
     this.#parts.updateLane();
@@ -221,10 +221,10 @@ export class AppendOnly implements AofControl {
     const { appendonly } = this.#parts.config.values;
     if (!this.#aof.isOn || !this.#aof.directory.isElsewhere) return null;
     if (this.#hasStore) {
-      return "the LSM store is open in the directory there is";
+      return "the LSM store is open in the current directory";
     }
     return appendonly
-      ? "the append-only file is open in the directory there is. Set 'appendonly' to no before, and to yes behind it"
+      ? "the append-only file is open in the current directory. Set 'appendonly' to no, change the directory, then set it back to yes"
       : null;
   }
 
@@ -366,7 +366,7 @@ export class AppendOnly implements AofControl {
     const { engine, scripting } = this.#parts;
     const warn = (problem: string) =>
       this.#log.warning(
-        `AiKv goes on without functions that the LSM store has, load them again: ${problem}`,
+        `Cannot load functions from the LSM store; continuing without them. Load them again with FUNCTION LOAD: ${problem}`,
       );
     try {
       for (const code of engine!.keys.libraries()) {
@@ -391,7 +391,7 @@ export class AppendOnly implements AofControl {
       // A backup has no log: it goes on from here, with the numbers it knows.
       directory.manifest = new Manifest({ incrSequence: first - 1 });
       this.#log.notice(
-        "The LSM store has no log: it is as its last checkpoint was.",
+        "The LSM store has no write-ahead log; starting from its last checkpoint.",
       );
       return;
     }
@@ -399,10 +399,10 @@ export class AppendOnly implements AofControl {
     if (directory.manifest.incr.at(0)?.sequence === (first ?? 1)) return;
     this.#log.warning(
       first === undefined
-        ? "The LSM store is empty, but its log does not begin at the beginning: data are missing, so AiKv does not start."
-        : `The log of the LSM store has no file ${first}: what was written since the last checkpoint is missing, so AiKv does not start.`,
+        ? "Cannot start: the LSM store is empty and the beginning of its write-ahead log is missing, so the data is incomplete."
+        : `Cannot start: file ${first} of the LSM store's write-ahead log is missing, and with it the writes since the last checkpoint.`,
     );
-    throw new AofError("the log is incomplete");
+    throw new AofError("the write-ahead log is incomplete");
   }
 
   /** Whether there are files already. Throws `AofError`. */
@@ -513,7 +513,7 @@ export class AppendOnly implements AofControl {
     for (let db = 0; db < keyspace.databases; db++) keys += keyspace.size(db);
     const cut = truncatedBytes === 0
       ? ""
-      : `, ${truncatedBytes} bytes cut off the end of the last file: ${truncatedWhy}`;
+      : `, ${truncatedBytes} bytes truncated from the last file: ${truncatedWhy}`;
     this.#log.notice(
       `DB loaded from append only file: ${
         (ms / 1000).toFixed(3)

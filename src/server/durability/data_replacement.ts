@@ -110,7 +110,7 @@ export class DataReplacement {
       : server.scripting.libraries;
     if (options.oldData !== "replace" && !this.#isAside) {
       server.log.storage.notice(
-        "The LSM engine has no room for old and new data side by side: the old ones go first",
+        "The LSM engine cannot keep the old and new data side by side; deleting the old data first",
       );
     }
   }
@@ -259,7 +259,7 @@ export class DataReplacement {
       await engine?.maintenance.endReplacement();
     } catch (error) {
       log.storage.warning(
-        `The LSM store may keep old data: ${fileErrorText(error)}`,
+        `The LSM store may still contain old data: ${fileErrorText(error)}`,
       );
     }
   }

@@ -178,7 +178,7 @@ export class LsmEngine implements StorageEngine {
     }, seed);
     await keys.countSlots(() =>
       log.storage.notice(
-        "Counting the keys of each slot, which reads the whole store",
+        "Counting the keys in each slot; this scans the whole LSM store",
       )
     );
     const engine = new LsmEngine(parts, keys);
@@ -240,7 +240,7 @@ export class LsmEngine implements StorageEngine {
     const { x } = parts.core;
     if (x.coldIsLost() !== 0) {
       parts.lifecycle.crash(
-        "there was no memory to remember that a key is deleted",
+        "out of memory recording the deletion of a key",
         undefined,
       );
     }

@@ -38,7 +38,7 @@ export async function importAtStart(
     return true;
   } catch (error) {
     parts.log.storage.warning(
-      `The data cannot be taken over: ${fileErrorText(error)}`,
+      `Cannot import the data into the LSM store: ${fileErrorText(error)}`,
     );
     return false;
   }
@@ -51,18 +51,18 @@ async function takeOver(parts: ImportParts, engine: LsmEngine): Promise<void> {
   const hasAof = values.appendonly && appendOnly.findOther();
   if (!hasAof && files.stat(values.dbfilename) === null) return;
   const name = hasAof ? values.appenddirname : values.dbfilename;
-  log.storage.notice(`The LSM store is new: it takes over the data in ${name}`);
+  log.storage.notice(`The LSM store is new; importing the data from ${name}`);
   keys.isImporting = true;
   holdClients(parts);
   const isLoaded = hasAof
     ? await appendOnly.loadOther()
     : await persistence.loadAtStart();
-  if (!isLoaded) throw new Error("they cannot be loaded");
+  if (!isLoaded) throw new Error("loading failed");
   holdClients(parts);
   keys.isImporting = false;
   await engine.startCheckpoint().done;
   log.storage.notice(
-    `The data in ${name} are in the LSM store, and not needed there`,
+    `Imported ${name} into the LSM store; the original is no longer needed`,
   );
 }
 

@@ -59,12 +59,12 @@ export function logProblems(store: LsmStore, { storage: log }: Logs): void {
   const { torn } = store.report;
   if (torn !== null) {
     log.warning(
-      `The last ${torn.bytes} bytes of ${torn.file} of the LSM store are incomplete or corrupt, and were cut off`,
+      `Truncated the last ${torn.bytes} bytes of ${torn.file} in the LSM store, which were incomplete or corrupt`,
     );
   }
   store.onCorruption = ({ message }) =>
     log.warning(
-      `The LSM store is damaged: ${message}. To repair it, stop the server and run aikv-check --skip-damage on its directory.`,
+      `The LSM store is corrupt: ${message}. To repair it, stop the server and run aikv-check --skip-damage on its directory.`,
     );
   store.onCompactionFailure = (error) =>
     log.warning(
@@ -159,13 +159,13 @@ export class LsmMaintenance implements LsmControl {
 
   backUp(directory: string): string | undefined {
     if (this.#backup?.status === "running") {
-      return "A backup is being made already";
+      return "A backup is already in progress";
     }
     const { server: { clock }, keys } = this.#parts;
     try {
       keys.store.prepareBackup(directory);
     } catch (error) {
-      return `A backup cannot be made there: ${fileErrorText(error)}`;
+      return `Cannot back up to that directory: ${fileErrorText(error)}`;
     }
     const startedMs = clock.monotonicMs();
     this.#backup = { status: "running", startedMs, seconds: -1 };
@@ -181,10 +181,10 @@ export class LsmMaintenance implements LsmControl {
       stored: () => {
         keys.store.backUp(directory).then(() => {
           end("ok");
-          this.#log.notice(`The LSM store is backed up to ${directory}`);
+          this.#log.notice(`Backup of the LSM store to ${directory} completed`);
         }, (error) => fail(fileErrorText(error)));
       },
-      failed: () => fail("the checkpoint could not be made"),
+      failed: () => fail("the checkpoint failed"),
     });
     this.startAwaited();
     return undefined;
@@ -203,19 +203,21 @@ export class LsmMaintenance implements LsmControl {
   // ----------------------------------------------------- compacting, scrubbing
 
   compact(): string | undefined {
-    if (this.#isCompacting) return "All tables are being compacted already";
+    if (this.#isCompacting) return "A full compaction is already in progress";
     const { store } = this.#parts.keys;
     const obstacle = store.compactionObstacle;
     if (obstacle !== undefined) {
-      return `The tables cannot be compacted: ${obstacle.message}`;
+      return `Cannot compact the LSM store: ${obstacle.message}`;
     }
     this.#isCompacting = true;
     const errors = store.statistics.backgroundErrors;
     store.compactAll().finally(() => {
       this.#isCompacting = false;
       if (store.statistics.backgroundErrors === errors) {
-        this.#log.notice("The LSM store is compacted");
-      } else this.#log.warning("The LSM store is not fully compacted");
+        this.#log.notice("Full compaction of the LSM store completed");
+      } else {this.#log.warning(
+          "Full compaction of the LSM store did not complete",
+        );}
     });
     return undefined;
   }
@@ -245,7 +247,7 @@ export class LsmMaintenance implements LsmControl {
       Math.max(1000, tableBytes / SCRUB_BYTES_A_SECOND * 1000);
     if (this.#toScrub > 0 && --this.#toScrub === 0) {
       this.#log.notice(
-        `The LSM store is verified: ${store.corruptions.length} damaged tables`,
+        `Scrub of the LSM store completed: ${store.corruptions.length} corrupt SSTables`,
       );
     }
   }

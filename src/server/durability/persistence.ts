@@ -96,7 +96,7 @@ export interface SharedSave {
 /** A snapshot is under way already: this one may begin when that has ended. */
 export class SnapshotBusy extends Error {
   constructor() {
-    super("a snapshot is under way");
+    super("a snapshot is already in progress");
   }
 }
 
@@ -361,7 +361,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
       (error) => {
         this.#endBackground(background);
         if (error instanceof SnapshotAborted) {
-          log.storage.warning("Background saving was given up");
+          log.storage.warning("Background saving was aborted");
           return;
         }
         log.storage.warning(`Background saving error: ${fileErrorText(error)}`);
@@ -486,7 +486,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
   }
 
   failInBackground(): void {
-    this.#lastBegun?.fail(new Error("told to fail by DEBUG"));
+    this.#lastBegun?.fail(new Error("failure requested by DEBUG"));
   }
 
   #endBackground(background: Background): void {
@@ -607,7 +607,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
     source: ReplicaSource,
     options: ReplaceOptions,
   ): Promise<ReplaceResult> {
-    if (this.#loading.isBusy) throw new Error("data are being loaded already");
+    if (this.#loading.isBusy) throw new Error("loading is already in progress");
     const giveUpSnapshots = () => {
       this.#background?.abort();
       this.makeRoom();
@@ -623,7 +623,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
     const { log, keyspace, scripting, engine } = this.#parts;
     if (this.#loading.isBusy) {
       log.storage.warning(
-        "The DB cannot be reloaded while data are being loaded",
+        "Cannot reload the DB while loading is in progress",
       );
       return false;
     }
@@ -652,7 +652,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
   giveUp(): void {
     if (this.#background === undefined) return;
     this.#parts.log.storage.warning(
-      "A background save is under way. Giving it up!",
+      "A background save is in progress. Aborting it!",
     );
     this.#background.abort();
   }

@@ -39,11 +39,11 @@ const PROBLEMS: Readonly<Record<Damage["reason"], string>> = {
   end: "",
   cutOff: "ends in the middle of a command",
   openTransaction: "ends in the middle of a transaction",
-  badFormat: "is not in the format of an append-only file",
-  badChecksum: "does not hold what was written: wrong checksum",
+  badFormat: "is not a valid append-only file",
+  badChecksum: "has a checksum mismatch",
   failed: "",
   unknownCommand: "",
-  outOfMemory: "has a command that does not fit into memory",
+  outOfMemory: "has a command that does not fit in memory",
 };
 
 /** A file that is not sound, and what is known of it. */
@@ -97,7 +97,7 @@ export class AofChecker {
     const lock = repair === "none" ? undefined : this.#openLock(path);
     try {
       if (lock?.tryLock() === false) {
-        print(`${path} is in use by a server: nothing is changed`);
+        print(`${path} is in use by a server: nothing was changed`);
         return false;
       }
       return path.endsWith(".manifest")
@@ -108,9 +108,11 @@ export class AofChecker {
         const where = error.lineNumber === 0 ? "" : ` line ${error.lineNumber}`;
         print(`${path}${where}: ${error.message}`);
       } else if (error instanceof RdbError) {
-        print(`${path} is damaged at offset ${error.offset}: ${error.message}`);
+        print(`${path} is corrupt at offset ${error.offset}: ${error.message}`);
         if (error.key !== undefined) {
-          print(`It was reading the key '${toText(error.key)}'.`);
+          print(
+            `The error occurred while reading the key '${toText(error.key)}'.`,
+          );
         }
       } else print(`${path}: ${fileErrorText(error)}`);
       return false;
@@ -224,7 +226,7 @@ export class AofChecker {
     const { print } = this.#options;
     for (const { offset, bytes } of survey.holes) {
       print(
-        `${path} has ${bytes} zeroes at offset ${offset}, where a disk was full once: nothing was ever written there`,
+        `${path} has a gap of ${bytes} zero bytes at offset ${offset}, left when the disk was full; no data was written there`,
       );
     }
     for (const { reason, offset } of survey.damages) {
@@ -232,7 +234,7 @@ export class AofChecker {
     }
     if (survey.writtenBytes < size) {
       print(
-        `${path} ends with zeroes, which were never written, at offset ${survey.writtenBytes}`,
+        `${path} ends with unwritten space (zero bytes), starting at offset ${survey.writtenBytes}`,
       );
     }
   }
@@ -244,26 +246,26 @@ export class AofChecker {
     if (repair === "skip") return this.#skip(file);
     if (lostCommands > 0 && repair !== "cut") {
       print(
-        `${lostCommands} whole commands stand where or behind where it is damaged. Nothing is changed. Make a copy, then use one of these:`,
+        `${lostCommands} complete commands are in or after the corrupt part. Nothing was changed. Make a backup, then use one of these options:`,
       );
       print(
-        "  --skip-damage  leaves out what is damaged, and keeps the others",
+        "  --skip-damage  removes the corrupt part and keeps the remaining commands",
       );
       if (isLast) {
         print(
-          `  --cut-off      cuts off all from there on: these ${lostCommands} commands are lost`,
+          `  --cut-off      truncates the file at the corrupt part, discarding these ${lostCommands} commands`,
         );
       }
       return false;
     }
     if (!isLast) {
       print(
-        `${path} is not the last file, so nothing is cut off. Use --skip-damage to leave out what is damaged.`,
+        `${path} is not the last file, so it cannot be truncated. Use --skip-damage to remove the corrupt part.`,
       );
       return false;
     }
     if (repair === "none") {
-      print("Use --fix to repair it. No whole command is lost.");
+      print("Use --fix to repair it. No complete command will be lost.");
       return false;
     }
     return this.#cut(file);
@@ -290,7 +292,7 @@ export class AofChecker {
     leaveOut(this.#files, path, omissions);
     const bytes = omissions.reduce((sum, each) => sum + each.bytes, 0);
     this.#options.print(
-      `Successfully left ${bytes} bytes out of ${path}, and kept ${survey.commands} commands`,
+      `Successfully removed ${bytes} bytes from ${path} and kept ${survey.commands} commands`,
     );
     return true;
   }
@@ -305,11 +307,11 @@ export class AofChecker {
         { offset: validBytes, bytes: size - validBytes, isChecksum: false },
       ]);
       const bytes = holes.reduce((sum, hole) => sum + hole.bytes, 0);
-      print(`Successfully took ${bytes} zeroes out of ${path}`);
+      print(`Successfully removed ${bytes} zero bytes from ${path}`);
     } else this.#files.truncate(path, validBytes);
     if (validBytes < size) {
       print(
-        `Successfully truncated AOF ${path} at offset ${validBytes}, ${lostCommands} whole commands lost`,
+        `Successfully truncated AOF ${path} at offset ${validBytes}, ${lostCommands} complete commands lost`,
       );
     }
     return true;

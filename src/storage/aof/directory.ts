@@ -95,7 +95,7 @@ export class AofDirectory {
     } catch (error) {
       // Such as a network's file system without locks, or a full one.
       this.#log.warning(
-        `${path} cannot be locked, take care that no other server uses these files: ${
+        `Cannot lock ${path}; make sure that no other server uses these files: ${
           fileErrorText(error)
         }`,
       );
@@ -342,7 +342,7 @@ export class AofDirectory {
     } catch (error) {
       if (error instanceof AofError) return;
       this.#log.warning(
-        `The AOF manifest keeps files that are no more: ${
+        `Cannot remove deleted files from the AOF manifest: ${
           fileErrorText(error)
         }`,
       );

@@ -169,7 +169,7 @@ class Loader {
     for (const { offset, bytes } of holes) {
       this.#holeBytes += bytes;
       this.#parts.log.warning(
-        `The AOF file ${name} has ${bytes} zeroes at offset ${offset}, where a disk was full once. Nothing was written there, and what is behind them is loaded.`,
+        `The AOF file ${name} has a gap of ${bytes} zero bytes at offset ${offset}, left when the disk was full. No data was written there; loading continues after the gap.`,
       );
     }
   }
@@ -250,9 +250,9 @@ class Loader {
     this.#parts.log.warning(
       `The last ${
         bytes - validBytes
-      } bytes of the AOF file ${name} are zero: they were never written`,
+      } bytes of the AOF file ${name} are unwritten space (zero bytes)`,
     );
-    this.#truncate(name, isLast, validBytes, "zeroes that were never written");
+    this.#truncate(name, isLast, validBytes, "unwritten space");
   }
 
   /** Reacts to how a file ended; false if all is to be loaded once more. */
@@ -267,19 +267,19 @@ class Loader {
         log.warning(
           `Revert incomplete MULTI/EXEC transaction in AOF file ${name}`,
         );
-        this.#truncate(name, isLast, end.validBytes, "half a transaction");
+        this.#truncate(name, isLast, end.validBytes, "incomplete transaction");
         // Of what has been cut off with it, the checksum is not known.
         this.#unchecked = undefined;
         return true;
       case "cutOff":
         // A length that is wrong takes all that follows for a part of its value.
         if (this.#hasCommands(name, end.offset)) return this.#badFormat(name);
-        this.#truncate(name, isLast, end.validBytes, "half a command");
+        this.#truncate(name, isLast, end.validBytes, "incomplete command");
         if (end.validBytes < end.offset) this.#unchecked = undefined;
         return true;
       case "badChecksum":
         log.warning(
-          `Bad checksum in the append only file ${name} at offset ${end.offset}: what is between ${end.validBytes} and there is not what was written.`,
+          `Bad checksum in the append only file ${name} at offset ${end.offset}: the data between offset ${end.validBytes} and the checksum is corrupt.`,
         );
         // A base was whole on the disk before the manifest named it: no crash tore it.
         if (
@@ -288,7 +288,7 @@ class Loader {
           return this.#badFormat(name);
         }
         // Part of it has been run.
-        this.#truncate(name, isLast, end.validBytes, "a wrong checksum");
+        this.#truncate(name, isLast, end.validBytes, "checksum mismatch");
         this.#parts.flushAll();
         return false;
       case "unknownCommand":
@@ -306,7 +306,7 @@ class Loader {
 
   #failMemory(name: string, offset: number): never {
     return this.#fail(
-      `Out of memory reading the append only file ${name} at offset ${offset}. The file is unchanged; with 'storage-engine lsm' AiKv loads more data than fit in memory.`,
+      `Out of memory reading the append only file ${name} at offset ${offset}. The file is unchanged. To load more data than fits in memory, use 'storage-engine lsm'.`,
     );
   }
 
@@ -335,7 +335,7 @@ class Loader {
 
   #badFormat(name: string): never {
     return this.#fail(
-      `Bad file format reading the append only file ${name}: make a backup of your AOF file, then use bin/aikv-check <filename.manifest>: it says what can be saved, and how`,
+      `Bad file format reading the append only file ${name}: make a backup of your AOF file, then use bin/aikv-check <filename.manifest> to see what can be recovered and how`,
     );
   }
 

@@ -87,7 +87,7 @@ export class Provenance implements UnsignedLog {
     if (semantics <= SEMANTICS || this.#hasMetNewer) return;
     this.#hasMetNewer = true;
     this.#log.warning(
-      `The append-only file was written by AiKv ${version} with command semantics ${semantics}, and this release has ${SEMANTICS}: some commands may replay to other data. To downgrade safely, run BGREWRITEAOF with that release before stopping it.`,
+      `The append-only file was written by AiKv ${version} with command semantics ${semantics}, but this release uses ${SEMANTICS}: replaying some commands may produce different data. To downgrade safely, run BGREWRITEAOF with that release before stopping it.`,
     );
   }
 
@@ -113,7 +113,7 @@ export class Provenance implements UnsignedLog {
       ? "the first release of AiKv (redis_version 7.4.0), which wrote the base"
       : "Redis, and AiKv after its first release (redis_version 7.4.0)";
     this.#log.warning(
-      `The append-only file does not record its release, so the keys above were replayed as by ${release}.${more} If another one wrote these commands, start it on a copy of the files, run BGREWRITEAOF, and upgrade from that copy.`,
+      `The append-only file does not record which release wrote it, so the keys above were replayed with the semantics of ${release}.${more} If a different release wrote these commands, start it on a copy of the files, run BGREWRITEAOF, and upgrade from that copy.`,
     );
   }
 }

@@ -87,7 +87,7 @@ export async function restore(
   checksum: Checksum,
 ): Promise<void> {
   const contents = readState(files, from, checksum);
-  if (contents === null) throw new LsmUnusable(`${from} is not a store`);
+  if (contents === null) throw new LsmUnusable(`${from} is not an LSM store`);
   await backUp(files, from, to, contents.state, checksum);
 }
 

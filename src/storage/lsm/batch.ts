@@ -27,7 +27,7 @@ export class Chunks {
   add(key: Uint8Array, value: Uint8Array | null): void {
     const valueBytes = value?.length ?? 0;
     if (key.length + valueBytes > ENTRY_BYTES_MAX) {
-      throw new RangeError("the entry is too large for a table");
+      throw new RangeError("the entry is too large for an SSTable");
     }
     const bytes = LSM_BATCH_HEAD_BYTES + key.length + valueBytes;
     if (this.#used + bytes > this.#chunk.length) this.#begin(bytes);

@@ -189,7 +189,7 @@ export class BlockFiles {
       throw new LsmCorruption(
         tableName(number),
         offset,
-        `the file ends ${wanted - got} bytes too early`,
+        `the file is truncated: ${wanted - got} bytes are missing`,
       );
     }
   }
@@ -215,12 +215,12 @@ export class BlockFiles {
     const block = this.#core.x.cacheAdmit(number, offset, ptr, stored, heat);
     if (block !== 0) return block;
     if (this.#core.x.cacheFailure() === OUT_OF_MEMORY) {
-      throw new RangeError("no memory for a block of the LSM store");
+      throw new RangeError("out of memory for a block of the LSM store");
     }
     throw new LsmCorruption(
       tableName(number),
       offset,
-      "the checksum of a block is wrong",
+      "block checksum mismatch",
     );
   }
 
@@ -324,7 +324,7 @@ export class ReadAhead {
       throw new LsmCorruption(
         tableName(number),
         offset,
-        `the file ends ${stored - count} bytes too early`,
+        `the file is truncated: ${stored - count} bytes are missing`,
       );
     }
     // The last one used stands at the end; a table that was left stands first.

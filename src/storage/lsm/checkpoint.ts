@@ -62,7 +62,7 @@ export class Checkpoint {
   writeEnd(): void {}
 
   finish(): never {
-    throw new Error("a checkpoint takes time");
+    throw new Error("a checkpoint cannot finish synchronously");
   }
 
   async finishLater(): Promise<void> {

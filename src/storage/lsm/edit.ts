@@ -201,6 +201,6 @@ export function decodeEdit(bytes: Uint8Array): Edit {
 
 function readLevel(record: ByteReader): number {
   const level = record.u8();
-  if (level >= LEVELS) throw new RangeError(`no level ${level}`);
+  if (level >= LEVELS) throw new RangeError(`invalid level ${level}`);
   return level;
 }

@@ -104,7 +104,7 @@ function withCommands<T>(
     const problem = x.rdbProblem();
     if (problem === 0) throw new OutOfMemory();
     const name = toText(core.text(place[0], place[1]));
-    throw new Error(`the key '${name}' is damaged: ${problemText(problem)}`);
+    throw new Error(`the key '${name}' is corrupt: ${problemText(problem)}`);
   };
   return withEach(core, entries, add, write);
 }

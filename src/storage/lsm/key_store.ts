@@ -205,7 +205,7 @@ export class KeyStore implements ColdStore {
       this.#parts.warn(`The LSM store cannot be read: ${error.message}`);
     }
     return new StoreUnreadable(
-      `ERR the key cannot be read from the disk: ${error.message}`,
+      `ERR the key cannot be read from disk: ${error.message}`,
     );
   }
 
@@ -231,7 +231,7 @@ export class KeyStore implements ColdStore {
   fetchFailed(problem: number): never {
     if (problem === 0) throw new OutOfMemory();
     throw new StoreUnreadable(
-      `ERR the key cannot be read from the disk: ${problemText(problem)}`,
+      `ERR the key cannot be read from disk: ${problemText(problem)}`,
     );
   }
 

@@ -208,11 +208,11 @@ export class LocalTables implements TableWorker {
       throw new LsmCorruption(
         tableName(x.failedTable() >>> 0),
         x.failedOffset() >>> 0,
-        "a block is not sound",
+        "invalid block",
       );
     }
     if (code === OUT_OF_MEMORY) present(0);
-    if (code === DISORDER) throw new Error("keys of a table in disorder");
+    if (code === DISORDER) throw new Error("SSTable keys are out of order");
     throw new Error(`unexpected code ${code}`);
   }
 
@@ -234,7 +234,7 @@ export class LocalTables implements TableWorker {
       throw new LsmCorruption(
         tableName(table.number),
         0,
-        `it is not the table of the manifest: ${different}`,
+        `the SSTable does not match the manifest: ${different}`,
       );
     }
     const version = present(x.versionNew());

@@ -65,7 +65,7 @@ export function readManifest(
 ): ManifestContents {
   const expected = header(checksum);
   if (!expected.every((byte, i) => byte === bytes[i])) {
-    throw new LsmCorruption(name, 0, "not the header of a manifest");
+    throw new LsmCorruption(name, 0, "invalid manifest header");
   }
   let state = EMPTY_STATE;
   let offset = HEADER_BYTES;
@@ -77,12 +77,12 @@ export function readManifest(
         throw new LsmCorruption(
           name,
           offset,
-          `a record is not sound, but another is at byte ${sound}`,
+          `invalid record, followed by a valid one at byte ${sound}`,
         );
       }
       if (offset === HEADER_BYTES) {
         // It was on the disk before CURRENT named the file, so no crash has torn it.
-        throw new LsmCorruption(name, offset, "the first record is not sound");
+        throw new LsmCorruption(name, offset, "the first record is invalid");
       }
       return { state, torn: { offset, bytes: bytes.length - offset } };
     }

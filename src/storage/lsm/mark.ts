@@ -46,5 +46,5 @@ export function decodeMark(bytes: Uint8Array): Mark | undefined {
   } catch {
     // Said below.
   }
-  throw new LsmUnusable("its manifest has a mark that is not this server's");
+  throw new LsmUnusable("its manifest has invalid checkpoint metadata");
 }

@@ -97,8 +97,7 @@ function nothing(names: readonly string[]): ManifestContents {
   const tables = names.filter((name) => parseName(name)?.kind === "table");
   if (tables.length > 0) {
     throw new LsmUnusable(
-      `${CURRENT} is missing, but there are ${tables.length} tables: ` +
-        `restore it or rebuild the manifest`,
+      `${CURRENT} is missing, but there are ${tables.length} SSTables: restore it or rebuild the manifest`,
     );
   }
   return { state: EMPTY_STATE, torn: null };

@@ -113,7 +113,7 @@ export class RemoteTables implements TableWorker {
     this.#line = line;
     line.listen(
       (message) => this.#answer(message as Answer),
-      (reason) => this.#end(`the thread for tables failed: ${reason}`),
+      (reason) => this.#end(`the LSM worker thread failed: ${reason}`),
     );
   }
 

@@ -60,7 +60,7 @@ export async function repairStore(
     if (torn !== null) {
       // Tables that seem to be missing may have been merged by the lost record.
       throw new LsmUnusable(
-        "the end of its manifest is corrupt. Start a server once to cut it off; if that fails, restore a backup",
+        "the end of its manifest is corrupt. Start a server once to truncate it; if that fails, restore a backup",
       );
     }
     return await new Repair(files, directory, core, state).run(corrupt);

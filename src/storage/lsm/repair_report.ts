@@ -18,10 +18,10 @@ export function* repairReport(result: RepairResult): Generator<string> {
   }
   for (const { database, keysBefore, keys } of result.databases) {
     if (keys === keysBefore) continue;
-    yield `Database ${database} has ${keys} keys in its tables instead of ${keysBefore}`;
+    yield `Database ${database} has ${keys} keys in its SSTables instead of ${keysBefore}`;
   }
   if (result.tables.some(({ ranges }) => ranges.length > 0)) {
-    yield "Keys whose names were destroyed are counted, but not listed";
+    yield "Keys with unreadable names are counted but not listed";
   }
 }
 

@@ -132,7 +132,7 @@ export class Salvage {
     );
     if (block === 0) {
       if (x.cacheFailure() !== OUT_OF_MEMORY) return null;
-      throw new RangeError("no memory for a block of the LSM store");
+      throw new RangeError("out of memory for a block of the LSM store");
     }
     const contents = core.bytes(x.blockData(block), x.blockBytesOf(block));
     x.cacheUnpin(block);

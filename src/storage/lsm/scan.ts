@@ -150,7 +150,7 @@ export class Scan {
       throw new LsmCorruption(
         tableName(x.failedTable() >>> 0),
         x.failedOffset() >>> 0,
-        "a block is not sound",
+        "invalid block",
       );
     }
     if (code === OUT_OF_MEMORY) present(0);

@@ -353,7 +353,7 @@ export class LsmStore {
     throw new LsmCorruption(
       tableName(number),
       x.failedOffset() >>> 0,
-      "a block is not sound",
+      "invalid block",
     );
   }
 

@@ -33,7 +33,7 @@ export function readTableFile(
   try {
     fileBytes = file.stat().sizeBytes;
     if (fileBytes < LSM_FOOTER_BYTES) {
-      throw new LsmCorruption(name, 0, "too short for a table");
+      throw new LsmCorruption(name, 0, "too short to be an SSTable");
     }
     file.readAt(footer, fileBytes - LSM_FOOTER_BYTES);
   } finally {
@@ -42,19 +42,19 @@ export function readTableFile(
   const at = fileBytes - LSM_FOOTER_BYTES;
   const view = new DataView(footer.buffer);
   if (view.getBigUint64(40, true) !== LSM_TABLE_MAGIC) {
-    throw new LsmCorruption(name, at, "not the footer of a table");
+    throw new LsmCorruption(name, at, "invalid SSTable footer");
   }
   if (view.getUint32(36, true) !== core.crc32c(footer.subarray(0, 36))) {
-    throw new LsmCorruption(name, at, "the checksum of the footer is wrong");
+    throw new LsmCorruption(name, at, "footer checksum mismatch");
   }
   if (view.getUint32(28, true) !== LSM_FORMAT_VERSION) {
-    throw new LsmCorruption(name, at, "an unknown version of the format");
+    throw new LsmCorruption(name, at, "unsupported format version");
   }
   if (view.getUint32(24, true) !== number) {
     throw new LsmCorruption(
       name,
       at,
-      `the file is that of table ${view.getUint32(24, true)}`,
+      `the footer belongs to SSTable ${view.getUint32(24, true)}`,
     );
   }
   const handles = {
@@ -75,7 +75,7 @@ export function readTableFile(
     return { ...handles, ...readProperties(bytes), fileBytes, number };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new LsmCorruption(name, offset, "the properties are not sound");
+    throw new LsmCorruption(name, offset, "invalid SSTable properties");
   }
 }
 

@@ -69,7 +69,7 @@ export function readTableInfo(record: ByteReader): TableInfo {
     filterStored: record.u32(),
   };
   if (compareBytes(table.first, table.last) > 0) {
-    throw new RangeError("keys of a table in disorder");
+    throw new RangeError("SSTable keys are out of order");
   }
   return table;
 }

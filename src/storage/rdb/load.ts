@@ -277,7 +277,7 @@ export class RdbLoad {
       if (++this.#recounted > RECOUNTED_LOGGED_MAX) return;
       this.#options.log(
         "warning",
-        `The stream ${name} has not the length that the RDB file says: its entries have been counted anew`,
+        `The length of stream ${name} in the RDB file is wrong; its entries were recounted`,
       );
     } else if (result === LOAD_MODULE_AUX) {
       const type = moduleTypeName(x.loadModuleType());

@@ -235,12 +235,12 @@ Deno.test("one line says what was loaded, what was cut off and why", async () =>
   const zeroes = "\0".repeat(5000);
   for (
     const [tail, why] of [
-      ["*2\r\n$3\r\nDEL\r\n", "half a command"],
-      [transaction, "half a transaction"],
-      [zeroes, "zeroes that were never written"],
+      ["*2\r\n$3\r\nDEL\r\n", "incomplete command"],
+      [transaction, "incomplete transaction"],
+      [zeroes, "unwritten space"],
       [
         transaction + zeroes,
-        "zeroes that were never written, half a transaction",
+        "unwritten space, incomplete transaction",
       ],
     ]
   ) {
@@ -252,7 +252,7 @@ Deno.test("one line says what was loaded, what was cut off and why", async () =>
     assert.match(
       loadedLine(other),
       new RegExp(
-        `\\(2 keys, \\d+ bytes, ${tail.length} bytes cut off the end of the last file: ${why}\\)$`,
+        `\\(2 keys, \\d+ bytes, ${tail.length} bytes truncated from the last file: ${why}\\)$`,
       ),
     );
     assert.deepEqual(files.contents.get(INCR), whole);
@@ -498,12 +498,15 @@ Deno.test("what is behind a hole that a full disk has left is loaded, and the ho
     assert.equal(other.isLoaded, true, other.server.log.join("\n"));
     const { client, server } = other;
     assert.equal(await client.send("EXISTS a b", "SET c 1"), ":2\r\n+OK\r\n");
-    assert.match(server.log.join("\n"), /what is behind them is loaded/);
+    assert.match(server.log.join("\n"), /loading continues after the gap/);
     server.server.appendOnly.cron();
     await rewritten(client);
     const third = await started({}, files);
     assert.equal(await third.client.send("EXISTS a b c"), ":3\r\n");
-    assert.doesNotMatch(third.server.log.join("\n"), /zeroes/);
+    assert.doesNotMatch(
+      third.server.log.join("\n"),
+      /zero bytes|unwritten space/,
+    );
     for (const path of files.contents.keys()) files.remove(path);
     await started({}, files);
   }

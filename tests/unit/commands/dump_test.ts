@@ -222,7 +222,7 @@ Deno.test("a file with a stream that is not as long as it says is loaded, and th
   assert.equal(await reader.send("XLEN s", "GET k"), ":2\r\n$1\r\nv\r\n");
   assert.ok(
     second.log.some((line) =>
-      line.includes("The stream s") && line.includes("counted anew")
+      line.includes("The length of stream s") && line.includes("recounted")
     ),
     second.log.join("\n"),
   );

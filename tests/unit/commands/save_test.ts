@@ -146,7 +146,7 @@ Deno.test("FLUSHALL gives up a save under way, and saves the empty data where th
   const other = await TestServer.start(SETTINGS, files);
   await other.server.persistence.loadAtStart();
   assert.equal(await other.connect().send("DBSIZE"), ":0\r\n");
-  assert(server.log.includes("Background saving was given up"));
+  assert(server.log.includes("Background saving was aborted"));
 });
 
 for (

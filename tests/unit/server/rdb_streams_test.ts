@@ -133,7 +133,7 @@ Deno.test("FLUSHALL and the end of the server give a stream up, as Redis kills i
     const sink = new HeldSink();
     sink.isHeld = true;
     const { done } = persistence.startStream(sink, ALL);
-    const failure = assert.rejects(done, /given up/);
+    const failure = assert.rejects(done, /was aborted/);
     if (end === "FLUSHALL") await client.send("FLUSHALL");
     else {
       persistence.giveUp();

@@ -80,13 +80,17 @@ for (
       "*1\r\n$5\r\nMULTI\r\n*2\r\n$3\r\nDEL\r\n$1\r\na\r\n",
       /ends in the middle of a transaction/,
     ],
-    ["zeroes", "\0".repeat(100_000), /ends with zeroes/],
+    ["zeroes", "\0".repeat(100_000), /ends with unwritten space/],
     [
       "half a value and zeroes",
       `*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100\r\nvalue${"\0".repeat(5000)}`,
       /ends in the middle of a command/,
     ],
-    ["garbage", "garbage\x01\x02", /is not in the format|middle of a command/],
+    [
+      "garbage",
+      "garbage\x01\x02",
+      /is not a valid append-only file|middle of a command/,
+    ],
   ] as const
 ) {
   Deno.test(`${what} at the end of the last file is found, and cut off when told to`, async () => {
@@ -142,7 +146,10 @@ Deno.test("a hole that a full disk has left is closed, and all behind it is ther
   assert.equal(found.isSound, false);
   assert.match(
     found.text,
-    new RegExp(`5000 zeroes at offset ${at}, .*No whole command is lost`, "s"),
+    new RegExp(
+      `5000 zero bytes at offset ${at}, .*No complete command will be lost`,
+      "s",
+    ),
   );
   assert.deepEqual(files.contents.get(INCR), damaged);
   const fixed = await check(files, MANIFEST, "lossless");
@@ -172,7 +179,10 @@ for (
     for (const repair of ["none", "lossless"] as const) {
       const { isSound, text } = await check(files, MANIFEST, repair);
       assert.equal(isSound, false);
-      assert.match(text, /^199 whole commands stand .* Nothing is changed/m);
+      assert.match(
+        text,
+        /^199 complete commands are in or after .* Nothing was changed/m,
+      );
       assert.deepEqual(files.contents.get(INCR), damaged);
     }
     const skipped = await check(files, MANIFEST, "skip");
@@ -183,7 +193,7 @@ for (
     assert.equal(await keysOf(files), ":302\r\n");
     files.put(INCR, damaged);
     const cut = await check(files, MANIFEST, "cut");
-    assert.match(cut.text, /, 199 whole commands lost$/m);
+    assert.match(cut.text, /, 199 complete commands lost$/m);
     assert.equal(await keysOf(files), ":103\r\n");
   });
 }
@@ -194,7 +204,10 @@ Deno.test("a value that is not what was written is kept only if that is wanted",
   damaged[startOf(100) + 60] ^= 1;
   files.put(INCR, damaged);
   const found = await check(files, MANIFEST, "lossless");
-  assert.match(found.text, /wrong checksum.*\d+ whole commands stand/s);
+  assert.match(
+    found.text,
+    /checksum mismatch.*\d+ complete commands are in or after/s,
+  );
   assert.deepEqual(files.contents.get(INCR), damaged);
   assert.equal((await check(files, MANIFEST, "skip")).isSound, true);
   const after = await check(files, MANIFEST);
@@ -207,7 +220,7 @@ Deno.test("files that a server writes to are not repaired", async () => {
   for (const path of [MANIFEST, INCR]) {
     const { isSound, text } = await check(files, path, "lossless", true);
     assert.equal(isSound, false);
-    assert.match(text, /in use by a server: nothing is changed/);
+    assert.match(text, /in use by a server: nothing was changed/);
   }
 });
 
@@ -218,7 +231,7 @@ Deno.test("a flipped bit in an RDB file is found, and nothing is cut off", async
   files.put(BASE, damaged);
   const { isSound, text } = await check(files, MANIFEST, "lossless");
   assert.equal(isSound, false);
-  assert.match(text, /is damaged at offset \d+/);
+  assert.match(text, /is corrupt at offset \d+/);
   assert.deepEqual(files.contents.get(BASE), damaged);
 });
 

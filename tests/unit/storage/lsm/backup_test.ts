@@ -87,7 +87,7 @@ Deno.test("a backup is restored to another directory", async () => {
   await restored.close();
   await assert.rejects(
     restore(files, "/nothing", "/x", checksum),
-    /not a store/,
+    /not an LSM store/,
   );
 });
 

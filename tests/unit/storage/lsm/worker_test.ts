@@ -109,7 +109,7 @@ Deno.test("failures come back from another thread as what they were", async () =
   tables.verify = () => new Promise(() => {});
   const never = remote.verify(job);
   failHere("out of memory");
-  await assert.rejects(never, /thread for tables failed: out of memory/);
-  await assert.rejects(remote.verify(job), /thread for tables failed/);
+  await assert.rejects(never, /LSM worker thread failed: out of memory/);
+  await assert.rejects(remote.verify(job), /LSM worker thread failed/);
   remote.close();
 });

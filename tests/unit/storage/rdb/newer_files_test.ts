@@ -102,17 +102,17 @@ for (
     [
       "a module's value",
       fileOf("REDIS0014", 7, ...KEY, 1, 0),
-      /A value of a module/,
+      /Unsupported module value/,
     ],
     [
       "a module's data about a key",
       fileOf("REDIS0014", 243, 1, 0, 0, 0, 0, 0, 0, ...KEY, ...KEY),
-      /A key with data of a module/,
+      /Unsupported module metadata on a key/,
     ],
     [
       "slots that were on their way",
       fileOf("VALKEY080", 243, 1, 97, 1, 0, 9),
-      /Slots that Valkey was importing/,
+      /Valkey saved the file during a slot import/,
     ],
     [
       "a type that only Redis has",

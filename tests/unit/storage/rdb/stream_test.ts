@@ -99,7 +99,7 @@ Deno.test("a stream that is given up gives the sink nothing more, and leaves no 
     const save = new BackgroundSave(partsOf(test), stream, "none");
     await client.send("PING", "SET key:1 x", "SET key:1 value:1");
     save.abort();
-    await assert.rejects(save.done, /given up/);
+    await assert.rejects(save.done, /was aborted/);
     const { length } = sink.pieces;
     sink.release();
     await client.send("PING");
