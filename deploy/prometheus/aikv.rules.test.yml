@@ -31,29 +31,29 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: aikv, instance: a }
             exp_annotations:
-              summary: a does not answer
-              description: Prometheus has not reached the server for a minute.
+              summary: a is not responding
+              description: Prometheus has been unable to scrape the server for a minute.
       - eval_time: 6m
         alertname: AikvMemoryNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: a uses 95% of maxmemory
-              description: Beyond it keys are evicted, or writes refused, as maxmemory-policy says.
+              description: At the limit, keys are evicted or writes are rejected, depending on maxmemory-policy.
       - eval_time: 6m
         alertname: AikvProcessNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
             exp_annotations:
-              summary: b uses 95% of what one process holds
-              description: This limit applies whatever maxmemory says. MEMORY DOCTOR has details.
+              summary: b uses 95% of the per-process memory limit
+              description: This limit applies regardless of maxmemory. See MEMORY DOCTOR for details.
       - eval_time: 2m
         alertname: AikvCannotSave
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: a cannot write its data
-              description: The log of the server says why; often the disk is full.
+              summary: a cannot persist its data
+              description: Check the server log for the reason. A full disk is a common cause.
   - interval: 30s
     input_series:
       - series: aikv_cluster_store_reachable{instance="a"}
@@ -75,18 +75,18 @@ tests:
           - exp_labels: { severity: critical, instance: b }
             exp_annotations:
               summary: The shard of b cannot serve clients
-              description: A node in sync is gone, and the shard cannot go on without it. The log says why.
+              description: An in-sync node is unreachable and the shard cannot continue without it. Check the server log for the reason.
       - eval_time: 2m
         alertname: AikvClusterStoreUnreachable
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: a does not reach the cluster's store
-              description: No master can be replaced, and a shard that loses a node is down.
+              summary: a cannot reach the cluster store
+              description: Failover is unavailable, and a shard that loses a node goes down.
       - eval_time: 2m
         alertname: AikvClusterStoreUnwritable
         exp_alerts:
           - exp_labels: { severity: critical, instance: b }
             exp_annotations:
-              summary: The cluster's store takes no changes from b
+              summary: The cluster store is rejecting writes from b
               description: "Usually etcd is over its quota: compact it, defragment it and disarm its alarm."

@@ -7,15 +7,15 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: "Prometheus has not reached the server for a minute."
+          summary: "{{ $labels.instance }} is not responding"
+          description: "Prometheus has been unable to scrape the server for a minute."
       - alert: AikvMemoryNearlyFull
         expr: redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of maxmemory"
-          description: "Beyond it keys are evicted, or writes refused, as maxmemory-policy says."
+          description: "At the limit, keys are evicted or writes are rejected, depending on maxmemory-policy."
       - alert: AikvProcessNearlyFull
         expr: >-
           redis_memory_used_bytes / aikv_memory_limit_bytes > 0.9
@@ -23,15 +23,15 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of what one process holds"
-          description: "This limit applies whatever maxmemory says. MEMORY DOCTOR has details."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the per-process memory limit"
+          description: "This limit applies regardless of maxmemory. See MEMORY DOCTOR for details."
       - alert: AikvHeapNearlyFull
         expr: aikv_heap_used_bytes / aikv_heap_limit_bytes > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of V8's heap"
-          description: "JSON documents and scripts are there. Commands that need more of it are refused."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the V8 heap"
+          description: "It holds JSON documents and scripts. When it is full, commands that need more are rejected."
       - alert: AikvSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, le)
@@ -39,28 +39,28 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Clients of {{ $labels.instance }} wait for {{ $value | humanizeDuration }}"
-          description: "Something takes long: see SLOWLOG GET and LATENCY DOCTOR."
+          summary: "The p99 event loop delay of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          description: "Something is blocking the server. See SLOWLOG GET and LATENCY DOCTOR."
       - alert: AikvClientsNearlyTooMany
         expr: redis_connected_clients / redis_config_maxclients > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of maxclients"
-          description: "Further clients are refused."
+          summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of maxclients"
+          description: "At the limit, new connections are rejected."
       - alert: AikvRefusesClients
         expr: increase(redis_rejected_connections_total[5m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has refused clients"
-          description: "More than maxclients wanted to connect."
+          summary: "{{ $labels.instance }} has rejected connections"
+          description: "The maxclients limit was reached."
       - alert: AikvReplicaWithoutMaster
         expr: redis_master_link_up == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has lost its master {{ $labels.master_host }}:{{ $labels.master_port }}"
-          description: "It serves old data, or none, as replica-serve-stale-data says."
+          summary: "{{ $labels.instance }} has lost the link to its master {{ $labels.master_host }}:{{ $labels.master_port }}"
+          description: "It serves stale data or rejects reads, depending on replica-serve-stale-data."
       - alert: AikvCannotSave
         expr: >-
           redis_rdb_last_bgsave_status == 0 or redis_aof_last_write_status == 0
@@ -68,46 +68,46 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} cannot write its data"
-          description: "The log of the server says why; often the disk is full."
+          summary: "{{ $labels.instance }} cannot persist its data"
+          description: "Check the server log for the reason. A full disk is a common cause."
       - alert: AikvTablesDamaged
         expr: aikv_lsm_corrupt_tables > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} damaged tables"
-          description: "LSM STATS names them. Restore them from a replica or a backup."
+          summary: "{{ $labels.instance }} has {{ $value }} corrupt SSTables"
+          description: "LSM STATS lists them. Restore them from a replica or a backup."
       - alert: AikvClusterDown
         expr: redis_cluster_state == 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "The cluster of {{ $labels.instance }} is down"
-          description: "Some slots have no node that serves them: see CLUSTER SHARDS."
+          description: "Some slots are not served by any node. See CLUSTER SHARDS."
       - alert: AikvClusterSlotsFailed
         expr: redis_cluster_slots_fail > 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} slots have no master, says {{ $labels.instance }}"
-          description: "A master has gone, and no replica has taken its place."
+          summary: "{{ $labels.instance }} reports {{ $value }} slots without a master"
+          description: "A master has failed and no replica has taken over."
       - alert: AikvShardDown
         expr: aikv_cluster_shard_down == 1
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "The shard of {{ $labels.instance }} cannot serve clients"
-          description: "A node in sync is gone, and the shard cannot go on without it. The log says why."
+          description: "An in-sync node is unreachable and the shard cannot continue without it. Check the server log for the reason."
       - alert: AikvClusterStoreUnreachable
         expr: aikv_cluster_store_reachable == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not reach the cluster's store"
-          description: "No master can be replaced, and a shard that loses a node is down."
+          summary: "{{ $labels.instance }} cannot reach the cluster store"
+          description: "Failover is unavailable, and a shard that loses a node goes down."
       - alert: AikvClusterStoreUnwritable
         expr: aikv_cluster_store_writable == 0 and aikv_cluster_store_reachable == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The cluster's store takes no changes from {{ $labels.instance }}"
+          summary: "The cluster store is rejecting writes from {{ $labels.instance }}"
           description: "Usually etcd is over its quota: compact it, defragment it and disarm its alarm."

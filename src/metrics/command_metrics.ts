@@ -53,7 +53,7 @@ export function addCommandMetrics(text: MetricsText, services: Services): void {
   text.add(
     "redis_errors_total",
     "counter",
-    "Error replies by their first word.",
+    "Number of error replies, by error code.",
     [...services.stats.errors].map(([err, value]) => ({
       labels: labels({ err: safeName(err) }),
       value,
@@ -73,20 +73,20 @@ function addCounts(text: MetricsText, used: readonly Used[]): void {
       help,
       used.map(({ labels, figures }) => ({ labels, value: value(figures) })),
     );
-  add("total", "Calls of a command.", ({ calls }) => calls);
+  add("total", "Number of calls, by command.", ({ calls }) => calls);
   add(
     "duration_seconds_total",
-    "Time that all calls of a command took.",
+    "Total execution time, by command.",
     ({ microseconds }) => Math.floor(microseconds) / 1e6,
   );
   add(
     "rejected_calls_total",
-    "Calls that were refused before the command ran.",
+    "Number of calls rejected before execution, by command.",
     ({ rejectedCalls }) => rejectedCalls,
   );
   add(
     "failed_calls_total",
-    "Calls that ended with an error.",
+    "Number of calls that failed with an error, by command.",
     ({ failedCalls }) => failedCalls,
   );
 }
@@ -115,7 +115,7 @@ function addDurations(
   add(
     "redis_commands_latencies_usec",
     "histogram",
-    "Durations as in LATENCY HISTOGRAM, whose buckets come and go.",
+    "Command latency as in LATENCY HISTOGRAM; the set of buckets varies.",
     (labels, histogram, usec) =>
       histogramSamples(
         labels,
@@ -127,7 +127,7 @@ function addDurations(
   add(
     "redis_latency_percentiles_usec",
     "summary",
-    "Durations of a command that so many percent of the calls do not exceed.",
+    "Latency percentiles, by command.",
     (labels, histogram, usec) => [
       ...percentiles.map((percent) => ({
         labels: `${labels},quantile="${percent}"`,
@@ -140,7 +140,7 @@ function addDurations(
   add(
     "aikv_command_duration_seconds",
     "histogram",
-    "Durations of a command.",
+    "Execution time, by command.",
     durationSamples,
   );
 }

@@ -67,7 +67,7 @@ export class MetricsPort {
     try {
       return respond(request, hosts, this.#pages);
     } catch (error) {
-      log.warning(`Metrics cannot be told: ${error}`);
+      log.warning(`Cannot collect metrics: ${error}`);
       throw error;
     }
   }
@@ -81,18 +81,18 @@ export class MetricsPort {
     addOwnMetrics(text, this.#services);
     text.counter(
       "redis_exporter_scrapes_total",
-      "Times that these metrics were asked for.",
+      "Number of scrapes.",
       ++this.#scrapes,
     );
     text.add(
       "redis_exporter_last_scrape_error",
       "gauge",
-      "0: nothing went wrong in gathering these metrics.",
+      "Whether the last scrape had an error (0 for success).",
       [{ labels: 'err=""', value: 0 }],
     );
     text.gauge(
       "redis_exporter_last_scrape_duration_seconds",
-      "Time that it took to gather these metrics.",
+      "Duration of the last scrape.",
       (clock.monotonicMs() - startMs) / 1000,
     );
     return text.toString();

@@ -29,17 +29,17 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
   text.add(
     "aikv_event_loop_delay_seconds",
     "histogram",
-    "By how much timers of the background work were late, which is how long an event may wait.",
+    "Event loop delay, measured as the lateness of background timers.",
     durationSamples("", stats.loopDelays),
   );
   text.gauge(
     "aikv_heap_used_bytes",
-    "Bytes in V8's heap, garbage included.",
+    "Bytes used in the V8 heap, including garbage.",
     process.heapUsedBytes(),
   );
   text.gauge(
     "aikv_heap_limit_bytes",
-    "Bytes that V8's heap may grow to; beyond, the process ends.",
+    "Maximum size of the V8 heap; the process exits if it is exceeded.",
     process.heapLimitBytes(),
   );
   text.gauge("aikv_json_documents", "JSON documents in memory.", json.count);
@@ -55,22 +55,22 @@ function addLimitMetrics(
 ): void {
   text.gauge(
     "aikv_memory_limit_bytes",
-    "The limit on used memory that applies: maxmemory, or what one process holds if that is less.",
+    "Effective memory limit: maxmemory or the per-process limit, whichever is lower.",
     capacity.effectiveLimit(config.values.maxmemory),
   );
   text.gauge(
     "aikv_memory_free_pages_bytes",
-    "Bytes of free pages that data of any size may take.",
+    "Bytes in free pages, available for data of any size.",
     capacity.heapFreeBytes,
   );
   text.gauge(
     "aikv_json_memory_bytes",
-    "Bytes that JSON documents take.",
+    "Bytes used by JSON documents.",
     capacity.jsonBytes,
   );
   text.gauge(
     "aikv_json_memory_limit_bytes",
-    "Bytes that JSON documents may take.",
+    "Maximum bytes that JSON documents can use.",
     capacity.jsonBytesMax,
   );
 }
@@ -81,33 +81,33 @@ function addReplicationMetrics(
 ): void {
   text.gauge(
     "aikv_replication_good_replicas",
-    "Replicas that min-replicas-to-write counts.",
+    "Number of replicas that count towards min-replicas-to-write.",
     goodReplicas,
   );
   text.gauge(
     "aikv_replication_syncing_replicas",
-    "Replicas that are being sent all data.",
+    "Number of replicas with a full sync in progress.",
     replicas.filter(({ state }) => state !== "online").length,
   );
   if (master === undefined) return;
   text.gauge(
     "aikv_replication_unread_bytes",
-    "Bytes of the master's stream that have come and are not executed yet.",
+    "Bytes of the replication stream received but not yet applied.",
     master.readOffset - master.offset,
   );
   text.gauge(
     "aikv_replication_link_down_seconds",
-    "Time since the link to the master broke; 0 while it stands.",
+    "Time since the link to the master went down; 0 while it is up.",
     (master.downMs ?? 0) / 1000,
   );
   text.gauge(
     "aikv_replication_sync_bytes",
-    "Bytes of all data that have come from the master; 0 without a full sync.",
+    "Bytes received in the current full sync; 0 if none is in progress.",
     master.sync?.readBytes ?? 0,
   );
   text.gauge(
     "aikv_replication_sync_expected_bytes",
-    "Bytes that will come in all, where the master says so.",
+    "Total size of the current full sync, if the master reports it.",
     master.sync?.totalBytes ?? 0,
   );
 }
@@ -129,10 +129,18 @@ function addLsmMetrics(text: MetricsText, control: LsmControl): void {
         value: value(level),
       })),
     );
-  addLevels("tables", "Tables of a level.", ({ tables }) => tables);
-  addLevels("bytes", "Bytes of a level on disk.", (level) => level.fileBytes);
-  addLevels("entries", "Entries of a level.", ({ entries }) => entries);
-  addLevels("tombstones", "Deletions in a level.", (one) => one.tombstones);
+  addLevels("tables", "Number of SSTables, by level.", ({ tables }) => tables);
+  addLevels("bytes", "Bytes on disk, by level.", (level) => level.fileBytes);
+  addLevels(
+    "entries",
+    "Number of entries, by level.",
+    ({ entries }) => entries,
+  );
+  addLevels(
+    "tombstones",
+    "Number of tombstones, by level.",
+    (one) => one.tombstones,
+  );
   for (const [field, value] of figureLines(figures)) {
     if (!/^level\d/.test(field)) addLsmFigure(text, field, value);
   }
@@ -148,7 +156,7 @@ function addLsmFigure(
   const number = typeof value === "number" ? value : Number(value === "ok");
   const isInMs = field.endsWith("_ms");
   const name = `aikv_lsm_${field.replace(/_(?:ms|sec)$/, "_seconds")}`;
-  const help = `${field} of LSM STATS.`;
+  const help = `The ${field} field of LSM STATS.`;
   const figure = isInMs ? number / 1000 : number;
   if (LSM_COUNTERS.has(field)) text.counter(`${name}_total`, help, figure);
   else text.gauge(name, help, figure);
@@ -160,34 +168,34 @@ function addClusterMetrics(
 ): void {
   text.gauge(
     "aikv_cluster_store_reachable",
-    "1: the cluster's store answers this node.",
+    "1 if this node can reach the cluster store.",
     Number(health.storeState !== "unreachable"),
   );
   text.gauge(
     "aikv_cluster_store_writable",
-    "1: it takes changes, too; an etcd over its quota does not.",
+    "1 if the cluster store accepts writes; etcd does not while over its quota.",
     Number(health.storeState === "available"),
   );
   text.gauge(
     "aikv_cluster_shard_down",
-    "1: this node's shard cannot serve clients.",
+    "1 if this node's shard cannot serve clients.",
     Number(health.isShardDown),
   );
   text.gauge(
     "aikv_cluster_shard_slots",
-    "Slots of this node's shard.",
+    "Number of slots owned by this node's shard.",
     view.myShard.slotCount,
   );
   text.gauge(
     "aikv_cluster_link_waiting_bytes",
-    "Bytes that wait to be sent to other nodes.",
+    "Bytes queued for sending to other nodes.",
     linkBytes,
   );
   const underWay = moves.tasks.filter(({ endedMs }) => endedMs === -1);
   text.add(
     "aikv_cluster_slot_moves",
     "gauge",
-    "Moves of slots that are under way.",
+    "Number of slot migrations in progress.",
     (["here", "elsewhere"] as const).map((direction) => ({
       labels: labels({ direction }),
       value: underWay.filter((move) => move.direction === direction).length,

@@ -20,7 +20,7 @@ type Fields = ReadonlyMap<string, string>;
 /** Adds them all. */
 export function addRedisMetrics(text: MetricsText, services: Services): void {
   const fields = infoFields(services, SECTIONS);
-  text.gauge("redis_up", "1: the server answers.", 1);
+  text.gauge("redis_up", "1 if the server is up.", 1);
   addFields(text, new Map([...fields, ...clusterFields(services)]));
   addInstance(text, fields, services);
   addDatabases(text, fields, services.keyspace.databases);
@@ -44,7 +44,7 @@ function addFields(text: MetricsText, fields: Fields): void {
   for (const [field, value] of fields) {
     const number = numberOf(value);
     if (number === undefined) continue;
-    const help = `${field} of INFO.`;
+    const help = `The ${field} field of INFO.`;
     if (Object.hasOwn(GAUGES, field)) {
       text.gauge(`redis_${GAUGES[field]}`, help, number);
     } else if (Object.hasOwn(COUNTERS, field)) {
@@ -55,7 +55,7 @@ function addFields(text: MetricsText, fields: Fields): void {
   }
   text.gauge(
     "redis_latest_fork_seconds",
-    "Duration of the last fork: AiKv does not fork.",
+    "Duration of the last fork; AiKv does not fork.",
     0,
   );
 }
@@ -69,7 +69,7 @@ function addInstance(
     labels(Object.fromEntries(
       names.map((name) => [name, fields.get(name) ?? ""]),
     ));
-  text.add("redis_instance_info", "gauge", "Facts about the server.", [{
+  text.add("redis_instance_info", "gauge", "Information about the server.", [{
     labels: named(
       ...["role", "redis_version", "redis_build_id", "redis_mode", "os"],
       ...["maxmemory_policy", "tcp_port", "run_id", "process_id"],
@@ -112,12 +112,12 @@ function addDatabases(text: MetricsText, fields: Fields, count: number): void {
         value: line === undefined ? 0 : Number(pairsOf(line)[field]),
       })),
     );
-  add("keys", "Keys of a database.", "keys");
-  add("keys_expiring", "Keys of a database that expire.", "expires");
+  add("keys", "Number of keys, by database.", "keys");
+  add("keys_expiring", "Number of keys with a TTL, by database.", "expires");
   text.add(
     "redis_db_avg_ttl_seconds",
     "gauge",
-    "Mean time to live of those.",
+    "Average TTL of keys that have one, by database.",
     databases.flatMap(({ labels, line }) =>
       line === undefined
         ? []
@@ -141,7 +141,11 @@ function addReplication(text: MetricsText, fields: Fields): void {
       })),
     );
   add("offset_bytes", "Replication offset of a replica.", "offset");
-  add("lag_seconds", "Seconds since a replica was heard.", "lag");
+  add(
+    "lag_seconds",
+    "Seconds since the last acknowledgement from a replica.",
+    "lag",
+  );
 }
 
 /** Metrics of replicas only. */
@@ -153,17 +157,17 @@ function addMaster(text: MetricsText, fields: Fields): void {
     master_port: fields.get("master_port") ?? "",
   };
   const read_only = fields.get("slave_read_only") ?? "";
-  text.add("redis_slave_info", "gauge", "Facts about the replica.", [
+  text.add("redis_slave_info", "gauge", "Information about the replica.", [
     { labels: labels({ ...master, read_only }), value: 1 },
   ]);
   const add = (name: string, value: number) =>
-    text.add(`redis_${name}`, "gauge", `${name} of INFO.`, [
+    text.add(`redis_${name}`, "gauge", `The ${name} field of INFO.`, [
       { labels: labels(master), value },
     ]);
   text.add(
     "redis_master_link_up",
     "gauge",
-    "1: the link to the master is up.",
+    "1 if the link to the master is up.",
     [
       {
         labels: labels(master),
@@ -200,11 +204,11 @@ function addOptions(text: MetricsText, { config }: Services): void {
     seconds.push({ labels: of("soft"), value: Number(duration) });
   }
   const name = "redis_config_client_output_buffer_limit";
-  text.add(`${name}_bytes`, "gauge", "Limits of replies that wait.", bytes);
+  text.add(`${name}_bytes`, "gauge", "Client output buffer limits.", bytes);
   text.add(
     `${name}_overcome_seconds`,
     "gauge",
-    "Time for which a client may exceed the soft limit.",
+    "Time for which a client may exceed the soft output buffer limit.",
     seconds,
   );
 }
@@ -212,15 +216,19 @@ function addOptions(text: MetricsText, { config }: Services): void {
 function addSlowCommands(text: MetricsText, { commandLogs }: Services): void {
   const { slow } = commandLogs;
   const [last] = slow.latest(1);
-  text.gauge("redis_slowlog_length", "Entries of SLOWLOG.", slow.length);
+  text.gauge(
+    "redis_slowlog_length",
+    "Number of entries in the slow log.",
+    slow.length,
+  );
   text.gauge(
     "redis_slowlog_last_id",
-    "Id of the latest entry of SLOWLOG.",
+    "ID of the latest slow log entry.",
     last?.id ?? 0,
   );
   text.gauge(
     "redis_last_slow_execution_duration_seconds",
-    "Duration of the latest command in SLOWLOG.",
+    "Duration of the latest command in the slow log.",
     (last?.amount ?? 0) / 1e6,
   );
 }
@@ -233,13 +241,13 @@ function addSpikes(text: MetricsText, { latency }: Services): void {
   text.add(
     "redis_latency_spike_last",
     "gauge",
-    "Unix time of the last spike of an event, as in LATENCY LATEST.",
+    "Unix time of the latest latency spike, by event, as in LATENCY LATEST.",
     spikes.map(({ labels, last }) => ({ labels, value: last.time })),
   );
   text.add(
     "redis_latency_spike_duration_seconds",
     "gauge",
-    "Duration of that spike.",
+    "Duration of the latest latency spike, by event.",
     spikes.map(({ labels, last }) => ({
       labels,
       value: last.milliseconds / 1000,

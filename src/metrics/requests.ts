@@ -44,19 +44,24 @@ export function respond(
   const { method, headers } = request;
   if (!isOwnHost(headers.get("host") ?? "", hosts)) {
     return answer(
-      "This name is not known here: use an IP address, or add it to metrics-hosts.\n",
+      "Unknown host name: use an IP address, or add the name to metrics-hosts.\n",
       403,
     );
   }
   if (headers.has("origin") || isFromOtherSite(headers)) {
-    return answer("Not for other sites.\n", 403);
+    return answer("Cross-site requests are not allowed.\n", 403);
   }
   if (method !== "GET" && method !== "HEAD") {
-    return answer("GET and HEAD only.\n", 405, { Allow: "GET, HEAD" });
+    return answer("Only GET and HEAD are allowed.\n", 405, {
+      Allow: "GET, HEAD",
+    });
   }
   const { pathname } = new URL(request.url);
   if (!Object.hasOwn(pages, pathname)) {
-    return answer(`There are ${Object.keys(pages).join(", ")}.\n`, 404);
+    return answer(
+      `Not found. Available paths: ${Object.keys(pages).join(", ")}.\n`,
+      404,
+    );
   }
   return pages[pathname]();
 }

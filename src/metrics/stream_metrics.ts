@@ -64,13 +64,25 @@ export function addStreamMetrics(text: MetricsText, services: Services): void {
           value: parseFloat(fields.get(field)!),
         })),
     );
-  add("lag", "Entries that a group has not been given yet.", "lag");
-  add("messages_pending", "Entries given and not acknowledged.", "pending");
-  add("consumers", "Consumers of a group.", "consumers");
-  add("entries_read", "Entries that a group has been given.", "entries-read");
+  add(
+    "lag",
+    "Number of entries not yet delivered to the consumer group.",
+    "lag",
+  );
+  add(
+    "messages_pending",
+    "Number of entries delivered but not yet acknowledged.",
+    "pending",
+  );
+  add("consumers", "Number of consumers in the group.", "consumers");
+  add(
+    "entries_read",
+    "Number of entries delivered to the consumer group.",
+    "entries-read",
+  );
   add(
     "last_delivered_id",
-    "Unix time in milliseconds of the last entry given.",
+    "Unix time in milliseconds of the last delivered entry.",
     "last-delivered-id",
   );
 }
