@@ -22,9 +22,9 @@ export function loadWarnings({ name, selectors }: User): string[] {
   );
   if (absent.size > 0) {
     warnings.push(
-      `The ACL user '${name}' has rules for commands that AiKv does not have: ${
+      `The ACL user '${name}' has rules for commands that AiKv does not support: ${
         [...absent].join(", ")
-      }. They are kept, and have no effect.`,
+      }. The rules are kept but have no effect.`,
     );
   }
   return warnings;

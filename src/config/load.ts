@@ -154,7 +154,7 @@ export class Loader {
 
   #loadDirective(name: string, args: readonly string[]): string | null {
     if (IGNORED_DIRECTIVES.get(name) === args.length + 1) {
-      return this.#ignore(name, "Obsolete in Redis or Valkey, too.");
+      return this.#ignore(name, "It is also obsolete in Redis or Valkey.");
     }
     if (isBundledModuleOption(name) && args.length >= 1) {
       return this.#ignore(name, "AiKv does not load modules.");
@@ -206,7 +206,7 @@ export class Loader {
   #include(path: string): string | null {
     // Redis recurses until its stack ends; a file that includes itself is told.
     if (this.#includeDepth >= INCLUDE_DEPTH_MAX) {
-      return "Too many levels of include";
+      return "Includes are nested too deeply";
     }
     this.#includeDepth++;
     this.load(path, false, "");
@@ -258,7 +258,7 @@ export class Loader {
     }
     if (isSocketGroupNeeded(values)) {
       throw fatal(
-        "AiKv cannot change the group of its Unix socket, so another group than unixsocketgroup would get access. Remove unixsocketgroup, and run the server in that group or put the socket in a setgid directory of that group",
+        "AiKv cannot change the group of its Unix socket, so a group other than unixsocketgroup would get access. Remove unixsocketgroup, and either run the server in that group or put the socket in a setgid directory owned by that group",
       );
     }
     this.#config.clamp();

@@ -42,11 +42,15 @@ export function parseLogLevels(args: readonly string[]): Parsed<LogLevels> {
     const subsystem = LOG_SUBSYSTEMS.find((one) => one === name);
     if (subsystem === undefined || level === undefined || rest.length > 0) {
       const names = LOG_SUBSYSTEMS.join(", ");
-      return { error: `must be SUBSYSTEM=LEVEL, with one of: ${names}` };
+      return {
+        error: `must be SUBSYSTEM=LEVEL, where SUBSYSTEM is one of: ${names}`,
+      };
     }
     const threshold = LOG_THRESHOLDS.find((one) => one === level);
     if (threshold === undefined) {
-      return { error: `levels are ${LOG_THRESHOLDS.join(", ")}` };
+      return {
+        error: `the level must be one of: ${LOG_THRESHOLDS.join(", ")}`,
+      };
     }
     levels[subsystem] = threshold;
   }

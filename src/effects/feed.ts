@@ -16,7 +16,9 @@ export class Feed {
   constructor(core: Core) {
     this.#core = core;
     this.#feed = core.x.feedNew();
-    if (this.#feed === 0) throw new Error("no memory for a feed of effects");
+    if (this.#feed === 0) {
+      throw new Error("out of memory creating an effects feed");
+    }
   }
 
   /** Bytes gathered and not dropped. */

@@ -119,7 +119,7 @@ export class HttpPort {
   /** Somebody else took the port after it had been looked at. */
   #giveUp(error: Error): void {
     const { config, log, name } = this.#parts;
-    log.warning(`The port for ${name} was lost: ${error.message}`);
+    log.warning(`Stopped listening on the ${name} port: ${error.message}`);
     // CONFIG GET tells the truth.
     this.#wanted = NOWHERE;
     config.assign(`${name}-port`, ["0"]);

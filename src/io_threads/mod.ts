@@ -109,7 +109,7 @@ export class IoThreads implements Network, Threads, Work {
 
   /** A thread has died: its clients have gone, others can come. */
   #replace(port: ThreadPort, line: WorkerLine, reason: string): void {
-    this.#parts.warn(`A thread for sockets has ended: ${reason}`);
+    this.#parts.warn(`An I/O thread exited: ${reason}`);
     this.#ports = this.#ports.filter((other) => other !== port);
     // It may still hold its listening sockets.
     line.close();
@@ -125,7 +125,7 @@ export class IoThreads implements Network, Threads, Work {
     this.#restartedMs = nowMs + pauseMs;
     setTimeout(() =>
       this.#begin(number).catch((error) => {
-        this.#parts.warn(`A thread for sockets cannot be started: ${error}`);
+        this.#parts.warn(`Cannot start an I/O thread: ${error}`);
         this.#beginAgain(number);
       }), pauseMs);
   }

@@ -69,7 +69,7 @@ export class JsonWork {
   step(steps = 1): void {
     this.#stepsLeft -= steps;
     if (this.#stepsLeft < 0) {
-      throw new JsonLimitError("ERR path looks at too many places");
+      throw new JsonLimitError("ERR path is too expensive to evaluate");
     }
   }
 
@@ -92,13 +92,13 @@ export class JsonWork {
   }
 
   #refusePlaces(): never {
-    throw new JsonLimitError("ERR path names too many places");
+    throw new JsonLimitError("ERR path matches too many values");
   }
 
   /** Goes a level deeper on the stack; `leave` goes back. @throws JsonLimitError */
   enter(): void {
     if (--this.#levelsLeft < 0) {
-      throw new JsonLimitError("ERR path leads too deep");
+      throw new JsonLimitError("ERR path descends too deeply");
     }
   }
 

@@ -55,7 +55,7 @@ export class LogOutput {
     if (this.#lostCount === 0) return;
     const count = this.#lostCount;
     this.#lostCount = 0;
-    this.#parts.warn(`Log lines lost before: ${count}`);
+    this.#parts.warn(`Log lines lost while the log was not writable: ${count}`);
   }
 
   /** Forgets the open file; the next line opens it anew. */
@@ -95,7 +95,7 @@ export class LogOutput {
     } catch (error) {
       // Better a long log than none.
       this.#parts.warn(
-        `The log file cannot be moved aside: ${fileErrorText(error)}`,
+        `Cannot rotate the log file: ${fileErrorText(error)}`,
       );
       return this.#parts.files.stat(path);
     }

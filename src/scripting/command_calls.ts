@@ -49,7 +49,7 @@ export class CommandCalls {
     if (problem !== undefined) return this.#fail(`-${problem}`, true);
     const ptr = x.scriptReply();
     if (ptr === 0) {
-      return this.#fail("-OOM no memory for the reply of a command", false);
+      return this.#fail("-OOM out of memory for the reply of a command", false);
     }
     const reader = this.#reader;
     const value = reader.read(ptr);

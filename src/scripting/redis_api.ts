@@ -129,7 +129,7 @@ export class RedisApi {
       state,
       problem === "type"
         ? "Lua redis lib command arguments must be strings or integers"
-        : "-OOM no memory for the arguments of a command",
+        : "-OOM out of memory for the arguments of a command",
     );
     return 0;
   }

@@ -85,7 +85,7 @@ function isWanted({ config, log, variables }: SupervisionParts): boolean {
   const { supervised } = config.values;
   if (supervised === "upstart") {
     log.warning(
-      "upstart supervision is not supported: it wants a process that stops itself, which AiKv may not.",
+      "upstart supervision is not supported: it requires the process to stop itself with SIGSTOP, which AiKv cannot do.",
     );
   }
   const isThere = Boolean(variables.notifySocket);

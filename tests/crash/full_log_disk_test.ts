@@ -31,7 +31,9 @@ Deno.test({
     const lines = (await Deno.readTextFile(path)).trimEnd().split("\n");
     const [kept, lost] = lines.slice(-2);
     assert.match(kept, /DEBUG LOG: kept$/);
-    const lostCount = Number(/Log lines lost before: (\d+)$/.exec(lost)?.[1]);
+    const lostCount = Number(
+      /Log lines lost while the log was not writable: (\d+)$/.exec(lost)?.[1],
+    );
     assert(lostCount > 0 && lostCount <= LINES, lost);
     // The line for which there was room only in part.
     const torn = lines.filter((line) => !LINE.test(line));

@@ -72,6 +72,6 @@ Deno.test("a server whose log directory is removed serves on, and logs again whe
   await client.call("DEBUG", "LOG", "kept");
   assert.match(
     await Deno.readTextFile(path),
-    /^.*DEBUG LOG: kept\n.*Log lines lost before: 2\n$/,
+    /^.*DEBUG LOG: kept\n.*Log lines lost while the log was not writable: 2\n$/,
   );
 });

@@ -221,7 +221,7 @@ function run(call: Call, { regexes, flags }: Search): string | undefined {
     const text = core.text(x.arrayGrepTextPtr(), length);
     endMs += VALUE_MS + length * CHARACTER_MS;
     if (clock.monotonicMs() > endMs) {
-      return "ERR regular expression takes too long";
+      return "ERR regular expression is too expensive to evaluate";
     }
     let matches: boolean | undefined = wantsAll;
     for (const regex of regexes) {

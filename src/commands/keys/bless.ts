@@ -95,11 +95,11 @@ export const bless: CommandSpec = {
 
 const HELP = [
   "SET <key> NO-EVICT",
-  "    Keep the key from being evicted.",
+  "    Protect the key from eviction.",
   "CLEAR <key> NO-EVICT",
-  "    Let the key be evicted again.",
+  "    Allow the key to be evicted again.",
   "GET <key>",
-  "    Return the flags that the key has.",
+  "    Return the flags of the key.",
   "SCAN <cursor> NO-EVICT [COUNT <count>]",
   "    Iterate over the keys of the current database that have the flag.",
 ];

@@ -149,7 +149,7 @@ function debugHandler(call: Call): void {
   // There is no debugger to be turned on; that it is off is the truth.
   if (call.argIs(2, "no")) return call.reply.ok();
   if (call.argIs(2, "yes") || call.argIs(2, "sync")) {
-    return call.reply.error("ERR AiKv has no script debugger");
+    return call.reply.error("ERR AiKv does not support the script debugger");
   }
   call.reply.error("ERR Use SCRIPT DEBUG YES/SYNC/NO");
 }

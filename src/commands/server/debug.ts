@@ -74,7 +74,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   // Tests of Redis's clusters put an end to it before they begin.
   "drop-cluster-packet-filter": tool(3, 3, (call) => {
     if (call.argIs(2, "-1")) call.reply.ok();
-    else call.reply.error("ERR There are no packets of Redis's cluster bus");
+    else call.reply.error("ERR AiKv does not use Redis Cluster bus packets");
   }),
   // Written as it is: no code is added, and it counts as no error.
   error: tool(3, 3, (call) => {
@@ -89,7 +89,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   loadaof: tool(2, Infinity, (call) => {
     call.suppressEffect();
     if (call.canBlock) call.services.aof.reload(call.client, call.entry);
-    else call.reply.error("ERR DEBUG LOADAOF takes longer than a transaction");
+    else call.reply.error("ERR DEBUG LOADAOF is not allowed in a transaction");
   }),
   log: tool(3, 3, (call) => {
     const text = toText(call.argPrinted(2));
@@ -135,8 +135,8 @@ const TOOLS: Readonly<Record<string, Tool>> = {
 
 const HELP = [
   "ADVANCE-CLOCK <milliseconds>",
-  "    Set the server's clock forward. Keys whose time is up are gone, and clients",
-  "    that wait are answered, as if that time had passed.",
+  "    Advance the server's clock. Keys expire and blocked clients time out as if",
+  "    that much time had passed.",
   "AOF-FLUSH-SLEEP <microsec>",
   "    Server will sleep before flushing the AOF, this is used for testing.",
   "ASSERT",
@@ -145,8 +145,8 @@ const HELP = [
   "    Change the replication IDs of the instance.",
   "    Dangerous: should be used only for testing the replication subsystem.",
   "CLUSTERLINK KILL <to|from|all> <node-id>",
-  "    Break the links to a node of the cluster, or from it, or both. They are made",
-  "    anew a moment later.",
+  "    Close the cluster bus connections to a node, from it, or both. They are",
+  "    re-established shortly afterwards.",
   "CONFIG-REWRITE-FORCE-ALL",
   "    Like CONFIG REWRITE but writes all configuration options, including",
   "    keywords not listed in original configuration file or default values.",
@@ -160,8 +160,8 @@ const HELP = [
   "    Return a Redis protocol error with <string> as message. Useful for clients",
   "    unit tests to simulate Redis errors.",
   "FAIL-SNAPSHOT",
-  "    Let the background save or AOF rewrite under way fail, as that of a Redis",
-  "    does whose child is killed.",
+  "    Make the running background save or AOF rewrite fail, like killing the",
+  "    child process in Redis.",
   "HTSTATS <dbid> [full]",
   "    Return hash table statistics of the specified Redis database.",
   "LISTPACK <key>",
@@ -173,7 +173,7 @@ const HELP = [
   "OBJECT <key> [fast]",
   "    Show low level info about `key` and associated value.",
   "OOM",
-  "    Behave as if there were no memory for the command.",
+  "    Simulate running out of memory during the command.",
   "PANIC",
   "    Crash the server simulating a panic.",
   "PAUSE-CRON <0|1>",
@@ -187,15 +187,15 @@ const HELP = [
   "    integer, double, bignum, null, array, set, map, attrib, push, verbatim,",
   "    true, false.",
   "QUICKLIST-PACKED-THRESHOLD <size>",
-  "    Set the size from which an element of a list has a node of its own; 0 is",
-  "    the default: where it is larger than a node.",
+  "    Set the size at which a list element is stored in its own node. With 0, the",
+  "    default, this applies to elements that are larger than a node.",
   "REPLICATE <string>",
   "    Replicates the provided string to replicas, allowing data divergence.",
   "REPLYBUFFER PEAK-RESET-TIME <NEVER||RESET|time>",
   "REPLYBUFFER RESIZING <0|1>",
-  "    Accepted. Reply buffers are as long as what they hold.",
+  "    Accepted for compatibility: reply buffers are sized to their contents.",
   "SDSLEN <key>",
-  "    Show how many bytes `key` and value take.",
+  "    Show the size in bytes of `key` and its value.",
   "SEGFAULT",
   "    Crash the server.",
   "SET-ACTIVE-EXPIRE <0|1>",
@@ -203,13 +203,13 @@ const HELP = [
   "    accessed (otherwise the Redis behavior). Setting it to 1 reenables back the",
   "    default.",
   "SET-DISABLE-DENY-SCRIPTS <0|1>",
-  "    Let scripts call commands that they may not call.",
+  "    Allow scripts to call commands that are normally denied to them.",
   "SET-SKIP-CHECKSUM-VALIDATION <0|1>",
-  "    Enables or disables the checksum checks of RESTORE's payloads.",
+  "    Enable or disable checksum validation of RESTORE payloads.",
   "SLEEP <seconds>",
   "    Stop the server for <seconds>. Decimals allowed.",
   "STRINGMATCH-TEST",
-  "    Run a fuzz tester against the matching of patterns.",
+  "    Run a fuzz tester against glob-style pattern matching.",
 ];
 
 function debugHandler(call: Call): void {
@@ -233,7 +233,7 @@ function debugAdvanceClock(call: Call): void {
   if (durationMs === undefined) return;
   if (durationMs < 0n || durationMs > ADVANCE_MS_MAX) {
     return call.reply.error(
-      "ERR The clock goes forward, by 1000 years at most",
+      "ERR The clock can only be advanced, and by at most 1000 years",
     );
   }
   call.services.debug.advanceTime(Number(durationMs));
@@ -243,7 +243,7 @@ function debugAdvanceClock(call: Call): void {
 function crash(call: Call, what: string): never {
   return call.services.lifecycle.crash(
     `${what} called at Unix time ${Math.floor(call.nowMs / 1000)}`,
-    new Error(`${what} asked for it`),
+    new Error(`crash requested by ${what}`),
   );
 }
 

@@ -137,7 +137,7 @@ const HELP = [
   "STOP",
   "    Stop hotkeys tracking. Results are still available via GET",
   "GET",
-  "    Get results from hotkeys tracking, or, if there was none, the keys that hotkeys-top-k asks for.",
+  "    Return the results of hotkeys tracking or, without any, the top keys (hotkeys-top-k).",
   "RESET",
   "    Reset memory used for hotkeys tracking. Tracking must have been stopped.",
   "    Results will no longer be available after this command.",

@@ -15,28 +15,28 @@ const ADVICES: readonly Advice[] = [
       const slower = config.values.slowlogLogSlowerThan;
       const microseconds = latency.thresholdMs * 1000;
       if (slower >= 0 && slower <= microseconds) return undefined;
-      return `The slow log does not show all commands that are slower than your latency threshold. 'CONFIG SET slowlog-log-slower-than ${microseconds}' makes it.`;
+      return `The slow log misses some commands that exceed your latency threshold. To log them, run 'CONFIG SET slowlog-log-slower-than ${microseconds}'.`;
     },
   },
   {
     events: ["command"],
     text: () =>
-      "Look at SLOWLOG GET: it names the commands that took long. Commands over many elements (KEYS, big ranges, big MSET or DEL) are best split, or replaced by SCAN and its like.",
+      "Use SLOWLOG GET to find the slow commands. Split commands that touch many elements (KEYS, large ranges, large MSET or DEL), or replace them with SCAN and related commands.",
   },
   {
     events: ["fast-command"],
     text: () =>
-      "Commands that cannot be slow by themselves took long: the process was not given the processor, or was collecting garbage. Lower the load of the machine, look for noisy neighbours of a virtual machine, and compare with 'redis-cli --intrinsic-latency 100'.",
+      "Commands that are normally fast were slow: the process was starved of CPU time or paused for garbage collection. Reduce the load on the machine, check for noisy neighbours if it is a virtual machine, and compare with 'redis-cli --intrinsic-latency 100'.",
   },
   {
     events: ["expire-cycle"],
     text: () =>
-      "Many keys expire at the same moment, or some that expire are large. Spread expiry times by adding a random share to them.",
+      "Many keys expire at the same time, or some expiring keys are large. Add random jitter to the TTLs to spread them out.",
   },
   {
     events: ["eviction-cycle"],
     text: ({ config }) =>
-      `Much had to be evicted at once. Lower 'maxmemory-eviction-tenacity' (now ${config.values.maxmemoryEvictionTenacity}) to evict in smaller portions, and avoid lowering 'maxmemory' in large steps.`,
+      `Many keys were evicted at once. Lower 'maxmemory-eviction-tenacity' (currently ${config.values.maxmemoryEvictionTenacity}) to evict in smaller batches, and avoid lowering 'maxmemory' in large steps.`,
   },
 ];
 
@@ -46,11 +46,11 @@ export function latencyReport(services: Services): string {
   const { events } = latency;
   if (events.size === 0) {
     return latency.thresholdMs === 0
-      ? "The latency monitor is off, and has nothing from earlier. 'CONFIG SET latency-monitor-threshold <milliseconds>' switches it on.\n"
-      : "No latency spike has been seen since the monitor was switched on or reset.\n";
+      ? "Latency monitoring is disabled and no events are recorded. To enable it, run 'CONFIG SET latency-monitor-threshold <milliseconds>'.\n"
+      : "No latency spikes were observed since monitoring was enabled or reset.\n";
   }
   const nowMs = clock.nowMs();
-  const lines = ["Latency spikes have been seen in this instance:", ""];
+  const lines = ["Latency spikes were observed in this instance:", ""];
   let number = 0;
   for (const [event, series] of events) {
     const summary = latency.summary(series, nowMs);
@@ -63,7 +63,7 @@ export function latencyReport(services: Services): string {
     advice.events.some((event) => events.has(event))
   ).map((advice) => advice.text(services)).filter((text) => text !== undefined);
   if (advices.length > 0) {
-    lines.push("", "What may help:", "");
+    lines.push("", "Recommendations:", "");
     for (const advice of advices) lines.push(`- ${advice}`);
   }
   return `${lines.join("\n")}\n`;

@@ -19,9 +19,9 @@ export function memoryReport(services: Services): string {
   const memory = memoryOverhead(services);
   const limits = limitFindings(services);
   if (memory.used < TOO_LITTLE_BYTES && limits.length === 0) {
-    return `This instance uses very little memory (${
+    return `This instance uses too little memory (${
       humanBytes(memory.used)
-    }): there is nothing to examine yet.\n`;
+    }) for a meaningful analysis.\n`;
   }
   const replicas = services.replication.replicas.length;
   const findings = [
@@ -31,7 +31,7 @@ export function memoryReport(services: Services): string {
   if (findings.length === 0) {
     return "No memory problem was found in this instance.\n";
   }
-  return `Found in this instance's memory:\n\n${
+  return `Memory issues found in this instance:\n\n${
     findings.map((finding) => ` * ${finding}\n\n`).join("")
   }`;
 }
@@ -45,16 +45,16 @@ function limitFindings({ config, keyspace: { capacity } }: Services): string[] {
   }
   if (heapFreeBytes < heapBytesMax * LOW_SHARE) {
     findings.push(
-      `Heap: only ${humanBytes(heapFreeBytes)} of its ${
+      `Heap: only ${humanBytes(heapFreeBytes)} of ${
         humanBytes(heapBytesMax)
-      } are in free pages. When they are gone, writes that fit no free slot are refused, or evict keys if maxmemory and an eviction policy are set. A cluster or 'storage-engine lsm' holds more; a restart removes fragmentation.`,
+      } is left in free pages. When they run out, writes that fit no free slot are rejected, or evict keys if maxmemory and an eviction policy are set. Use a cluster or 'storage-engine lsm' to store more, or restart to remove fragmentation.`,
     );
   }
   if (jsonBytesMax - jsonBytes < jsonBytesMax * LOW_SHARE) {
     findings.push(
-      `JSON: documents take ${humanBytes(jsonBytes)} of the ${
+      `JSON: documents use ${humanBytes(jsonBytes)} of their ${
         humanBytes(jsonBytesMax)
-      } that they may, whatever maxmemory says. V8's --max-old-space-size, in AIKV_V8_FLAGS, raises that limit.`,
+      } limit, which is independent of maxmemory. To raise it, set V8's --max-old-space-size in AIKV_V8_FLAGS.`,
     );
   }
   return findings;
@@ -76,44 +76,44 @@ function findingsOf(memory: MemoryOverhead, clients: number): string[] {
   const findings: string[] = [];
   if (peak > used * 1.5) {
     findings.push(
-      `Peak: at its peak the instance used ${humanBytes(peak)}, now ${
+      `Peak: the instance used ${humanBytes(peak)} at its peak and uses ${
         humanBytes(used)
-      }. Memory once used stays with the process and is used again for new data; only a restart gives it back to the system.`,
+      } now. The process keeps freed memory and reuses it for new data; only a restart returns it to the operating system.`,
     );
   }
   if (active > used * 1.1 && active - used > NOTABLE_BYTES) {
     findings.push(
       `Fragmentation: ${
         humanBytes(active - used)
-      } in pages that are in use hold no data. That is usual after many keys were deleted or changed their size, and is filled again by data of the same sizes. MEMORY MALLOC-STATS shows which.`,
+      } is unused within allocated pages. This is normal after many keys were deleted or resized, and the space is reused for data of the same size classes. See MEMORY MALLOC-STATS for details.`,
     );
   }
   if (reserved > active * 1.1 && reserved - active > NOTABLE_BYTES) {
     findings.push(
       `Free pages: ${
         humanBytes(reserved - active)
-      } are free for any use, but stay with the process.`,
+      } is available for data of any size, but is not returned to the operating system.`,
     );
   }
   if (resident > reserved * 1.1 && resident - reserved > NOTABLE_BYTES) {
     findings.push(
       `Runtime: ${
         humanBytes(resident - reserved)
-      } of the process are not data: code, the JavaScript heap, the slow log and other logs, read buffers of clients. The runtime alone takes some tens of megabytes.`,
+      } of the process's memory is overhead: code, the JavaScript heap, the slow log and other logs, and client read buffers. The runtime alone needs tens of megabytes.`,
     );
   }
   if (clients > 0 && memory.clients / clients > CLIENT_BYTES) {
     findings.push(
-      `Clients: they hold ${
+      `Clients: buffers use ${
         humanBytes(Math.floor(memory.clients / clients))
-      } each on average. Some read their replies too slowly, or send very large commands or pipelines: look for them in CLIENT LIST (tot-mem).`,
+      } per client on average. Some clients read their replies too slowly, or send very large commands or pipelines. Check tot-mem in CLIENT LIST to find them.`,
     );
   }
   if (memory.replicas > REPLICA_BYTES) {
     findings.push(
       `Replicas: ${
         humanBytes(memory.replicas)
-      } are kept for replicas that are slow, or cannot be reached. INFO REPLICATION shows how far each of them is, CLIENT LIST TYPE replica what waits for it (omem).`,
+      } is buffered for slow or unreachable replicas. Check their lag in INFO REPLICATION and their output buffers (omem) in CLIENT LIST TYPE replica.`,
     );
   }
   return findings;

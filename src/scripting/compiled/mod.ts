@@ -75,7 +75,7 @@ export class CompiledScripts {
     const text = error instanceof Error ? error.stack : error;
     this.#log(
       WARNING,
-      `A script is interpreted, since compiling it has failed. Please report this: ${text}`,
+      `Failed to compile a script, so it will be interpreted. Please report this: ${text}`,
     );
   }
 

@@ -226,7 +226,7 @@ export class Connection implements ClientPort, InputTaker, PushTarget {
     ) {
       this.#owner.close(
         this,
-        "Closing client that has not logged in: such clients have sent too much",
+        "Closing unauthenticated client: the query buffer limit for all unauthenticated clients was reached",
       );
       return;
     }

@@ -45,7 +45,7 @@ export class Listeners {
       keepAlive: () => parts.config.values.tcpKeepalive > 0,
       onFailure: (error) =>
         parts.log.clients.warning(
-          `A listening socket was lost: ${error.message}`,
+          `A listening socket failed: ${error.message}`,
         ),
       onRefused: (reason, address) =>
         parts.log.clients.warning(

@@ -77,7 +77,7 @@ export class ConsoleServer {
     const problem = await this.#port.open();
     if (problem !== undefined) {
       // The data are served all the same, and CONFIG GET tells the truth.
-      log.warning(`There is no console: ${problem}`);
+      log.warning(`Cannot start the console: ${problem}`);
       config.assign("console-port", ["0"]);
     }
     this.#port.follow();
@@ -114,7 +114,7 @@ export class ConsoleServer {
       return response;
     }
     const file = this.#files.get(path);
-    if (file === undefined) return plain(404, "There is no such page.");
+    if (file === undefined) return plain(404, "Page not found.");
     return new Response(request.method === "HEAD" ? null : file.bytes, {
       headers: { ...SECURITY_HEADERS, "content-type": file.type },
     });

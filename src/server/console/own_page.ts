@@ -26,16 +26,16 @@ export function pageRefusal(
   { method, headers }: RequestHead,
   names: readonly string[],
 ): string | undefined {
-  if (method !== "GET" && method !== "HEAD") return "Only GET is served.";
+  if (method !== "GET" && method !== "HEAD") return "Only GET is allowed.";
   const host = headers.get("host") ?? "";
   if (!isOwnHost(host, names)) {
-    return `The console is not known as "${host}". Use its IP address, or name it in console-hosts.`;
+    return `Unknown host name "${host}". Use the console's IP address, or add the name to console-hosts.`;
   }
   // Links to the page are welcome; a page that embeds or reads it is not.
   const isFollowedLink = headers.get("sec-fetch-mode") === "navigate" &&
     headers.get("sec-fetch-dest") === "document";
   return isFromOtherSite(headers) && !isFollowedLink
-    ? "Another site asked for this."
+    ? "Cross-site requests are not allowed."
     : undefined;
 }
 
@@ -48,7 +48,7 @@ export function socketRefusal(
   if (refusal !== undefined) return refusal;
   const { headers } = head;
   if (headers.get("upgrade")?.toLowerCase() !== "websocket") {
-    return "Only WebSockets are served here.";
+    return "This endpoint accepts only WebSocket connections.";
   }
   // Every browser names the origin of a page that opens a WebSocket.
   const origin = /^https?:\/\/(.+)$/.exec(headers.get("origin") ?? "")?.[1];

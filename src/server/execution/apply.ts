@@ -338,7 +338,7 @@ export class Apply implements LogRunner {
     const { config: { values }, lifecycle, log } = this.#parts;
     if (this.#isLive && !this.#isMasters) {
       log.commands.warning(
-        `A command for keys on their way here failed: ${problem}`,
+        `A command failed during slot import: ${problem}`,
       );
       this.failure = { command, problem, isResource };
       return;

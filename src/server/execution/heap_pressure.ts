@@ -142,11 +142,11 @@ export class HeapPressure {
       ? ["The heap", core.x.memoryUsed() - jsonBytes, capacity.heapBytesMax]
       : ["The memory for JSON documents", jsonBytes, capacity.jsonBytesMax];
     log.server.warning(
-      `${what} has no room for a write (${humanBytes(usedBytes)} used of ${
-        humanBytes(bytesMax)
-      }): ${
-        mayEvict ? "evicting keys" : "the write is refused"
-      }. MEMORY DOCTOR has details.`,
+      `${what} has too little free space for a write (${
+        humanBytes(usedBytes)
+      } used of ${humanBytes(bytesMax)}): ${
+        mayEvict ? "evicting keys" : "rejecting the write"
+      }. See MEMORY DOCTOR for details.`,
     );
   }
 }

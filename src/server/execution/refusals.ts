@@ -601,8 +601,7 @@ function both(check: Check): { client: Check; woken: Check } {
   return { client: check, woken: check };
 }
 
-const MIGRATES_ALONE =
-  "ERR MIGRATE is not possible within a transaction or script";
+const MIGRATES_ALONE = "ERR MIGRATE is not allowed in a transaction or script";
 export const READ_ONLY =
   "READONLY You can't write against a read only replica.";
 const MASTER_DOWN =

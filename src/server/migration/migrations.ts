@@ -69,7 +69,7 @@ export interface MigrationParts extends UnfinishedParts {
 
 const NO_CONNECTION = "IOERR error or timeout connecting to the client";
 const DEMOTED =
-  "ERR This server is no longer the master; the keys stay here, and may be on the target too";
+  "ERR This server is no longer the master; the keys were kept here and may also exist on the target";
 
 /** A client's command that waits for its keys to arrive. */
 interface Order {
@@ -117,7 +117,7 @@ export class Migrations implements MigrationControl {
   ): void {
     const { client, entry, reply } = call;
     if (this.#parts.followsMaster) {
-      reply.error("ERR MIGRATE is not possible on a replica");
+      reply.error("ERR MIGRATE is not allowed on a replica");
       return;
     }
     const name = targetName(shipment);

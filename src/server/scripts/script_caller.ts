@@ -83,7 +83,7 @@ export class ScriptCaller implements ScriptHost {
     this.#trial = new ScriptTrial(parts);
     this.core = parts.core;
     this.output = parts.core.x.outputNew();
-    if (this.output === 0) throw new Error("no memory for scripts");
+    if (this.output === 0) throw new Error("out of memory for scripts");
     this.client = new Client(0, "?:0", "?:0", false, 0, NO_PORT);
     this.client.isScript = true;
     this.state = {

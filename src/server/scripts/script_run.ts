@@ -17,21 +17,21 @@ export const KILLED = {
     error: "Script killed by user with SCRIPT KILL...",
   },
   shutdown: {
-    log: "A script that takes long is given up, because the server ends.",
+    log: "Killing a long-running script: the server is shutting down.",
     error: "Script killed because the server is shutting down",
   },
   deposed: {
     log:
-      "A script is rolled back: this node is no longer the master of its shard.",
+      "Rolling back a script: this node is no longer the master of its shard.",
     error: "Script killed because this node is no longer the master",
   },
   memory: {
-    log: "A script is ended: it takes more memory than there is.",
+    log: "Killing a script: out of memory.",
     error: "not enough memory",
   },
   stuck: {
     log:
-      "A script is ended: it takes long in a function that cannot give way to others.",
+      "Killing a long-running script: it is in a function that cannot yield.",
     error: "Script killed because it cannot be interrupted",
   },
 } as const;

@@ -92,7 +92,7 @@ export class ScriptUndo {
     const { x } = parts.core;
     if (x.undoRollback(0) === 0) {
       parts.lifecycle.crash(
-        "a failed script could not be undone: out of memory",
+        "out of memory rolling back a failed script",
         undefined,
       );
     }

@@ -51,7 +51,7 @@ Deno.test("rules for commands of other servers change nothing, and are kept", ()
     `off sanitize-payload resetchannels -@all ${all}`,
   );
   assert.deepEqual(loadWarnings(userOf("+@search (-ft.search +get)")), [
-    "The ACL user 'u' has rules for commands that AiKv does not have: @search, ft.search. They are kept, and have no effect.",
+    "The ACL user 'u' has rules for commands that AiKv does not support: @search, ft.search. The rules are kept but have no effect.",
   ]);
 });
 

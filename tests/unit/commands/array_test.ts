@@ -262,7 +262,10 @@ Deno.test("a search ends whose regular expression takes very long", async () => 
   const search = () => client.send("ARGREP k - + RE c");
   assert.equal(await search(), "*0\r\n");
   millisecondsALook = 10;
-  assert.equal(await search(), "-ERR regular expression takes too long\r\n");
+  assert.equal(
+    await search(),
+    "-ERR regular expression is too expensive to evaluate\r\n",
+  );
   // Nobody holds up the server by these.
   assert.equal(await client.send("ARGREP k - + MATCH c"), "*0\r\n");
 });

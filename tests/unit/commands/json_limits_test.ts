@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { JsonServer, type Said } from "./json_harness.ts";
 
-const TOO_LONG = "(error) ERR path looks at too many places";
+const TOO_LONG = "(error) ERR path is too expensive to evaluate";
 const NO_MEMORY =
   "(error) OOM command not allowed when used memory > 'maxmemory'.";
 

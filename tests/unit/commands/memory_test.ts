@@ -61,11 +61,11 @@ Deno.test("PURGE frees what a flush left to be freed later", async () => {
 Deno.test("the doctor does not judge an empty instance, and names a peak", async () => {
   await withServer(async (client) => {
     const report = async () => String(await client.call("MEMORY", "DOCTOR"));
-    assert.match(await report(), /uses very little memory/);
+    assert.match(await report(), /uses too little memory/);
     await fill(client, 2000, 8000);
     assert.doesNotMatch(await report(), /Peak:/);
     for (let at = 0; at < 1200; at++) await client.call("DEL", `key:${at}`);
-    assert.match(await report(), /Peak: at its peak the instance used/);
+    assert.match(await report(), /Peak: the instance used .* at its peak/);
   });
 });
 

@@ -121,14 +121,14 @@ Deno.test("MIGRATE into a database that the other server does not have leaves no
 Deno.test("MIGRATE is refused where it would hold up the whole server", async () => {
   const { source, here } = await pair();
   await here.send("SET k v");
-  const refusal = "MIGRATE is not possible within a transaction or script";
+  const refusal = "MIGRATE is not allowed in a transaction or script";
   assert.match(await here.send("MULTI", MOVE, "EXEC"), new RegExp(refusal));
   const script = `return(redis.call('MIGRATE','h',${PORT},'k',0,100))`;
   assert.match(await here.send(`EVAL ${script} 0`), new RegExp(refusal));
   source.server.followsMaster = true;
   assert.equal(
     await here.send(MOVE),
-    "-ERR MIGRATE is not possible on a replica\r\n",
+    "-ERR MIGRATE is not allowed on a replica\r\n",
   );
 });
 

@@ -175,7 +175,10 @@ Deno.test("levels of subsystems are set all at once, and written back", () => {
   );
   assert.equal(set(config, option, "clients=nothing"), null);
   assert.match(set(config, option, "disk=debug")!, /of: server, clients, com/);
-  assert.match(set(config, option, "cluster=loud")!, /levels are debug, verb/);
+  assert.match(
+    set(config, option, "cluster=loud")!,
+    /level must be one of: debug, verb/,
+  );
   assert.match(set(config, option, "cluster")!, /must be SUBSYSTEM=LEVEL/);
   assert.deepEqual(config.values.logLevels, { clients: "nothing" });
   assert.equal(set(config, option, ""), null);
@@ -291,7 +294,7 @@ Deno.test("a file that includes itself is refused", async () => {
   const { config } = newConfig(directory);
   assert.throws(
     () => loadText(config, "include a.conf"),
-    /Too many levels of include/,
+    /Includes are nested too deeply/,
   );
 });
 

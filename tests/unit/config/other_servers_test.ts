@@ -20,7 +20,7 @@ Deno.test("every option without effect that a file names is reported", () => {
     [
       "Option 'rdb-version-check' has no effect: AiKv reads the same RDB versions with either value.",
       "Option 'extended-redis-compatibility' has no effect: AiKv always identifies as Redis.",
-      "Option 'events-per-io-thread' has no effect: Obsolete in Redis or Valkey, too.",
+      "Option 'events-per-io-thread' has no effect: It is also obsolete in Redis or Valkey.",
       "Options 'lookahead', 'mptcp' have no effect: See docs/reference/options.md for the reasons.",
     ],
   );
@@ -63,7 +63,7 @@ Deno.test("settings whose absence would be unsafe are refused", () => {
   for (const permissions of ["0", "770", "707"]) {
     assert.throws(
       () => reasonsFor(`${socket} ${permissions}`),
-      /another group than unixsocketgroup would get access/,
+      /a group other than unixsocketgroup would get access/,
     );
   }
   for (const text of [`${socket} 700`, `${socket} 777`, "unixsocketgroup a"]) {

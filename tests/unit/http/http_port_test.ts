@@ -130,7 +130,7 @@ Deno.test("an HTTP port that is lost on the way is none", async () => {
   http.contested.add(81);
   assert.equal(await set({ "metrics-port": "81" }), null);
   assert.equal(config.values.metricsPort, 0);
-  assert.deepEqual(lines, ["The port for metrics was lost: in use"]);
+  assert.deepEqual(lines, ["Stopped listening on the metrics port: in use"]);
   http.contested.clear();
   http.taken.clear();
   assert.equal(await set({ "metrics-port": "81" }), null);

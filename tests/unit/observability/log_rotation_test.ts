@@ -154,7 +154,7 @@ Deno.test("a log file that cannot be moved aside is written on, and says so once
   const test = new RotatingLog(files);
   files.failures.set("rename", "EACCES");
   for (const letter of "abcd") test.log.notice(letter);
-  const problem = "The log file cannot be moved aside: Permission denied";
+  const problem = "Cannot rotate the log file: Permission denied";
   assert.deepEqual(test.messages(), ["a", "b", problem, "c", "d"]);
   test.nowMs += 60_000;
   test.log.notice("e");
@@ -175,6 +175,9 @@ Deno.test("a full disk costs lines, not their format, and the log says how many"
   const [first, torn, ...rest] = test.messages();
   assert.equal(first, "a");
   assert.match(torn, /^42:M 03 Feb 2026 \d\d:$/);
-  assert.deepEqual(rest, ["d", "Log lines lost before: 2"]);
+  assert.deepEqual(rest, [
+    "d",
+    "Log lines lost while the log was not writable: 2",
+  ]);
   test.log.close();
 });

@@ -215,7 +215,7 @@ Deno.test("a log that cannot be written does not stop the server", async () => {
   test.log.warning("kept");
   assert.match(
     await Deno.readTextFile(test.settings.logfile),
-    /^\S+ .* # kept\n\S+ .* # Log lines lost before: 1\n$/,
+    /^\S+ .* # kept\n\S+ .* # Log lines lost while the log was not writable: 1\n$/,
   );
   test.log.close();
 });

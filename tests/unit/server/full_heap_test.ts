@@ -37,7 +37,10 @@ Deno.test("a full server replies, saves, deletes and stops", async () => {
     assert.equal(await node.call("EXPIRE", "k1", 1000), 1);
     assert.equal(await node.call("DEL", "k0"), 1);
     assert.equal(await node.call("SETRANGE", "again", MIB - 1, "x"), MIB);
-    assert.match(node.log.join("\n"), /The heap has no room.*is refused/);
+    assert.match(
+      node.log.join("\n"),
+      /The heap has too little free space.*rejecting the write/,
+    );
     assert.match(await node.call("MEMORY", "DOCTOR"), /Heap: only/);
     const digest = await node.digest();
     await assert.rejects(node.call("SHUTDOWN"), /closed without a reply/);
@@ -222,7 +225,10 @@ for (const [way, wrap] of Object.entries(WAYS)) {
         replies.flat().filter((one) => one instanceof Error),
         [],
       );
-      assert.match(node.log.join("\n"), /The heap has no room.*evicting keys/);
+      assert.match(
+        node.log.join("\n"),
+        /The heap has too little free space.*evicting keys/,
+      );
       assert.equal(await client.call("EXISTS", "b2999"), 1);
       assert(await client.call("DBSIZE") > 1000, "most keys stay");
       const digest = await node.digest();
