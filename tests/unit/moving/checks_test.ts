@@ -142,7 +142,7 @@ Deno.test("commands that a server refuses are named with its reasons", () => {
   const refuses = (name: string) => ({ refusals: { [name]: "ERR unknown" } });
   assertFound(
     found(refuses("PSYNC"), {}),
-    /^stop: .*allow PSYNC \("ERR unknown"\).*docs\/migrating\.md/,
+    /^stop: .*allow PSYNC \("ERR unknown"\).*docs\/operating\/migrating-from-redis\.md/,
   );
   assertFound(
     found(refuses("CLIENT"), {}),

@@ -154,7 +154,7 @@ Deno.test("interrupting says that following goes on, and whether it was in sync"
 Deno.test("a terminal has one line that is written anew, cut to its width", async () => {
   const { run, output } = program(20);
   await run("--until-synced");
-  assert(output().includes("\r\x1b[KFollowing: 100 keys\r\x1b[K"), output());
+  assert(output().includes("\r\x1b[KReplicating: 100 ke\r\x1b[K"), output());
 });
 
 Deno.test("--waive accepts one warning, and --force all", async () => {

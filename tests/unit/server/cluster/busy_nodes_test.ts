@@ -53,7 +53,9 @@ async function assertUndisturbed(
   assert.deepEqual(records(), before);
   const lines = world.servers.flatMap(({ log }) => log);
   assert.deepEqual(
-    lines.filter((line) => /sync|link|cluster bus connection/i.test(line)),
+    lines.filter((line) =>
+      /sync|link|(?<!Rejected a )cluster bus connection/i.test(line)
+    ),
     [],
   );
 }
