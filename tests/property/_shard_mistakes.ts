@@ -399,7 +399,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     rule: "R27b",
     text: "a node forgets that it has asked for a change",
-    edits: [[STORE, "memory?.hasAsked ?? false", "false"]],
+    edits: [[STORE, "memory?.hasAsked ?", "false ?"]],
   },
   {
     rule: "R27c",
