@@ -21,20 +21,38 @@ export type CommandLine =
   };
 
 const USAGE = `\
-Usage: aikv-server [/path/to/redis.conf] [options] [-]
-       aikv-server - (read the configuration from standard input)
-       aikv-server -v or --version
-       aikv-server -h or --help
+Usage: aikv-server [CONFIG-FILE] [--OPTION VALUE...]... [-]
 
-Options are those of the configuration file, with two dashes before the name.
+AiKv is a Redis-compatible key-value server. It reads redis.conf files, and
+every configuration option also works on the command line, where it overrides
+the file. With - it also reads configuration from standard input.
+
+Common options:
+  --port PORT             TCP port for clients (default 6379)
+  --bind ADDRESS...       addresses to listen on (default: all; protected mode
+                          refuses remote clients until a password is set)
+  --requirepass PASSWORD  require clients to authenticate
+  --dir DIRECTORY         where data files go (default: current directory)
+  --appendonly yes        log every write to an append-only file
+  --maxmemory SIZE        memory limit, such as 512mb or 2gb
+  --storage-engine lsm    keep more data on disk than fits in memory
+  --replicaof HOST PORT   replicate from another AiKv, Redis or Valkey server
+  --console-port PORT     serve the web console
+  --metrics-port PORT     serve Prometheus metrics and health checks
+  -v, --version           print the version
+  -h, --help              print this help
 
 Examples:
-       aikv-server (serve with the default configuration)
-       echo 'maxmemory 128mb' | aikv-server -
-       aikv-server /etc/redis/6379.conf
-       aikv-server --port 7777
-       aikv-server --port 7777 --save 3600 1 300 100
-       aikv-server /etc/redis/6379.conf --loglevel verbose -
+  aikv-server --port 7777 --save 3600 1 300 100
+  aikv-server /etc/redis/6379.conf --loglevel verbose
+  echo 'maxmemory 128mb' | aikv-server -
+
+Other programs:
+  aikv-cluster            run a cluster on this machine
+  aikv-follow             migrate from a running Redis, or back
+  aikv-check              verify and repair data files
+
+All options are listed in docs/reference/options.md.
 `;
 
 /**
@@ -66,7 +84,7 @@ export function parseCommandLine(texts: readonly string[]): CommandLine {
   const args = texts.map(fromText);
   const first = args[0];
   if (first === "-v" || first === "--version") return exit(0, VERSION);
-  if (first === "-h" || first === "--help") return exit(1, "", USAGE);
+  if (first === "-h" || first === "--help") return exit(0, USAGE);
   if (first === "--test-memory") {
     return exit(1, "", args.length === 2 ? NO_MEMORY_TEST : MEMORY_TEST_USAGE);
   }

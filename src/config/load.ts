@@ -1,4 +1,5 @@
 import { fileErrorText } from "../base/file_error.ts";
+import { didYouMean } from "../base/suggestion.ts";
 import { REDIS_VERSION } from "../base/version.ts";
 import { fromBytes, fromText, lowerCase, toText } from "../base/byte_string.ts";
 import {
@@ -7,7 +8,7 @@ import {
 } from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
-import { type ConfigValues, findOption } from "./options.ts";
+import { type ConfigValues, findOption, OPTION_ENTRIES } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
 
 /** The process must end: what to print on standard error, and its exit code. */
@@ -52,6 +53,10 @@ const IGNORED_DIRECTIVES: ReadonlyMap<string, number> = new Map([
   ["events-per-io-thread", 2],
 ]);
 
+const BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
+/** Names that a line may begin with, besides those of options. */
+const DIRECTIVE_NAMES = ["include", "rename-command", "user", "loadmodule"];
+
 /** How deep files may include each other. */
 const INCLUDE_DEPTH_MAX = 64;
 
@@ -88,19 +93,24 @@ export class Loader {
       this.#config.environment.log("warning", "Reading config from stdin");
       content += fromBytes(this.#hooks.readStandardInput());
     }
+    const fileLineCount = content.split("\n").length;
     if (options !== "") content += "\n" + options;
-    this.loadText(content);
+    this.loadText(content, fileLineCount);
   }
 
-  /** Loads lines of configuration. */
-  loadText(content: string): void {
+  /** Loads lines of configuration; those after `fileLineCount` are from the command line. */
+  loadText(content: string, fileLineCount = Infinity): void {
     this.#isAfterInclude = false;
     const lines = content.split("\n");
     for (const [index, untrimmed] of lines.entries()) {
       const line = untrimmed.replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, "");
       if (line === "" || line[0] === "#") continue;
       const error = this.#loadLine(line);
-      if (error) throw fatal(error, { number: index + 1, text: line });
+      if (!error) continue;
+      const hint = error === BAD_DIRECTIVE
+        ? suggestion(line, index >= fileLineCount)
+        : "";
+      throw fatal(error + hint, { number: index + 1, text: line });
     }
     this.#checkWhole();
     this.#isAfterInclude = true;
@@ -179,7 +189,7 @@ export class Loader {
         ? null
         : "sentinel directive while not in sentinel mode";
     }
-    return "Bad directive or wrong number of arguments";
+    return BAD_DIRECTIVE;
   }
 
   /** Accepts a line that is no option of AiKv; the start reports it. */
@@ -263,6 +273,22 @@ export class Loader {
     }
     this.#config.clamp();
   }
+}
+
+/** A line that suggests the name that an unknown directive may stand for, or nothing. */
+function suggestion(line: string, isFromCommandLine: boolean): string {
+  const [word] = splitArguments(line)!;
+  const typed = lowerCase(word);
+  const names = [...OPTION_ENTRIES.map(({ name }) => name), ...DIRECTIVE_NAMES];
+  const dashes = isFromCommandLine ? "--" : "";
+  const [beforeEquals] = typed.split("=");
+  if (beforeEquals !== typed && names.includes(beforeEquals)) {
+    return `\nDid you mean '${dashes}${word.replace("=", " ")}'?`;
+  }
+  if (isFromCommandLine) names.push("help", "version");
+  // The command line's parser has removed two dashes, but leaves a single one.
+  const asTyped = typed.startsWith("-") ? beforeEquals : dashes + beforeEquals;
+  return didYouMean(asTyped, names.map((name) => dashes + name), "\n");
 }
 
 /** Whether it depends on `unixsocketgroup` who can connect to the Unix socket. */

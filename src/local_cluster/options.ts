@@ -1,8 +1,10 @@
 /** Command line of `aikv-cluster`. */
 
 import { fromText, lowerCase, toText } from "../base/byte_string.ts";
+import { didYouMean } from "../base/suggestion.ts";
 import {
   absolutePath,
+  findOption,
   parseCommandLine,
   splitArguments,
 } from "../config/mod.ts";
@@ -36,24 +38,29 @@ export type Request =
   );
 
 export const USAGE =
-  `Usage: aikv-cluster start [/path/to/redis.conf] [--OPTION VALUE]…
-       aikv-cluster status [--dir FOLDER]
-       aikv-cluster stop [--dir FOLDER]
+  `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
+       aikv-cluster status [--dir DIRECTORY]
+       aikv-cluster stop [--dir DIRECTORY]
 
-Runs a cluster of several nodes on this machine, for its cores and its memory.
+Runs an AiKv cluster on this machine, to use more cores and more memory than one
+process can. Nodes that crash are restarted.
 
-  --nodes N         number of nodes; default: one for each core
-  --replicas R      replicas of each master, which are among them; default 0
-  --port FIRST      port of the first node, from which the others count up;
-                    default 6379. Cluster-aware clients are sent on to ports
-                    5000 higher (--cluster-direct-port-offset)
-  --forward no      lets a node answer for its own keys only, as Redis does
-  --daemonize yes   returns when the cluster serves, and leaves it running
-  --dir FOLDER      folder for data, logs and settings; default aikv-cluster
+  --nodes N         total number of nodes (default: one per core)
+  --replicas R      replicas per master, counted in --nodes (default 0)
+  --port PORT       port of the first node; the others count up (default 6379).
+                    Cluster-aware clients are redirected to ports 5000 higher
+                    (--cluster-direct-port-offset)
+  --forward no      redirect clients instead of forwarding their commands, as
+                    Redis Cluster does
+  --daemonize yes   return once the cluster is ready, and leave it running
+  --dir DIRECTORY   where data, logs and settings go (default ./aikv-cluster)
+  -h, --help        print this help
 
-All other options are those of aikv-server, for every node: --maxmemory 4gb.
-They are kept, so that start alone starts the same cluster again.`;
+Any other server option, such as --maxmemory 3gb, applies to every node. Options
+are saved in the directory, so start without options restarts the same cluster.`;
 
+const COMMANDS = ["start", "status", "stop"];
+const OWN_OPTIONS = ["nodes", "replicas", "dir", "daemonize"];
 const DIRECTORY = "aikv-cluster";
 /** As many as Redis Cluster is made for. */
 const NODES_MAX = 1000;
@@ -76,14 +83,16 @@ export function parseOptions(
     throw new UsageError(
       command === undefined
         ? "A command is missing: start, status or stop"
-        : `There is no command ${command}, only start, status and stop`,
+        : `There is no command ${command}, only start, status and stop${
+          didYouMean(command, COMMANDS, ". ")
+        }`,
     );
   }
   const own = new Map<string, string>();
   const directives: Directive[] = [];
   for (const directive of directivesOf(rest, absolute)) {
     const [name, ...values] = directive;
-    if (["nodes", "replicas", "dir", "daemonize"].includes(name)) {
+    if (OWN_OPTIONS.includes(name)) {
       if (values.length !== 1) throw new UsageError(`--${name} takes a value`);
       own.set(name, toText(values[0]));
     } else directives.push(directive);
@@ -130,6 +139,15 @@ function readDirective([word, ...values]: readonly string[]): Directive {
   if (reason !== undefined) {
     throw new UsageError(`${reason}: leave out --${name}`);
   }
+  // The nodes' configuration suggests the names of server options.
+  const hint = findOption(name) === undefined
+    ? didYouMean(
+      `--${name}`,
+      [...OWN_OPTIONS, "forward"].map((own) => `--${own}`),
+      ". ",
+    )
+    : "";
+  if (hint !== "") throw new UsageError(`Unknown option --${name}${hint}`);
   return [name === "forward" ? "cluster-forward" : name, ...values];
 }
 

@@ -1,6 +1,7 @@
 /** Command line of `aikv-follow`. */
 
 import { PORT_MAX } from "../base/address.ts";
+import { didYouMean } from "../base/suggestion.ts";
 
 /** A server as its URL names it. */
 export interface Endpoint {
@@ -50,32 +51,37 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-export const USAGE =
-  `Usage: aikv-follow --from redis://[user:password@]host[:port] --to redis://… [OPTION]…
+export const USAGE = `Usage: aikv-follow --from URL --to URL [OPTION]...
 
-Makes the server --to a replica of the running server --from, shows how far it
-is, and says when it is safe to switch. Either may be AiKv, Redis or Valkey.
+Migrates a running server without downtime: makes the target a replica of the
+source, shows progress, and reports when it is safe to cut over. Either side may
+be AiKv, Redis or Valkey. A URL is redis://[user:password@]host[:port], or
+rediss://... for TLS.
 
-If --to is a node of a cluster, that takes the place of --from, which is a node of
-another one, or a single server. Then the program has to run until the switch.
+If the target is a cluster node, the source (one server, or a whole cluster) is
+migrated to that cluster, and aikv-follow must keep running until the cutover.
 
-  --switch        when in sync, makes --to the master and --from its replica;
-                  in a cluster, has --from refuse writes
-  --hold SECONDS  how long the switch may hold back writes; default 10
-  --check         only checks whether all is well, and changes nothing
-  --until-synced  ends as soon as it is safe to switch
-  --replace       what --to holds may be deleted
-  --waive NAME    goes on in spite of one warning; may be repeated. Names:
+  --from URL      the source
+  --to URL        the target
+  --switch        cut over once in sync: the target becomes the master and the
+                  source its replica; with a cluster, the source refuses writes
+  --hold SECONDS  longest time that the cutover may pause writes (default 10)
+  --check         run the checks only, and change nothing
+  --until-synced  exit as soon as it is safe to cut over
+  --replace       allow deleting the target's data
+  --waive NAME    continue despite one warning; may be repeated. Names:
                   ${RISKS.join(", ")}
-  --force         goes on in spite of all warnings
-  --cacert FILE   authorities to trust, for rediss:// (PEM)
-  --cert FILE     certificate to show to the servers, with --key FILE (PEM)
+  --force         continue despite all warnings
+  --cacert FILE   CA certificates to trust (PEM)
+  --cert FILE     client certificate (PEM)
+  --key FILE      private key of the client certificate (PEM)
+  -h, --help      print this help
 
-Passwords may also stand in AIKV_FROM_PASSWORD and AIKV_TO_PASSWORD.
+Passwords can also be set in AIKV_FROM_PASSWORD and AIKV_TO_PASSWORD.
 
-Exit codes: 0 in sync, switched, or all is well; 1 a server cannot be used; 2 the
-command line; 3 a check failed, nothing was changed; 4 the switch did not happen,
-all is as before; 130 interrupted before the servers were in sync`;
+Exit codes: 0 in sync, cut over, or checks passed; 1 a server is unusable; 2 bad
+command line; 3 a check failed and nothing was changed; 4 the cutover did not
+happen and was rolled back; 130 interrupted before the servers were in sync`;
 
 /**
  * As `redis-cli -u` reads it: one word before the @ is the password. Providers end
@@ -123,8 +129,11 @@ export function parseOptions(
       if (value === undefined) throw new UsageError(`${name} needs a value`);
       if (name === "--waive") waived.add(riskOf(value));
       else values.set(name, value);
-    } // An argument that is unknown may hold a password.
-    else throw new UsageError(`Unknown option ${withoutSecrets(word)}`);
+    } else {
+      const hint = didYouMean(word, [...FLAGS, ...VALUES, "--help"], ". ");
+      // An argument that is unknown may hold a password.
+      throw new UsageError(`Unknown option ${withoutSecrets(word)}${hint}`);
+    }
   }
   const endpoint = (name: "--from" | "--to", variable: string) => {
     const url = values.get(name);

@@ -153,8 +153,8 @@ Deno.test("command lines that only print say what and how they exit", () => {
   };
   assert.match(exit("-v").stdout, /^AiKv server v=\d+\.\d+\.\d+ /);
   assert.equal(exit("--version", "--sentinel").exitCode, 0);
-  assert.match(exit("-h").stderr, /^Usage: aikv-server/);
-  assert.equal(exit("--help").exitCode, 1);
+  assert.match(exit("-h").stdout, /^Usage: aikv-server/);
+  assert.equal(exit("--help").exitCode, 0);
   assert.match(
     exit("x.conf", "--sentinel").stderr,
     /does not run as a Sentinel/,
