@@ -121,6 +121,14 @@ export class Listeners {
     return tcp.count + tls.count + (this.#unix === undefined ? 0 : 1);
   }
 
+  /** The addresses that clients can connect to, by Redis's names of connection types. */
+  get addresses(): Record<Kind | "unix", readonly string[]> {
+    const { tcp, tls } = this.#open;
+    const path = this.#parts.config.values.unixsocket;
+    const unix = this.#unix === undefined ? [] : [path!];
+    return { tcp: tcp.addresses, tls: tls.addresses, unix };
+  }
+
   /** Resolves when nobody can connect any more. */
   async close(): Promise<void> {
     const { tcp, tls } = this.#open;

@@ -37,6 +37,15 @@ export class SocketSet {
     return this.#open.length;
   }
 
+  /** The addresses that the sockets listen on; `*` stands for all of IPv4 and IPv6. */
+  get addresses(): string[] {
+    return this.#open.map(({ target }) => {
+      const { host, port } = target as InternetTarget;
+      if (host === "::") return `*:${port}`;
+      return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+    });
+  }
+
   /** Resolves when clients can connect to all; undefined if they can already. */
   whenListening(): Promise<void> | undefined {
     const waits = this.#open.flatMap(({ whenListening }) =>
