@@ -133,6 +133,17 @@ function warnIfOpen({ access, config, log }: Server): void {
   );
 }
 
+/** One line per connection type. Tools wait for the words before `on`, which are Redis's. */
+function logReady(config: Config, log: Log, listeners: Listeners): void {
+  for (const [type, addresses] of Object.entries(listeners.addresses)) {
+    if (addresses.length === 0) continue;
+    log.notice(
+      `Ready to accept connections ${type} on ${addresses.join(", ")}`,
+      { port: config.values.port, file: fromText(config.file ?? "") },
+    );
+  }
+}
+
 function writePidFile(
   { files, process }: Platform,
   config: Config,
@@ -432,10 +443,7 @@ export async function serve(
   lifecycle.onExit(supervision);
   await serveConsole(platform, server, lifecycle);
   writePidFile(platform, config, log);
-  log.notice(
-    "Ready to accept connections",
-    { port: config.values.port, file: fromText(config.file ?? "") },
-  );
+  logReady(config, log, listeners);
   supervision.noteReady(server.replication.master !== undefined);
   return server;
 }
