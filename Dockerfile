@@ -15,16 +15,11 @@ FROM denoland/deno:debian-2.9.6 AS build
 WORKDIR /app
 COPY deno.json deno.lock ./
 COPY asm ./asm
+COPY npm ./npm
 COPY console ./console
 # The console's page reads commands and knows the options as the server does.
 COPY src ./src
 RUN deno task build
-# The cache that the image keeps has only what the programs import. With the lock
-# file it would have all that the tests need, too, and not what the launchers ask
-# for, which go without that file.
-ENV DENO_DIR=/deno-dir-server
-RUN deno cache --no-lock src/main.ts src/lsm_worker.ts src/local_cluster.ts \
-  src/check.ts src/follow.ts src/heartbeat_worker.ts
 
 FROM denoland/deno:debian-2.9.6
 LABEL org.opencontainers.image.title="AiKv" \
@@ -48,7 +43,7 @@ COPY bin ./bin
 COPY src ./src
 COPY --from=build /app/console/dist ./console/dist
 COPY --from=build /app/wasm/aikv.wasm /app/wasm/aikv_lsm.wasm /app/wasm/constants.ts ./wasm/
-COPY --from=build /deno-dir-server /deno-dir
+COPY --from=build /app/node_modules ./node_modules
 COPY deploy/docker/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
 RUN ln -s aikv-server bin/redis-server && ln -s aikv-server bin/valkey-server
 
@@ -58,8 +53,8 @@ RUN ln -s aikv-server bin/redis-server && ln -s aikv-server bin/valkey-server
 ENV PATH=/app/bin:$PATH \
     DENO_DIR=/deno-dir \
     AIKV_ALLOW_WRITE=/data,/run,/tmp
-# Nothing may be missing that would be fetched at the start.
-RUN HTTPS_PROXY=http://127.0.0.1:9 aikv-server --version
+# The server's user cannot write Deno's cache, so the sources are transpiled here.
+RUN deno cache --no-lock --node-modules-dir=manual src/*.ts && aikv-server --version
 VOLUME /data
 WORKDIR /data
 EXPOSE 6379

@@ -6,19 +6,27 @@
  * unit tests run. What TypeScript must know of them is generated, too: the
  * declarations of their exports, and the numbers in `asm/constants.ts`.
  *
- * `--if-stale` does nothing when no source is newer than the output;
- * `--only=NAME` compiles one of the modules.
+ * `--if-stale` skips outputs that are newer than every source; `--only=NAME`
+ * compiles one of the modules; `--no-invariants` leaves out what only tests run.
+ * The compiler is single-threaded, so each output is compiled in a worker.
  */
-import asc from "assemblyscript/asc";
+import { isMainThread, Worker, workerData } from "node:worker_threads";
 
 const OUT_DIR = "wasm";
 const CONSTANTS = "constants.ts";
+const PROGRESS_INTERVAL_MS = 5000;
 
 interface Module {
   readonly entry: string;
   readonly name: string;
   /** The file of its declarations, beside it. */
   readonly declarations: string;
+}
+
+/** One run of the compiler. */
+interface Job {
+  readonly module: Module;
+  readonly invariants: boolean;
 }
 
 const MODULES: readonly Module[] = [
@@ -63,30 +71,27 @@ async function newestSource(dir: string): Promise<number> {
   return newest;
 }
 
-async function isFresh(): Promise<boolean> {
+function binaryOf({ module, invariants }: Job): string {
+  return `${module.name}${invariants ? "_invariants" : ""}.wasm`;
+}
+
+function isFresh(job: Job, sourceMs: number): boolean {
+  const generated = job.invariants ? [] : [job.module.declarations];
   try {
-    const source = await newestSource("asm");
-    const outputs = MODULES.flatMap(({ name, declarations }) => [
-      `${name}.wasm`,
-      `${name}_invariants.wasm`,
-      declarations,
-    ]).concat(CONSTANTS);
-    for (const output of outputs) {
-      const out = `${OUT_DIR}/${output}`;
-      const built = (await Deno.stat(out)).mtime?.getTime() ?? 0;
-      if (built < source) return false;
-    }
-    return true;
+    return [binaryOf(job), CONSTANTS, ...generated].every((name) =>
+      (Deno.statSync(`${OUT_DIR}/${name}`).mtime?.getTime() ?? 0) >= sourceMs
+    );
   } catch {
     return false;
   }
 }
 
-/** Runs the compiler; `write` is given each of its outputs. Ends the process on errors. */
+/** Runs the compiler; `write` is given each of its outputs. Throws on errors. */
 async function runCompiler(
   options: readonly string[],
   write: (name: string, contents: Uint8Array<ArrayBuffer>) => void,
 ): Promise<void> {
+  const { default: asc } = await import("assemblyscript/asc");
   const { error, stderr } = await asc.main([...options], {
     readFile: (name, base) => {
       try {
@@ -114,22 +119,21 @@ async function runCompiler(
   });
   const text = stderr.toString();
   if (text !== "") console.error(text);
-  if (error !== null) {
-    console.error(error.message);
-    Deno.exit(1);
-  }
+  if (error !== null) throw new Error(error.message);
 }
 
-async function compile(module: Module, invariants: boolean): Promise<void> {
+async function compile(job: Job): Promise<void> {
+  const { module, invariants } = job;
   await runCompiler([
     module.entry,
     ...FLAGS,
     "--use",
     `INVARIANTS=${invariants ? 1 : 0}`,
     "--outFile",
-    `${OUT_DIR}/${module.name}${invariants ? "_invariants" : ""}.wasm`,
+    `${OUT_DIR}/${binaryOf(job)}`,
     ...(invariants ? ["--debug"] : ["--bindings", "raw"]),
   ], (name, contents) => Deno.writeFileSync(name, contents));
+  if (!invariants) await writeDeclarations(module);
 }
 
 /**
@@ -186,14 +190,62 @@ async function writeDeclarations(module: Module): Promise<void> {
   await Deno.remove(`${OUT_DIR}/${module.name}.js`);
 }
 
-if (Deno.args.includes("--if-stale") && await isFresh()) Deno.exit(0);
-const only = Deno.args.find((argument) => argument.startsWith("--only="))
-  ?.slice("--only=".length);
-await Deno.mkdir(OUT_DIR, { recursive: true });
-await writeConstants();
-for (const module of MODULES) {
-  if (only !== undefined && only !== module.name) continue;
-  await compile(module, false);
-  await compile(module, true);
-  await writeDeclarations(module);
+function compileInWorker(job: Job): Promise<void> {
+  const worker = new Worker(new URL(import.meta.url), { workerData: job });
+  return new Promise((resolve, reject) => {
+    worker.on("error", reject);
+    worker.on("exit", (code) =>
+      code === 0 ? resolve() : reject(new Error(`exit code ${code}`)));
+  });
 }
+
+/** Runs the jobs, one per core at a time, and reports progress on standard error. */
+async function build(jobs: readonly Job[]): Promise<void> {
+  console.error("Compiling WebAssembly");
+  const startedMs = performance.now();
+  let doneCount = 0;
+  const report = (text: string) => {
+    const seconds = Math.round((performance.now() - startedMs) / 1000);
+    console.error(`  [${doneCount}/${jobs.length}] ${text} (${seconds} s)`);
+  };
+  const running = new Set<string>();
+  const timer = setInterval(
+    () => report(`compiling ${[...running].join(", ") || CONSTANTS}`),
+    PROGRESS_INTERVAL_MS,
+  );
+  await Deno.mkdir(OUT_DIR, { recursive: true });
+  await writeConstants();
+  const queue = jobs.values();
+  const work = async () => {
+    for (const job of queue) {
+      running.add(binaryOf(job));
+      await compileInWorker(job);
+      running.delete(binaryOf(job));
+      doneCount++;
+      report(`wrote ${OUT_DIR}/${binaryOf(job)}`);
+    }
+  };
+  await Promise.all(Array.from({ length: navigator.hardwareConcurrency }, work));
+  clearInterval(timer);
+}
+
+async function main(args: readonly string[]): Promise<void> {
+  const only = args.find((argument) => argument.startsWith("--only="))
+    ?.slice("--only=".length);
+  const variants = args.includes("--no-invariants") ? [false] : [false, true];
+  const sourceMs = args.includes("--if-stale")
+    ? await newestSource("asm")
+    : Infinity;
+  const jobs = MODULES.filter(({ name }) => only === undefined || only === name)
+    .flatMap((module) => variants.map((invariants) => ({ module, invariants })))
+    .filter((job) => !isFresh(job, sourceMs));
+  try {
+    if (jobs.length > 0) await build(jobs);
+  } catch (error) {
+    console.error(`The build failed: ${(error as Error).message}`);
+    Deno.exit(1);
+  }
+}
+
+if (isMainThread) await main(Deno.args);
+else await compile(workerData as Job);

@@ -34,6 +34,7 @@ function isFresh(): boolean {
 }
 
 if (isFresh()) Deno.exit(0);
+console.error("Bundling the console");
 Deno.mkdirSync(OUT_DIR, { recursive: true });
 const bundle = await Deno.bundle({
   entrypoints: [`${SOURCE_DIR}/main.tsx`, `${SOURCE_DIR}/style.css`],

@@ -1,13 +1,14 @@
 /**
  * Puts the npm package together in `dist/npm`: the server and the library as one file
  * of JavaScript, the WASM, the console's page, types, and the licences of whatever has
- * gone into them.
+ * gone into them. An argument names another folder directly below `dist`.
  */
 
 import * as esbuild from "esbuild";
-import { AIKV_VERSION } from "../src/base/version.ts";
+import manifest from "../package.json" with { type: "json" };
 
-const OUT = "dist/npm";
+const OUT = Deno.args[0] ?? "dist/npm";
+const TOOLS = ["aikv-check", "aikv-cluster", "aikv-follow"];
 /** Files that the bundler reads: fengari's modules as functions, and the server's entry. */
 const MODULES = `${OUT}/fengari_modules.js`;
 const SERVER = `${OUT}/server_entry.js`;
@@ -112,6 +113,15 @@ async function lower(source: string): Promise<string> {
   return code;
 }
 
+/** The root `package.json`, which builds from source, for the folder that is built. */
+function publishedManifest(): string {
+  const { private: _private, files: _files, scripts: _scripts, ...rest } =
+    manifest;
+  const text = JSON.stringify({ ...rest, type: "commonjs" }, null, 2);
+  return `${text.replaceAll("dist/npm/", "")}\n`;
+}
+
+console.error(`Bundling the npm package in ${OUT}`);
 for (const folder of ["wasm", "console/dist", "examples"]) {
   Deno.mkdirSync(`${OUT}/${folder}`, { recursive: true });
 }
@@ -126,11 +136,16 @@ for (const [from, to] of COPIED) {
   const mode = to === "cli.cjs" ? 0o755 : 0o644;
   Deno.writeFileSync(`${OUT}/${to}`, Deno.readFileSync(from), { mode });
 }
-// Under its own name it would tell Deno that npm/ is a package with other dependencies.
-Deno.writeTextFileSync(
-  `${OUT}/package.json`,
-  Deno.readTextFileSync("npm/manifest.json").replace("0.0.0", AIKV_VERSION),
-);
+for (const name of TOOLS) {
+  Deno.writeTextFileSync(
+    `${OUT}/${name}.cjs`,
+    `#!/usr/bin/env node
+require("./server.cjs").runTool("${name}", process.argv.slice(2));
+`,
+    { mode: 0o755 },
+  );
+}
+Deno.writeTextFileSync(`${OUT}/package.json`, publishedManifest());
 Deno.writeTextFileSync(
   `${OUT}/LICENSES.txt`,
   BUNDLED.map(licenceOf).join(`\n${"-".repeat(80)}\n\n`),

@@ -1,6 +1,9 @@
-/** The server on Node.js: as a program, or in a thread of somebody else's. */
+/** AiKv on Node.js: the server, as a program or in a thread, and the tools. */
 
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import process from "node:process";
+import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
 import { isMainThread, parentPort, workerData } from "node:worker_threads";
 import type { Platform } from "../src/base/platform.ts";
@@ -15,6 +18,7 @@ import {
 } from "../src/io_threads/mod.ts";
 import { NodeFiles } from "../src/platform/node/files.ts";
 import { nodePlatform } from "../src/platform/node/mod.ts";
+import { NodePrograms } from "../src/platform/node/programs.ts";
 import { startWorker } from "../src/platform/node/worker_line.ts";
 import { serve } from "../src/serve.ts";
 import { obey } from "./control.ts";
@@ -32,6 +36,14 @@ const TABLES: ThreadRole = { aikv: "tables" };
 const SOCKETS: ThreadRole = { aikv: "io" };
 const HEARTBEATS: ThreadRole = { aikv: "heartbeats" };
 
+/** The tools are loaded on demand, so that they cost a server nothing. */
+const TOOLS = {
+  "aikv-check": async () => (await import("../src/run_check.ts")).runCheck,
+  "aikv-cluster": async () =>
+    (await import("../src/run_cluster.ts")).runCluster,
+  "aikv-follow": async () => (await import("../src/run_follow.ts")).runFollow,
+};
+
 function platform(): Platform {
   const bundle = pathToFileURL(__filename);
   const program = new URL("cli.cjs", bundle);
@@ -42,6 +54,28 @@ function platform(): Platform {
     startHeartbeatThread: (beginning) =>
       startWorker(program, HEARTBEATS, beginning),
   });
+}
+
+/** Runs a command-line tool, and exits. */
+export async function runTool(
+  name: keyof typeof TOOLS,
+  args: readonly string[],
+): Promise<void> {
+  // The title replaces the arguments, which may hold passwords, in process listings.
+  process.title = name;
+  const run = await TOOLS[name]();
+  await run({
+    ...platform(),
+    programs: new NodePrograms(),
+    programPath: (name) =>
+      join(
+        __filename,
+        "..",
+        name === "aikv-server" ? "cli.cjs" : `${name}.cjs`,
+      ),
+    coreCount: availableParallelism,
+    terminalColumns: () => isatty(1) ? process.stdout.columns : undefined,
+  }, args);
 }
 
 /**

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 
@@ -148,4 +149,52 @@ Deno.test("the launcher says what is missing", async () => {
     await attempt({ AIKV_DENO: "", PATH: directory }),
     /Deno is not on PATH/,
   );
+});
+
+/** The arguments that the launcher gives Deno when it is called by this path. */
+async function denoArguments(path: string, ...args: string[]) {
+  const { stdout } = await launch(path, args, "/", {
+    AIKV_MAIN: "",
+    AIKV_DENO: "/bin/echo",
+  }).output();
+  return new TextDecoder().decode(stdout).trim();
+}
+
+const permissionsIn = (text: string) => text.match(/--allow-\S+/g)!.toSorted();
+
+Deno.test("each tool has its own permissions, whatever a link to it is called", async () => {
+  const bin = dirname(LAUNCHER);
+  const directory = await newDirectory();
+  for (
+    const [name, expected] of Object.entries({
+      "aikv-check": ["--allow-read", "--allow-write"],
+      "aikv-follow": [
+        "--allow-env=AIKV_FOLLOW_ARGUMENTS,AIKV_FROM_PASSWORD,AIKV_TO_PASSWORD",
+        ...["--allow-net", "--allow-read"],
+      ],
+      "aikv-cluster": [
+        "--allow-env=AIKV_CLUSTER_ARGUMENTS",
+        ...["--allow-net=127.0.0.1", "--allow-read"],
+        `--allow-run=${bin}/aikv-server,${bin}/aikv-cluster`,
+        ...["--allow-sys=uid", "--allow-write"],
+      ],
+    })
+  ) {
+    const link = `${directory}/link-to-${name}`;
+    await Deno.symlink(`${bin}/${name}`, link);
+    const text = await denoArguments(link, "secret");
+    assert.deepEqual(permissionsIn(text), expected);
+    assert.equal(text.includes("secret"), name === "aikv-check");
+  }
+});
+
+Deno.test("the compiled executable has the permissions of bin/aikv-server", async () => {
+  const { tasks } = JSON.parse(
+    await Deno.readTextFile(`${dirname(LAUNCHER)}/../deno.json`),
+  );
+  const launched = await denoArguments(LAUNCHER);
+  const { command } = tasks.compile;
+  assert.deepEqual(permissionsIn(command), permissionsIn(launched));
+  const v8Flags = (text: string) => /--v8-flags=\S+/.exec(text)![0];
+  assert.equal(v8Flags(command), v8Flags(launched));
 });
