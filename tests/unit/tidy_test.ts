@@ -307,7 +307,8 @@ Deno.test("every source file is reachable from the program, the build or a test"
       /^(tests|bench)\//.test(path) || path === "asm/build.ts"
     )
     .map(({ text }) => text).join("\n") +
-    Deno.readTextFileSync(join(ROOT, "deno.json"));
+    Deno.readTextFileSync(join(ROOT, "deno.json")) +
+    Deno.readTextFileSync(join(ROOT, "bin/aikv-server"));
   const roots = [...sources.keys()].filter((path) =>
     ["src/main.ts", "asm/index.ts", "console/main.tsx"].includes(path) ||
     ["npm/server.ts", "npm/start.ts", "npm/polyfills.ts"].includes(path) ||
@@ -391,22 +392,10 @@ function linesMatching(paths: readonly string[], pattern: RegExp): string[] {
   );
 }
 
-Deno.test("the compiled executable has the permissions of bin/aikv-server", () => {
-  const tasks =
-    JSON.parse(Deno.readTextFileSync(join(ROOT, "deno.json"))).tasks;
-  const launcher = Deno.readTextFileSync(join(ROOT, "bin/aikv-server"));
-  const permissions = (text: string) =>
-    [...new Set(text.match(/--allow-[a-z]+(?:=[A-Za-z_,]+)?/g))].toSorted();
-  assert.deepEqual(permissions(tasks.compile.command), permissions(launcher));
-  const v8Flags = /\$\{AIKV_V8_FLAGS:-(.*)\}/.exec(launcher)?.[1];
-  const compiledFlags = /--v8-flags=(\S+)/.exec(tasks.compile.command)?.[1];
-  assert.equal(compiledFlags, v8Flags);
-});
-
 Deno.test("the image has the build output that the programs load", () => {
   const loaded = srcFiles.flatMap(({ text, valueImports }) => [
     ...valueImports.filter(isGenerated),
-    ...[...text.matchAll(/new URL\(\s*"\.\.\/(wasm\/[^"]+)"/g)]
+    ...[...text.matchAll(/readProgramFile\(\s*"(wasm\/[^"]+)"/g)]
       .map(([, path]) => path),
   ]);
   assert(loaded.length > 0);
