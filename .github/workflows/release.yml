@@ -9,15 +9,16 @@ permissions:
 
 jobs:
   binaries:
-    runs-on: ubuntu-latest
+    # Each executable is built where it can run, so that each is tested.
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     strategy:
       matrix:
-        target:
-          - x86_64-unknown-linux-gnu
-          - aarch64-unknown-linux-gnu
-          - x86_64-apple-darwin
-          - aarch64-apple-darwin
+        include:
+          - { target: x86_64-unknown-linux-gnu, runner: ubuntu-24.04 }
+          - { target: aarch64-unknown-linux-gnu, runner: ubuntu-24.04-arm }
+          - { target: x86_64-apple-darwin, runner: macos-15-intel }
+          - { target: aarch64-apple-darwin, runner: macos-15 }
     steps:
       - uses: actions/checkout@v4
         with:
@@ -28,19 +29,10 @@ jobs:
       - run: deno task compile
         env:
           AIKV_COMPILE_OPTIONS: --target ${{ matrix.target }}
-      - name: Try the binary where it can run
-        if: matrix.target == 'x86_64-unknown-linux-gnu'
-        run: |
-          dist/aikv-server --port 7777 --save "" &
-          for attempt in $(seq 50); do
-            if exec 3<>/dev/tcp/127.0.0.1/7777; then break; fi 2>/dev/null
-            sleep 0.1
-          done
-          printf 'PING\r\n' >&3
-          read -r reply <&3
-          test "${reply%$'\r'}" = +PONG
-          printf 'SHUTDOWN NOSAVE\r\n' >&3
-          wait
+      - name: Smoke-test the executable
+        env:
+          AIKV_TEST_SERVER: ${{ github.workspace }}/dist/aikv-server
+        run: deno test --allow-all --no-check tests/e2e/offline_start_test.ts tests/e2e/busy_master_test.ts
       - name: Pack
         env:
           NAME: aikv-${{ github.ref_name }}-${{ matrix.target }}
@@ -48,16 +40,21 @@ jobs:
           mkdir "$NAME"
           cp dist/aikv-server LICENSE README.md CHANGELOG.md "$NAME"
           tar -czf "$NAME.tar.gz" "$NAME"
-          sha256sum "$NAME.tar.gz" > "$NAME.tar.gz.sha256"
+          shasum -a 256 "$NAME.tar.gz" > "$NAME.tar.gz.sha256"
       - name: Make the Debian package
         if: endsWith(matrix.target, 'linux-gnu')
-        env:
-          ARCHITECTURE: ${{ startsWith(matrix.target, 'x86_64') && 'amd64' || 'arm64' }}
         run: |
-          deploy/debian/build.sh dist/aikv-server . "$ARCHITECTURE"
+          deploy/debian/build.sh "" .
           for package in aikv_*.deb; do
             sha256sum "$package" > "$package.sha256"
           done
+      - name: Smoke-test the Debian package
+        if: endsWith(matrix.target, 'linux-gnu')
+        env:
+          AIKV_TEST_SERVER: ${{ runner.temp }}/root/usr/bin/aikv-server
+        run: |
+          dpkg-deb --extract aikv_*.deb "$RUNNER_TEMP/root"
+          deno test --allow-all --no-check tests/e2e/offline_start_test.ts
       - uses: actions/upload-artifact@v4
         with:
           name: aikv-${{ matrix.target }}
@@ -67,6 +64,7 @@ jobs:
           if-no-files-found: error
 
   npm:
+    needs: binaries
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
@@ -86,6 +84,13 @@ jobs:
           registry-url: https://registry.npmjs.org
       - run: deno task build-npm
       - run: npm install --global npm@11
+      - name: Name the repository, which --provenance compares with this workflow's
+        working-directory: dist/npm
+        run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - name: Smoke-test the package
+        env:
+          AIKV_TEST_SERVER: ${{ github.workspace }}/dist/npm/cli.cjs
+        run: deno test --allow-all --no-check tests/e2e/offline_start_test.ts
       - run: npm publish ./dist/npm --access public --provenance
 
   publish:

@@ -1,28 +1,64 @@
 #!/bin/sh
-# Makes a Debian package of the single executable:
+# Builds dist/aikv_VERSION_ARCHITECTURE.deb:
 #
-#   deno task compile
-#   deploy/debian/build.sh            # dist/aikv_VERSION_ARCHITECTURE.deb
+#   deploy/debian/build.sh [EXECUTABLE [FOLDER [ARCHITECTURE]]]
 #
-# Other arguments: the executable, the folder for the package, the architecture.
+# Without EXECUTABLE, or with an empty one, the package has all programs, the
+# Node.js library, and this machine's Deno binary to run the programs. With the
+# result of `deno task compile`, it has that server alone.
 set -eu
 root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd)
-executable=${1:-$root/dist/aikv-server}
+executable=${1-}
 output=${2:-$root/dist}
 architecture=${3:-$(dpkg --print-architecture)}
 version=$(sed -n 's/^export const AIKV_VERSION = "\(.*\)";$/\1/p' "$root/src/base/version.ts")
 
-[ -f "$executable" ] || {
+[ -z "$executable" ] || [ -f "$executable" ] || {
   echo "$executable is missing: run deno task compile" >&2
   exit 1
 }
 
+# Directories get the modes of a system, whatever the user's umask.
+umask 022
+mkdir -p "$root/dist"
 tree=$(mktemp -d)
-trap 'rm -rf "$tree"' EXIT
+library=$(mktemp -d "$root/dist/library-XXXXXX")
+trap 'rm -rf "$tree" "$library"' EXIT
 chmod 755 "$tree"
 
 put() { install -D -m "$1" "$2" "$tree/$3"; }
-put 755 "$executable" usr/bin/aikv-server
+
+run_deno() {
+  if command -v deno >/dev/null; then deno "$@"; else npx --yes deno@2.9.6 "$@"; fi
+}
+
+# A built checkout in /usr/lib/aikv, so each program runs with the launcher's permissions.
+put_programs() {
+  (cd "$root" && run_deno task -q --node-modules-dir=manual build-npm "dist/${library##*/}")
+  mkdir -p "$tree/usr/lib/aikv" "$tree/usr/bin" "$tree/usr/share/nodejs"
+  tar -C "$root" --exclude=.deno-path -cf - bin src node_modules deno.json \
+    console/dist wasm/aikv.wasm wasm/aikv_lsm.wasm wasm/constants.ts |
+    tar -C "$tree/usr/lib/aikv" -xf -
+  put 755 "$(cat "$root/node_modules/.deno-path")" usr/lib/aikv/deno
+  for program in "$root"/bin/*; do
+    ln -s "../lib/aikv/bin/${program##*/}" "$tree/usr/bin/"
+  done
+  cp -R "$library" "$tree/usr/share/nodejs/aikv"
+  chmod -R u=rwX,go=rX "$tree/usr"
+}
+
+if [ -n "$executable" ]; then
+  put 755 "$executable" usr/bin/aikv-server
+  ln -s aikv-server "$tree/usr/bin/aikv"
+else
+  case $architecture in
+    "$(dpkg --print-architecture)") put_programs ;;
+    *)
+      echo "Build the package for $architecture on a machine of that architecture." >&2
+      exit 1
+      ;;
+  esac
+fi
 put 644 "$root/deploy/systemd/aikv.service" usr/lib/systemd/system/aikv.service
 put 644 "$root/deploy/debian/aikv.sysusers" usr/lib/sysusers.d/aikv.conf
 put 640 "$root/deploy/debian/aikv.conf" etc/aikv/aikv.conf
@@ -42,10 +78,10 @@ Section: database
 Priority: optional
 Installed-Size: $(du -sk "$tree" | cut -f 1)
 Depends: libc6 (>= 2.31), libgcc-s1, init-system-helpers, systemd | systemd-standalone-sysusers
-Suggests: redis-tools
+Suggests: redis-tools, nodejs (>= 20.16)
 Description: Redis-compatible key-value server
- All data types, scripts, JSON documents, persistence, replication and clusters,
- by the protocol of Redis. redis-cli and clients for Redis work with it.
+ Redis data types, scripts, JSON documents, persistence, replication and clusters,
+ over the Redis protocol. redis-cli and Redis client libraries work with it.
 END
 
 mkdir -p "$output"
