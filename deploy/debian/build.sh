@@ -29,7 +29,7 @@ chmod 755 "$tree"
 put() { install -D -m "$1" "$2" "$tree/$3"; }
 
 run_deno() {
-  if command -v deno >/dev/null; then deno "$@"; else npx --yes deno@2.9.6 "$@"; fi
+  if command -v deno >/dev/null; then deno "$@"; else npm/deno.sh "$@"; fi
 }
 
 # A built checkout in /usr/lib/aikv, so each program runs with the launcher's permissions.
