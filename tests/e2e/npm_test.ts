@@ -5,6 +5,7 @@ import { copyFile, mkdir, readdir } from "node:fs/promises";
 import { repositoryRoot, startServer } from "../_support/mod.ts";
 import { findNode } from "../_support/node.ts";
 import { checkBusyShard } from "./_busy_shard.ts";
+import { checkPrograms } from "./_installed.ts";
 
 const INSTALLED_BYTES_MAX = 5_000_000;
 /** Clients of the examples, with the versions of deno.json, and their test runner. */
@@ -142,6 +143,10 @@ Deno.test({
       });
       await t.step("has types for strict TypeScript", () => asTypes(directory));
       await t.step("is a server as a command", () => asCommand(directory));
+      await t.step(
+        "has every program",
+        () => checkPrograms(`${directory}/node_modules/.bin`),
+      );
       await t.step(
         "has a heartbeat thread as a node of a cluster",
         () => checkBusyShard(`${directory}/node_modules/.bin/aikv`),

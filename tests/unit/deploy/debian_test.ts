@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { AIKV_VERSION } from "../../../src/base/version.ts";
 import { aikvBinary, repositoryRoot, startServer } from "../../_support/mod.ts";
+import { checkLibrary, checkPrograms, outputOf } from "../../e2e/_installed.ts";
 import { programTest } from "./_programs.ts";
 
 async function command(program: string, ...args: string[]): Promise<string> {
@@ -86,6 +87,27 @@ programTest(
       assert.match(await Deno.readTextFile(configuration), /^maxmemory 1gb$/m);
       await dpkg("--purge", "aikv");
       await assert.rejects(Deno.stat(configuration), Deno.errors.NotFound);
+    }),
+);
+
+programTest(
+  ["dpkg-deb", "node"],
+  "the Debian package has every program and the library, and needs nothing else",
+  () =>
+    withDirectory(async (directory) => {
+      await outputOf(
+        [`${repositoryRoot}deploy/debian/build.sh`, "", directory],
+        { env: { DPKG_DEB_COMPRESSOR_TYPE: "none" } },
+      );
+      const [{ name }] = Deno.readDirSync(directory);
+      const root = `${directory}/root`;
+      await command("dpkg-deb", "--extract", `${directory}/${name}`, root);
+      await checkPrograms(`${root}/usr/bin`, {
+        PATH: "/usr/bin:/bin",
+        AIKV_DENO: "",
+        DENO_DIR: `${directory}/cache`,
+      });
+      await checkLibrary(directory, `${root}/usr/share/nodejs/aikv`);
     }),
 );
 

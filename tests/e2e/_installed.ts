@@ -1,0 +1,93 @@
+/** Checks that every installation of AiKv has to pass, whatever put it there. */
+
+import { strict as assert } from "node:assert";
+import { RespClient, startServer } from "../_support/mod.ts";
+import { temporaryDirectory } from "../_support/temporary.ts";
+import { findFreePorts } from "./_local_cluster.ts";
+
+export type Environment = Record<string, string>;
+
+/** Runs a program to its end; fails unless it succeeds. Returns all that it printed. */
+export async function outputOf(
+  [program, ...args]: readonly string[],
+  options: Deno.CommandOptions = {},
+): Promise<string> {
+  const { code, stdout, stderr } = await new Deno.Command(program, {
+    args,
+    stdin: "null",
+    ...options,
+  }).output();
+  const decoder = new TextDecoder();
+  const text = decoder.decode(stdout) + decoder.decode(stderr);
+  assert.equal(code, 0, `${program} ${args.join(" ")}\n${text}`);
+  return text;
+}
+
+async function checkCluster(bin: string, env: Environment): Promise<void> {
+  const directory = await temporaryDirectory();
+  const cluster = (...args: string[]) =>
+    outputOf([`${bin}/aikv-cluster`, ...args, "--dir", directory], { env });
+  const port = findFreePorts(2);
+  try {
+    await cluster(
+      ...["start", "--nodes", "2", "--port", `${port}`],
+      ...["--bind", "127.0.0.1", "--daemonize", "yes"],
+    );
+    using client = await RespClient.connect({ port });
+    // One key for each node.
+    for (const key of ["a", "b"]) {
+      assert.equal(await client.call("SET", key, "1"), "OK");
+    }
+    await cluster("status");
+  } finally {
+    await cluster("stop");
+  }
+  await assert.rejects(RespClient.connect({ port }));
+}
+
+/** Has each program in the directory `bin` do its job once. */
+export async function checkPrograms(
+  bin: string,
+  env: Environment = {},
+): Promise<void> {
+  const run = (name: string, ...args: string[]) =>
+    outputOf([`${bin}/${name}`, ...args], { env });
+  const start = (name: string) =>
+    startServer({
+      binary: `${bin}/${name}`,
+      options: ["--repl-diskless-sync-delay", "0"],
+      environment: env,
+    });
+  await using source = await start("aikv");
+  await using target = await start("aikv-server");
+  using writer = await source.connect();
+  await writer.call("SET", "key", "value");
+  await run(
+    "aikv-follow",
+    ...["--from", `redis://127.0.0.1:${source.port}`],
+    ...["--to", `redis://127.0.0.1:${target.port}`, "--switch"],
+  );
+  using reader = await target.connect();
+  assert.equal(await reader.call("APPEND", "key", "!"), 6);
+
+  await reader.call("SAVE");
+  const snapshot = `${target.directory}/dump.rdb`;
+  await run("aikv-check", snapshot);
+  await Deno.truncate(snapshot, (await Deno.stat(snapshot)).size - 10);
+  await assert.rejects(run("aikv-check", snapshot), { actual: 1 });
+
+  await checkCluster(bin, env);
+}
+
+/** Has a script in `directory` use the library. */
+export async function checkLibrary(
+  directory: string,
+  specifier: string,
+): Promise<void> {
+  const script = `require(${JSON.stringify(specifier)}).start()
+    .then((server) => (console.log(server.url), server.stop()))`;
+  assert.match(
+    await outputOf(["node", "-e", script], { cwd: directory }),
+    /^redis:\/\/127\.0\.0\.1:\d+/,
+  );
+}
