@@ -279,6 +279,7 @@ export class Loader {
 function suggestion(line: string, isFromCommandLine: boolean): string {
   const [word] = splitArguments(line)!;
   const typed = lowerCase(word);
+  if (IGNORED_DIRECTIVES.has(typed)) return "";
   const names = [...OPTION_ENTRIES.map(({ name }) => name), ...DIRECTIVE_NAMES];
   const dashes = isFromCommandLine ? "--" : "";
   const [beforeEquals] = typed.split("=");
