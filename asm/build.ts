@@ -10,6 +10,7 @@
  * compiles one of the modules; `--no-invariants` leaves out what only tests run.
  * The compiler is single-threaded, so each output is compiled in a worker.
  */
+import process from "node:process";
 import { isMainThread, Worker, workerData } from "node:worker_threads";
 
 const OUT_DIR = "wasm";
@@ -86,7 +87,7 @@ function isFresh(job: Job, sourceMs: number): boolean {
   }
 }
 
-/** Runs the compiler; `write` is given each of its outputs. Throws on errors. */
+/** Runs the compiler; `write` is given each of its outputs. Exits its thread on errors. */
 async function runCompiler(
   options: readonly string[],
   write: (name: string, contents: Uint8Array<ArrayBuffer>) => void,
@@ -119,7 +120,10 @@ async function runCompiler(
   });
   const text = stderr.toString();
   if (text !== "") console.error(text);
-  if (error !== null) throw new Error(error.message);
+  if (error !== null) {
+    console.error(error.message);
+    process.exit(1);
+  }
 }
 
 async function compile(job: Job): Promise<void> {
@@ -195,7 +199,7 @@ function compileInWorker(job: Job): Promise<void> {
   return new Promise((resolve, reject) => {
     worker.on("error", reject);
     worker.on("exit", (code) =>
-      code === 0 ? resolve() : reject(new Error(`exit code ${code}`)));
+      code === 0 ? resolve() : reject(new Error(`cannot compile ${binaryOf(job)}`)));
   });
 }
 

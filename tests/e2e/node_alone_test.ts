@@ -38,14 +38,15 @@ async function nodeAlone(directory: string): Promise<Record<string, string>> {
 }
 
 /**
- * Commits the working tree to a new repository. It includes `wasm/`, which takes half
- * a minute to compile; Git writes it after `asm/`, so the build takes it as up to date.
+ * Commits the working tree to a new repository. It includes the core module, which takes
+ * half a minute to compile; Git writes it after `asm/`, so it counts as up to date.
  */
 async function makeRepository(path: string): Promise<void> {
   await Deno.mkdir(path);
   await outputOf(["cp", "-RP", ...SOURCES, path], { cwd: repositoryRoot });
   await outputOf(["cp", "-R", "wasm", path], { cwd: repositoryRoot });
   await Deno.remove(`${path}/console/dist`, { recursive: true });
+  await Deno.remove(`${path}/wasm/aikv_lsm.wasm`);
   const git = (...args: string[]) => outputOf(["git", ...args], { cwd: path });
   await git("init");
   await git("add", "--force", ".");
@@ -96,11 +97,15 @@ Deno.test({
       const port = findFreePort();
       const text = await startAndInterrupt(inside(checkout), port);
       assert.match(text, /Installing \d+ packages/);
+      assert.match(text, /\[1\/1\] wrote wasm\/aikv_lsm\.wasm/);
       assert.doesNotMatch(text, /Download|╭/);
       assert(text.includes(`connections tcp on 127.0.0.1:${port}\n`), text);
       assert(existsSync(`${checkout}/dump.rdb`), text);
       assert.equal(
-        await outputOf(["git", "status", "--porcelain"], inside(checkout)),
+        await outputOf(
+          ["git", "status", "--porcelain", ":!wasm"],
+          inside(checkout),
+        ),
         "",
       );
     });
