@@ -2,18 +2,9 @@
 
 import { strict as assert } from "node:assert";
 import type { RespClient } from "./resp_client.ts";
-import {
-  aikvBinary,
-  findFreePort,
-  sleep,
-  startServer,
-  type TestServer,
-} from "./server.ts";
+import { aikvBinary, sleep, startServer, type TestServer } from "./server.ts";
 
 const SLOT_COUNT = 16384;
-/** Nodes speak to each other so many ports higher. */
-const BUS_PORT_DISTANCE = 10_000;
-const PORT_MAX = 65535 - BUS_PORT_DISTANCE;
 const SETTLE_MS_MAX = 30_000;
 
 /** Options of all nodes. */
@@ -75,7 +66,6 @@ export class TestCluster implements AsyncDisposable {
     const isAikv = binary === aikvBinary();
     const node = await startServer({
       binary,
-      port: findLowPort(),
       options: [
         ...["--cluster-enabled", "yes", "--cluster-node-timeout", "5000"],
         ...isAikv ? ["--cluster-store", `file:${this.#store}`] : [],
@@ -164,23 +154,6 @@ async function stateOf(node: TestServer): Promise<string> {
   const state = /cluster_state:(\w+)/.exec(info)![1];
   const slots = await client.call("CLUSTER", "SLOTS") as unknown[];
   return `${state} ${JSON.stringify(slots)}`;
-}
-
-export function findLowPort(): number {
-  for (;;) {
-    const port = findFreePort();
-    if (port <= PORT_MAX && isFree(port + BUS_PORT_DISTANCE)) return port;
-  }
-}
-
-function isFree(port: number): boolean {
-  try {
-    Deno.listen({ hostname: "127.0.0.1", port }).close();
-    return true;
-  } catch (error) {
-    if (error instanceof Deno.errors.AddrInUse) return false;
-    throw error;
-  }
 }
 
 /** Moves a slot and its keys of database 0 to another node, step by step as `redis-cli` does. */

@@ -1,4 +1,5 @@
 /** Support shared by all tests: a raw client, server processes, seeded random. */
+export * from "./ports.ts";
 export * from "./prometheus.ts";
 export * from "./random.ts";
 export * from "./redis_tools.ts";

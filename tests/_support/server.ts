@@ -9,12 +9,15 @@
  */
 
 import { fileURLToPath } from "node:url";
+import { findFreePort } from "./ports.ts";
 import {
   type Address,
   RespClient,
   type RespClientOptions,
 } from "./resp_client.ts";
 import { bytesToLatin1 } from "./resp_value.ts";
+
+export { findFreePort };
 
 /** The repository's root folder, with a slash at the end. */
 export const repositoryRoot = fileURLToPath(
@@ -269,12 +272,6 @@ export async function spawnServer(
     stderr: "piped",
   }).spawn();
   return new TestServer(binary, port, directory, socketPath, child);
-}
-
-/** A loopback port that was free a moment ago. */
-export function findFreePort(): number {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return listener.addr.port;
 }
 
 /** Resolves after `durationMs` milliseconds. */

@@ -8,7 +8,6 @@ import {
   startServer,
   type TestServer,
 } from "../_support/mod.ts";
-import { findLowPort } from "../_support/cluster.ts";
 
 /** The options of each kind of directory. */
 export const FORMS: Readonly<Record<string, readonly string[]>> = {
@@ -29,7 +28,6 @@ export async function startOn(
   const store = isNode ? ["--cluster-store", `file:${directory}/store`] : [];
   const server = await startServer({
     binary,
-    port: isNode ? findLowPort() : undefined,
     options: ["--dir", directory, ...FORMS[form], ...store],
   });
   await until(server, ["INFO", "persistence"], /^loading:0/m);

@@ -1,40 +1,12 @@
 /** Running `bin/aikv-cluster` in tests. */
 
 import { strict as assert } from "node:assert";
-import { repositoryRoot, RespClient } from "../_support/mod.ts";
+import { findFreePorts, repositoryRoot, RespClient } from "../_support/mod.ts";
 
 /** Nodes that a test may add. */
 const NODES_MAX = 4;
 export const PASSWORD = "geheim ß";
 export const KEYS = Array.from({ length: 50 }, (_, index) => `key:${index}`);
-/** Of a node's direct port from its port for clients. */
-export const DIRECT_PORT_OFFSET = 5000;
-
-/**
- * The first of some ports in a row that are free, as are the nodes' direct and bus
- * ports. The system gives none of these to connections.
- */
-export function findFreePorts(count: number): number {
-  for (;;) {
-    const first = 10_000 + Math.floor(Math.random() * 12_000);
-    const ports = Array.from({ length: count }, (_, index) => first + index);
-    const listeners: Deno.Listener[] = [];
-    try {
-      for (
-        const port of ports.flatMap((
-          port,
-        ) => [port, port + DIRECT_PORT_OFFSET, port + 10_000])
-      ) {
-        listeners.push(Deno.listen({ hostname: "127.0.0.1", port }));
-      }
-      return first;
-    } catch (error) {
-      if (!(error instanceof Deno.errors.AddrInUse)) throw error;
-    } finally {
-      for (const listener of listeners) listener.close();
-    }
-  }
-}
 
 export function command(...args: readonly string[]): Deno.Command {
   return new Deno.Command(`${repositoryRoot}bin/aikv-cluster`, {

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
-import { freePort } from "../_support/console.ts";
 import { encodeCommand } from "../../console/resp.ts";
 import {
+  findFreePort,
   type RespClient,
   startServer,
   type TestServer,
@@ -12,7 +12,7 @@ async function openConsole(
   server: TestServer,
   client: RespClient,
 ): Promise<string> {
-  const port = freePort();
+  const port = findFreePort();
   await client.call("CONFIG", "SET", "console-port", port);
   assert.match(server.logs, new RegExp(`http://127.0.0.1:${port}`));
   return `127.0.0.1:${port}`;

@@ -1,13 +1,16 @@
 /** A cluster of this machine, by `bin/aikv-cluster`: started, used, hurt, stopped, started again. */
 
 import { strict as assert } from "node:assert";
-import { RespClient, sleep } from "../_support/mod.ts";
+import {
+  DIRECT_PORT_OFFSET,
+  findFreePorts,
+  RespClient,
+  sleep,
+} from "../_support/mod.ts";
 import { etcdTest } from "../unit/cluster/_etcd.ts";
 import {
   Clients,
   command,
-  DIRECT_PORT_OFFSET,
-  findFreePorts,
   KEYS,
   PASSWORD,
   run,

@@ -1,4 +1,5 @@
 import { fromBytes, toBytes } from "../../../src/config/mod.ts";
+import { findFreePort } from "../../_support/ports.ts";
 
 /** Found on PATH. */
 const REDIS_SERVER = "redis-server";
@@ -90,18 +91,13 @@ export class RedisClient {
   }
 }
 
-function freePort(): number {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return (listener.addr as Deno.NetAddr).port;
-}
-
 /** Runs redis-server in `directory` while `use` uses it. */
 export async function withRedis(
   directory: string,
   args: (port: number) => string[],
   use: (client: RedisClient) => Promise<void>,
 ): Promise<void> {
-  const port = freePort();
+  const port = findFreePort();
   const server = new Deno.Command(REDIS_SERVER, {
     args: args(port),
     cwd: directory,

@@ -3,9 +3,8 @@ import type { ListenerHooks, Stream } from "../../../src/base/interfaces.ts";
 import type { WorkerLine } from "../../../src/base/platform.ts";
 import { IoThreads } from "../../../src/io_threads/mod.ts";
 import { denoPlatform } from "../../../src/platform/deno/mod.ts";
-import { sleep } from "../../_support/mod.ts";
+import { findFreePort, sleep } from "../../_support/mod.ts";
 import { networkSuite } from "../platform/suites/network.ts";
-import { freePort } from "../platform/suites/support.ts";
 
 const lines: WorkerLine[] = [];
 const warnings: string[] = [];
@@ -39,7 +38,7 @@ const HOOKS: ListenerHooks = {
 
 /** Listens, and hands over each stream that comes. */
 async function listen(onStream: (stream: Stream) => void) {
-  const port = await freePort();
+  const port = findFreePort();
   const listener = threads.listen(
     { kind: "tcp", host: "127.0.0.1", port, backlog: 0 },
     { ...HOOKS, onStream },
