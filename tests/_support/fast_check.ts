@@ -1,8 +1,16 @@
-/** fast-check, whose choices follow from the seed of the test run as all others do. */
+/** fast-check, with the seed and the scale of the test run. */
 
 import fc from "fast-check";
 import { testSeed } from "./random.ts";
+import { scaled } from "./scale.ts";
 
-fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: testSeed() });
+/** fast-check's own default. */
+const RUNS = 100;
+
+fc.configureGlobal({
+  ...fc.readConfigureGlobal(),
+  seed: testSeed(),
+  numRuns: scaled(RUNS),
+});
 
 export default fc;

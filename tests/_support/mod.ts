@@ -5,4 +5,5 @@ export * from "./random.ts";
 export * from "./redis_tools.ts";
 export * from "./resp_client.ts";
 export * from "./resp_value.ts";
+export * from "./scale.ts";
 export * from "./server.ts";

@@ -4,11 +4,11 @@ import { strict as assert } from "node:assert";
 import { FileStore } from "../../src/cluster/store/files/file_store.ts";
 import { DenoFiles } from "../../src/platform/deno/files.ts";
 import { SystemRandom } from "../../src/platform/random.ts";
-import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { LEASE_MS, LOG_BYTES_MIN } from "./_store_settings.ts";
 
 const WORKERS = 4;
-const KILLS = 25 * Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 1);
+const KILLS = 25 * scaled(1, "AIKV_CRASH_ROUNDS");
 const PAUSE_MS_MAX = 300;
 const WAIT_MS_MAX = 30_000;
 const SCRIPT = new URL("../../tests/crash/_store_worker.ts", import.meta.url)

@@ -8,13 +8,13 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { etcdTest } from "../unit/cluster/_etcd.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 3);
+const ROUNDS = scaled(3, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 const CLIENTS = 6;
 const LIFE_MS_MAX = 600;

@@ -12,13 +12,13 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { SmallDisk } from "./_small_disk.ts";
 import { type Store, STORES } from "./_stores.ts";
 import { Victim } from "./_victim.ts";
 import { disturb, verify, Writer } from "./_writers.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 3);
+const ROUNDS = scaled(3, "AIKV_CRASH_ROUNDS");
 const DISK_MEGABYTES = 12;
 const CLIENTS = 4;
 const LIFE_MS_MIN = 100;

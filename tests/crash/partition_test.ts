@@ -12,13 +12,14 @@ import {
   redisTest,
   repositoryRoot,
   RespClient,
+  scaled,
   sleep,
 } from "../_support/mod.ts";
 import { Namespaces, type NetworkMachine } from "../_support/namespaces.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import type { Answer } from "./_partition_client.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 2);
+const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
 const NODES = 3;
 const PORT = 6379;
 const ETCD_PORT = 2379;

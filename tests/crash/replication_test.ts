@@ -11,6 +11,7 @@
 import { strict as assert } from "node:assert";
 import {
   type Argument,
+  scaled,
   SeededRandom,
   sleep,
   testSeed,
@@ -18,7 +19,7 @@ import {
 import { Server, settled, type Setup, SETUPS } from "./_pairs.ts";
 import { verify, Writer } from "./_writers.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 2);
+const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 const CLIENTS = 3;
 const LIFE_MS_MAX = 700;

@@ -8,14 +8,14 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SeededRandom, sleep, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import { etcdTest, type TestEtcd } from "../unit/cluster/_etcd.ts";
 import { until } from "../unit/cluster/store_suite.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 1);
+const ROUNDS = scaled(1, "AIKV_CRASH_ROUNDS");
 const CLIENTS = 2;
 /** Longer than a failover takes, and than a stall that counts as an absence. */
 const ABSENCE_MS = 2_500;

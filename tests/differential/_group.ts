@@ -15,6 +15,7 @@ import { type LatestServer, latestTest } from "../_support/latest.ts";
 import {
   type Argument,
   redisTest,
+  scaled,
   SeededRandom,
   type StartOptions,
   testSeed,
@@ -111,9 +112,9 @@ async function runGroup(
   seed: number,
   run: RunSequence = runPlainly,
 ): Promise<void> {
-  const commandCount = Number(
-    Deno.env.get("AIKV_DIFF_COMMANDS") ?? group.commandCount ??
-      COMMAND_COUNT_DEFAULT,
+  const commandCount = scaled(
+    group.commandCount ?? COMMAND_COUNT_DEFAULT,
+    "AIKV_DIFF_COMMANDS",
   );
   const length = Number(
     Deno.env.get("AIKV_DIFF_SEQUENCE") ?? group.sequenceLength ??
@@ -124,7 +125,7 @@ async function runGroup(
   // Commands sent one by one are for short runs: they take most of the time.
   const pipelinedShare = pipeline === undefined ? 0.7 : 0.99;
   let onceLeft = Number(Deno.env.get("AIKV_DIFF_ONCE") ?? 0);
-  const differencesMax = Number(Deno.env.get("AIKV_DIFF_FAILURES") ?? 1);
+  const differencesMax = scaled(1, "AIKV_DIFF_FAILURES");
   const differences: string[] = [];
   const random = new SeededRandom(seed);
   for (let done = 0; done < commandCount;) {

@@ -17,13 +17,14 @@ import {
   redisBinary,
   redisTest,
   RespClient,
+  scaled,
   SeededRandom,
   startServer,
   testSeed,
 } from "../_support/mod.ts";
 import { COMMON_CATEGORIES } from "./_acl.ts";
 
-const ROUNDS = 1500;
+const ROUNDS = scaled(1500);
 const NO_AUTH = 1;
 
 const CATEGORY_BITS: Readonly<Record<string, number>> = Object.fromEntries(

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import {
   isReferenceNew,
   redisTest,
+  scaled,
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
@@ -17,7 +18,7 @@ import {
 } from "./_cluster_steps.ts";
 
 /** Commands a generated test. */
-const COMMAND_COUNT = Number(Deno.env.get("AIKV_DIFF_COMMANDS") ?? 3000);
+const COMMAND_COUNT = scaled(3000, "AIKV_DIFF_COMMANDS");
 
 /** Replies and errors of CLUSTER's subcommands; nothing here changes a cluster for long. */
 const SUBCOMMANDS = `

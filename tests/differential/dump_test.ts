@@ -10,6 +10,7 @@ import {
   printableBytes,
   redisTest,
   type RespClient,
+  scaled,
   SeededRandom,
   testSeed,
   toPlain,
@@ -18,7 +19,7 @@ import { dataDigest, valueDigest } from "./_digest.ts";
 import { startPair } from "./_pair.ts";
 import { KINDS, valueCommands } from "./_values.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_DIFF_ROUNDS") ?? 5);
+const ROUNDS = scaled(5, "AIKV_DIFF_ROUNDS");
 const NOT_COMPRESSED = { options: ["--rdbcompression", "no"] };
 
 async function bytesOf(

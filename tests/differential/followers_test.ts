@@ -9,6 +9,7 @@ import {
   redisBinary,
   redisTest,
   type RespClient,
+  scaled,
   SeededRandom,
   sleep,
   startServer,
@@ -19,7 +20,7 @@ import {
 import { latestTest, startLatest } from "../_support/latest.ts";
 import { randomCommand } from "../property/_script_commands.ts";
 
-const COMMANDS = 2000;
+const COMMANDS = scaled(2000);
 const AGREEMENT_MS_MAX = 30_000;
 const EXPIRY_MS_MAX = 3000;
 const POLL_MS = 20;

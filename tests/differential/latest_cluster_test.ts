@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { latestTest } from "../_support/latest.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { ClusterPair, CONNECTION_COUNT, REPLICA } from "./_cluster_pair.ts";
 import { compare, formatStep, generate, stepOf } from "./_cluster_steps.ts";
 
@@ -149,7 +149,7 @@ async function differences(
 
 /** Generated commands for the masters, and by turns for the replica. */
 async function compareGenerated(pair: ClusterPair, random: SeededRandom) {
-  for (let round = 0; round < 8; round++) {
+  for (let round = 0; round < scaled(8); round++) {
     // The last connection is the subscriber's.
     const steps = generate(random, 150)
       .filter(({ connection }) => connection < CONNECTION_COUNT - 1);

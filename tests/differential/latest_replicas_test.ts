@@ -17,6 +17,7 @@ import {
 } from "../_support/latest.ts";
 import {
   type RespClient,
+  scaled,
   SeededRandom,
   startServer,
   testSeed,
@@ -24,7 +25,7 @@ import {
 } from "../_support/mod.ts";
 import { randomCommand } from "../property/_script_commands.ts";
 
-const COMMANDS = 2000;
+const COMMANDS = scaled(2000);
 const OPTIONS = ["--repl-diskless-sync-delay", "0"];
 /**
  * Data that neither has; what leaves little to compare; producers of entries so old that

@@ -3,6 +3,7 @@ import {
   type Argument,
   isReferenceNew,
   redisTest,
+  scaled,
   SeededRandom,
   testSeed,
   type TestServer,
@@ -175,7 +176,7 @@ redisTest("nodes are filled at both ends as Redis fills them", async () => {
   for (const options of Object.values(SHAPES)) {
     await using pair = await startPair({ options });
     const commands: Argument[][] = [];
-    for (let i = 0; i < 150; i++) {
+    for (let i = 0; i < scaled(150); i++) {
       const end = random.pick(["L", "R"]);
       const size = random.pick([1, 5, 20, 300, 2000]);
       const values = Array.from(

@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import {
   type Argument,
   redisTest,
+  scaled,
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
@@ -15,7 +16,7 @@ import { startPair } from "./_pair.ts";
 /** More than the least that is worth looking ahead for. */
 const KEYS = 12_000;
 const FILLING_PIPELINE = 1_000;
-const PIPELINES = 300;
+const PIPELINES = scaled(300);
 
 type Command = readonly Argument[];
 

@@ -5,6 +5,7 @@ import {
   redisBinary,
   redisTest,
   RespClient,
+  scaled,
   SeededRandom,
   startServer,
   testSeed,
@@ -13,7 +14,7 @@ import { Interpreter, runInRedis } from "./_lua_driver.ts";
 import { LuaGenerator } from "./_lua_generator.ts";
 
 const BATCH = 500;
-const GENERATED = Number(Deno.env.get("AIKV_DIFF_LUA_PROGRAMS") ?? 4000);
+const GENERATED = scaled(4000, "AIKV_DIFF_LUA_PROGRAMS");
 /** Always run, besides those of a fresh seed. */
 const FIXED_SEEDS = [1, 2];
 

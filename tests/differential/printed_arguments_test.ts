@@ -9,6 +9,7 @@ import {
   redisTest,
   type RespClient,
   type RespValue,
+  scaled,
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
@@ -29,7 +30,7 @@ const LEFT_OUT = new Set(
       " ",
     ),
 );
-const TRIES_PER_COMMAND = Number(Deno.env.get("AIKV_DIFF_COMMANDS") ?? 40);
+const TRIES_PER_COMMAND = scaled(40, "AIKV_DIFF_COMMANDS");
 
 interface Shape {
   /** Name, and the subcommand's. */

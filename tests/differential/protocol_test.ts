@@ -9,6 +9,7 @@ import {
   encodeCommand,
   printableBytes,
   redisTest,
+  scaled,
   SeededRandom,
   sleep,
   testSeed,
@@ -225,7 +226,7 @@ redisTest("damaged and split requests are answered as in Redis", async () => {
   const seed = testSeed();
   const random = new SeededRandom(seed);
   const count = Math.ceil(
-    Number(Deno.env.get("AIKV_DIFF_COMMANDS") ?? 300) / 3,
+    scaled(300, "AIKV_DIFF_COMMANDS") / 3,
   );
   await using pair = await startPair();
   const compare = async (exchange: Exchange) =>

@@ -15,6 +15,7 @@ import {
   redisBinary,
   redisTest,
   type RespClient,
+  scaled,
   SeededRandom,
   sleep,
   startServer,
@@ -24,7 +25,7 @@ import {
 import { Victim } from "../crash/_victim.ts";
 import { randomCommand } from "../property/_script_commands.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_DIFF_ROUNDS") ?? 2);
+const ROUNDS = scaled(2, "AIKV_DIFF_ROUNDS");
 const EVENTS = 10;
 const AGREEMENT_MS_MAX = 60_000;
 const POLL_MS = 50;

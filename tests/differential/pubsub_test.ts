@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import {
   type Argument,
   redisTest,
+  scaled,
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
@@ -19,7 +20,7 @@ import { type Protocol, startPair } from "./_pair.ts";
 import { type Step, step } from "./_step.ts";
 import { type Act, compareTranscripts } from "./_transcript.ts";
 
-const SEQUENCES = Number(Deno.env.get("AIKV_DIFF_SEQUENCES") ?? 25);
+const SEQUENCES = scaled(25, "AIKV_DIFF_SEQUENCES");
 /** At least so many commands a test, see _group.ts. */
 const COMMANDS = Number(Deno.env.get("AIKV_DIFF_COMMANDS") ?? 0);
 const ACTS = 40;

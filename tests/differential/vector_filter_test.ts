@@ -8,10 +8,10 @@ import { toBytes } from "../../src/base/byte_string.ts";
 import { ExpressionError } from "../../src/commands/vector_set/_expression.ts";
 import { Filter } from "../../src/commands/vector_set/_filter.ts";
 import { latestTest, startLatest } from "../_support/latest.ts";
-import { SeededRandom, testSeed, toPlain } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed, toPlain } from "../_support/mod.ts";
 
 const ELEMENTS = 250;
-const EXPRESSIONS = 3000;
+const EXPRESSIONS = scaled(3000);
 
 const FIELDS = ["a", "b", "c-d", "_e"];
 const TEXTS = ["", "a", "ab", "b", "12", " 12", "12 ", "1e3", "0x10", "inf"];

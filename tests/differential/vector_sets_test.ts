@@ -9,12 +9,13 @@ import {
   type Argument,
   type PlainValue,
   RespClient,
+  scaled,
   SeededRandom,
   startServer,
   testSeed,
 } from "../_support/mod.ts";
 
-const ROUNDS = 30;
+const ROUNDS = scaled(30);
 const COMMANDS = 150;
 const TOLERANCE = 1e-5;
 const NAMES = Array.from({ length: 40 }, (_, i) => `e${i}`);

@@ -1,10 +1,9 @@
 /** How much the property tests do, and the seed they start from. */
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 
 /** `AIKV_PROPERTY_OPERATIONS`, or what takes a few seconds. */
 export function operations(byDefault: number): number {
-  const given = Deno.env.get("AIKV_PROPERTY_OPERATIONS");
-  return given === undefined || given === "" ? byDefault : Number(given);
+  return scaled(byDefault, "AIKV_PROPERTY_OPERATIONS");
 }
 
 /** Runs a test with seeded choices; a failure tells the seed. */

@@ -1,9 +1,7 @@
 /** Tests that are run in several simulated worlds, each from a seed of its own. */
 
-import { testSeed } from "../_support/mod.ts";
+import { scaled, testSeed } from "../_support/mod.ts";
 import { simulate, type World } from "../_support/simulation/mod.ts";
-
-const RUNS = Deno.env.get("AIKV_PROPERTY_RUNS");
 
 /** @param runs how many, unless `AIKV_PROPERTY_RUNS` says so */
 export async function inWorlds(
@@ -11,7 +9,7 @@ export async function inWorlds(
   runs = 3,
 ): Promise<void> {
   const seed = testSeed();
-  for (let run = 0; run < Number(RUNS ?? runs); run++) {
+  for (let run = 0; run < scaled(runs, "AIKV_PROPERTY_RUNS"); run++) {
     await simulate(test, seed + run);
   }
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "../_support/fast_check.ts";
 import type { SeededRandom } from "../_support/mod.ts";
+import { scaled } from "../_support/scale.ts";
 import { Kernels } from "../unit/asm/_kernels.ts";
 import { operations, withSeed } from "./_operations.ts";
 
@@ -139,7 +140,7 @@ Deno.test("any sequence of taking, resizing and giving back is sound", () => {
       model.check();
       model.giveAll();
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(60) },
   );
 });
 

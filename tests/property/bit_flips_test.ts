@@ -13,6 +13,7 @@ import { MemoryFiles } from "../_support/memory_files.ts";
 import {
   type PlainValue,
   ReplyError,
+  scaled,
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
@@ -34,7 +35,7 @@ import {
 } from "./_damaged_store.ts";
 
 /** Flips in each file, besides those that are aimed. */
-const FLIPS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 5);
+const FLIPS = scaled(5, "AIKV_PROPERTY_ROUNDS");
 const REFUSAL =
   /corrupt|damaged|missing|checksum|CRC|Bad file format|manifest|Unknown command|Unable to obtain|Fatal error|Unexpected end|RDB/i;
 const AOF = 'appendonly yes\nsave ""\n';

@@ -3,11 +3,11 @@
 import { strict as assert } from "node:assert";
 import { bytesFromLatin1, Table } from "../../src/scripting/lua/mod.ts";
 import { test } from "../_support/long_test.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 import { LuaStatements } from "../differential/_lua_statements.ts";
 
-const GENERATED = Number(Deno.env.get("AIKV_DIFF_LUA_PROGRAMS") ?? 4000) / 10;
+const GENERATED = scaled(4000, "AIKV_DIFF_LUA_PROGRAMS") / 10;
 const CALLS = 12;
 
 function tableOf(...items: readonly string[]): Table {

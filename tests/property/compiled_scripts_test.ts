@@ -4,9 +4,9 @@ import { strict as assert } from "node:assert";
 import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 import { LuaGenerator } from "../differential/_lua_generator.ts";
 import { LuaStatements } from "../differential/_lua_statements.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 
-const GENERATED = Number(Deno.env.get("AIKV_DIFF_LUA_PROGRAMS") ?? 4000);
+const GENERATED = scaled(4000, "AIKV_DIFF_LUA_PROGRAMS");
 
 /** Runs programs both ways; how many of them have come to their end compiled. */
 function compare(programs: Iterable<string>): number {

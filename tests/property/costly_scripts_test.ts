@@ -10,6 +10,7 @@ import { test } from "../_support/long_test.ts";
 import {
   aikvBinary,
   type RespClient,
+  scaled,
   SeededRandom,
   sleep,
   startServer,
@@ -17,7 +18,7 @@ import {
   type TestServer,
 } from "../_support/mod.ts";
 
-const GENERATED = Number(Deno.env.get("AIKV_COSTLY_SCRIPTS") ?? 8);
+const GENERATED = scaled(8, "AIKV_COSTLY_SCRIPTS");
 /** So long a script may go on before it is killed. */
 const PATIENCE_MS = 700;
 /** V8 ends the process at this size; it is far from what scripts below ask for. */

@@ -10,9 +10,9 @@ import {
   type DoubtfulKey,
   Doubts,
 } from "../../src/moving/cluster/shard/doubts.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 1500);
+const ROUNDS = scaled(1500, "AIKV_PROPERTY_ROUNDS");
 const STEPS = 200;
 const SLOTS = 2;
 const KEYS_A_SLOT = 4;

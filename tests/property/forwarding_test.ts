@@ -14,10 +14,11 @@ import {
   type World,
 } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
+import { scaled } from "../_support/scale.ts";
 import { ForwardingCluster } from "../unit/server/forwarding/_cluster.ts";
 import { randomCommand } from "./_script_commands.ts";
 
-const PIPELINES = Number(Deno.env.get("AIKV_FORWARDING_PIPELINES") ?? 400);
+const PIPELINES = scaled(400, "AIKV_FORWARDING_PIPELINES");
 const NODES = 3;
 const CLIENTS = 4;
 

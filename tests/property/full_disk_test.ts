@@ -10,6 +10,7 @@ import { test } from "../_support/long_test.ts";
 import {
   type PlainValue,
   RespDecoder,
+  scaled,
   SeededRandom,
   testSeed,
   toPlain,
@@ -28,7 +29,7 @@ import {
   TestServer,
 } from "../unit/commands/server_harness.ts";
 
-const RUNS = Number(Deno.env.get("AIKV_PROPERTY_RUNS") ?? 2);
+const RUNS = scaled(2, "AIKV_PROPERTY_RUNS");
 const KILLS = 6;
 const OWNER = "w";
 /** The reply of a step that was executed: that of its EXEC. */

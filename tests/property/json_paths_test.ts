@@ -4,7 +4,7 @@
  */
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../_support/fast_check.ts";
 import { query } from "json-p3";
 import {
   compilePath,
@@ -16,6 +16,7 @@ import {
 import { parseJson } from "../../src/json/parse.ts";
 import { utf8 } from "../unit/json/_space.ts";
 import { test } from "../_support/long_test.ts";
+import { scaled } from "../_support/scale.ts";
 
 const { plain } = fc.letrec((tie) => ({
   plain: fc.oneof(
@@ -106,7 +107,7 @@ test("a path finds what json-p3 finds, or ends at its limit", () => {
       const nodes = query(text, document as never).nodes;
       assert.deepEqual(places, nodes.map((node) => node.location));
     }),
-    { numRuns: 3000 },
+    { numRuns: scaled(3000) },
   );
   assert.ok(found > 1000, `only ${found} paths ended`);
 });
@@ -124,6 +125,6 @@ test("a path that is repeated until it multiplies ends all the same", () => {
         assert.ok(typeof places === "string" || places.length <= STEPS_MAX);
       },
     ),
-    { numRuns: 500 },
+    { numRuns: scaled(500) },
   );
 });

@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import fc from "../_support/fast_check.ts";
+import { scaled } from "../_support/scale.ts";
 import { query } from "json-p3";
 import { JsonSpace, utf8 } from "../unit/json/_space.ts";
 import {
@@ -186,7 +187,7 @@ Deno.test("random edits do what a plain model does, and count what they should",
       for (const each of steps) model.apply(each);
       model.check();
     }),
-    { numRuns: 300 },
+    { numRuns: scaled(300) },
   );
   space.json.settle();
   assert.equal(space.json.count, 1);
@@ -263,7 +264,7 @@ Deno.test("whatever is done to documents in an undo log, rolling back restores i
       // The census of blocks agrees with what is counted, trees included.
       assert.equal(x.memoryCheck(), 0);
     }),
-    { numRuns: 300 },
+    { numRuns: scaled(300) },
   );
 });
 
@@ -283,7 +284,7 @@ Deno.test("what is committed stays, and nothing leaks", async () => {
       assert.equal(space.json.count, 0);
       assert.equal(x.jsonTotalBytes(), 0);
     }),
-    { numRuns: 200 },
+    { numRuns: scaled(200) },
   );
 });
 
@@ -339,7 +340,7 @@ Deno.test("the parser accepts exactly what JSON.parse does, and reads the same",
         );
       }
     }),
-    { numRuns: 20_000 },
+    { numRuns: scaled(20_000) },
   );
 });
 
@@ -352,7 +353,7 @@ Deno.test("bytes at random are refused or read, never anything else", () => {
         assert.ok(error instanceof JsonSyntaxError, String(error));
       }
     }),
-    { numRuns: 5000 },
+    { numRuns: scaled(5000) },
   );
 });
 
@@ -373,7 +374,7 @@ Deno.test("paths at random are refused or followed, never anything else", () => 
         assert.ok(error instanceof JsonPathError, String(error));
       }
     }),
-    { numRuns: 20_000 },
+    { numRuns: scaled(20_000) },
   );
 });
 
@@ -413,6 +414,6 @@ Deno.test("paths find what json-p3 itself finds in a plain value", () => {
         expected.map((node) => node.location),
       );
     }),
-    { numRuns: 5000 },
+    { numRuns: scaled(5000) },
   );
 });

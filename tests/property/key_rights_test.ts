@@ -12,11 +12,11 @@ import type {
   CommandSpec,
 } from "../../src/commands/spec.ts";
 import { COMMANDS } from "../../src/commands/table.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 
-const CALLS = Number(Deno.env.get("AIKV_RIGHTS_COMMANDS") ?? 40_000);
+const CALLS = scaled(40_000, "AIKV_RIGHTS_COMMANDS");
 /** All keys are made anew after so many. */
 const CALLS_A_ROUND = 400;
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "../_support/fast_check.ts";
+import { scaled } from "../_support/scale.ts";
 import { KeySpace, LAYOUTS } from "../unit/asm/_keyspace.ts";
 import { drive, type Operation, Workload } from "./_model.ts";
 import { operations } from "./_operations.ts";
@@ -27,7 +28,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         workload.commitAll();
         workload.compare();
       }),
-      { numRuns: 150 },
+      { numRuns: scaled(150) },
     );
   });
 

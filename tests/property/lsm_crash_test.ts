@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import { MemoryFiles } from "../_support/memory_files.ts";
+import { scaledStride } from "../_support/scale.ts";
 import { random } from "../unit/asm/_kernels.ts";
 import {
   bytes,
@@ -11,7 +12,7 @@ import {
 } from "../unit/storage/lsm/_store.ts";
 
 /** Every so many-th operation on a file is one at which the power fails. */
-const STRIDE = Number(Deno.env.get("AIKV_CRASH_STRIDE") ?? 3);
+const STRIDE = scaledStride(3, "AIKV_CRASH_STRIDE");
 
 class PowerCut extends Error {}
 

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
 import type { LsmStore } from "../../src/storage/lsm/mod.ts";
 import { type Hook, MemoryFiles } from "../_support/memory_files.ts";
+import { scaled } from "../_support/scale.ts";
 import { random } from "../unit/asm/_kernels.ts";
 import {
   bytes,
@@ -12,7 +13,7 @@ import {
   write,
 } from "../unit/storage/lsm/_store.ts";
 
-const SEEDS = Number(Deno.env.get("AIKV_PROPERTY_RUNS") ?? 6);
+const SEEDS = scaled(6, "AIKV_PROPERTY_RUNS");
 const STEPS = 120;
 
 type Model = ReadonlyMap<string, string>;

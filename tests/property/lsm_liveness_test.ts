@@ -5,7 +5,7 @@
 
 import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
-import { ReplyError, testSeed } from "../_support/mod.ts";
+import { ReplyError, scaled, testSeed } from "../_support/mod.ts";
 import {
   simulate,
   type SimulatedServer,
@@ -13,7 +13,7 @@ import {
 } from "../_support/simulation/mod.ts";
 
 const LSM = 'storage-engine lsm\nsave ""\n';
-const ROUNDS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 3);
+const ROUNDS = scaled(3, "AIKV_PROPERTY_ROUNDS");
 
 /** Makes each sync take up to so long, so that checkpoints have a tail. */
 function slowSyncs(world: World, { files }: SimulatedServer, maxMs: number) {

@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import type { LsmStore, Scan } from "../../src/storage/lsm/mod.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
+import { scaled } from "../_support/scale.ts";
 import { random } from "../unit/asm/_kernels.ts";
 import {
   bytes,
@@ -14,7 +15,7 @@ import {
 } from "../unit/storage/lsm/_store.ts";
 
 /** More seeds for longer runs. */
-const SEEDS = Number(Deno.env.get("AIKV_PROPERTY_RUNS") ?? 8);
+const SEEDS = scaled(8, "AIKV_PROPERTY_RUNS");
 const STEPS = 250;
 
 type Below = (limit: number) => number;

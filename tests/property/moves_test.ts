@@ -8,12 +8,12 @@
 
 import { strict as assert } from "node:assert";
 import { SlotMoves } from "../../src/cluster/migration/slot_moves.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { runMoves } from "./_moves_schedule.ts";
 import { MovesWorld, SLOT_COUNT } from "./_moves_world.ts";
 
 const SCHEDULES = 50 *
-  Number(Deno.env.get("AIKV_PROPERTY_RUNS") ?? 4);
+  scaled(4, "AIKV_PROPERTY_RUNS");
 
 Deno.test("wherever slots move, clients see one server, and the moves end", () => {
   const random = new SeededRandom(testSeed());

@@ -11,6 +11,7 @@ import {
   type Argument,
   type PlainValue,
   RespDecoder,
+  scaledStride,
   SeededRandom,
   testSeed,
   toPlain,
@@ -29,7 +30,7 @@ import {
   TestServer,
 } from "../unit/commands/server_harness.ts";
 
-const STRIDE = Number(Deno.env.get("AIKV_CRASH_STRIDE") ?? 19);
+const STRIDE = scaledStride(19, "AIKV_CRASH_STRIDE");
 const STEPS = 160;
 const CUTS_MIN = 25;
 const OWNER = "w";

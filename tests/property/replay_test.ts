@@ -5,7 +5,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { FileError } from "../../src/base/file_error.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { openEngine } from "../unit/commands/lsm_harness.ts";
@@ -14,7 +14,7 @@ import { DirectClient } from "./_direct_client.ts";
 import { randomCommand } from "./_script_commands.ts";
 import { stateOf } from "./_state_of.ts";
 
-const CUTS = Number(Deno.env.get("AIKV_REPLAY_CUTS") ?? 25);
+const CUTS = scaled(25, "AIKV_REPLAY_CUTS");
 const COMMANDS_MAX = 120;
 const MINUTE_MS = 60_000;
 

@@ -6,7 +6,12 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "../_support/long_test.ts";
-import { type Argument, SeededRandom, testSeed } from "../_support/mod.ts";
+import {
+  type Argument,
+  scaled,
+  SeededRandom,
+  testSeed,
+} from "../_support/mod.ts";
 import { ENCODING_TABLE } from "../../src/core/mod.ts";
 import { KINDS, valueCommands } from "../differential/_values.ts";
 import {
@@ -14,7 +19,7 @@ import {
   TestServer,
 } from "../unit/commands/server_harness.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 400);
+const ROUNDS = scaled(400, "AIKV_PROPERTY_ROUNDS");
 /** AiKv's own types of RDB: documents, and sets of which members expire. */
 const OWN_TYPES = [128, 129];
 /** What buffers that are kept may have grown by. */

@@ -2,10 +2,10 @@
 
 import { strict as assert } from "node:assert";
 import { COMMANDS } from "../../src/commands/table.ts";
-import { SeededRandom } from "../_support/mod.ts";
+import { scaled, SeededRandom } from "../_support/mod.ts";
 import { randomCommand } from "./_script_commands.ts";
 
-const DRAWS = 20_000;
+const DRAWS = scaled(20_000);
 
 /** Commands that write, but are not for any client, or need another server or a payload. */
 const OTHERS = ["migrate", "pfdebug", "restore", "restore-asking", "trimslots"];

@@ -4,12 +4,12 @@
  */
 
 import assert from "node:assert/strict";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 import { randomCommand } from "./_script_commands.ts";
 
-const SCRIPTS = Number(Deno.env.get("AIKV_ROLLBACK_SCRIPTS") ?? 3000);
+const SCRIPTS = scaled(3000, "AIKV_ROLLBACK_SCRIPTS");
 
 /** Runs the commands in its arguments, each after its number of words, and ends as told. */
 const SCRIPT = `

@@ -5,10 +5,10 @@
 
 import { strict as assert } from "node:assert";
 import { ShardMember } from "../../src/cluster/shard/member.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { type ShardOptions, ShardWorld } from "./_shard_world.ts";
 
-const KILLS = 300;
+const KILLS = scaled(300);
 
 const OPTIONS: Omit<ShardOptions, "random" | "nodeCount" | "hasProofs"> = {
   Member: ShardMember,

@@ -7,6 +7,7 @@ import {
   type World,
 } from "../_support/simulation/mod.ts";
 import { SimulatedShard } from "../_support/simulation/shard.ts";
+import { scaled } from "../_support/scale.ts";
 import { AppendedList } from "./_appended_list.ts";
 
 const SETTINGS =
@@ -113,7 +114,7 @@ async function restart(world: World, shard: SimulatedShard): Promise<void> {
   }
 }
 
-for (let run = 0; run < 3; run++) {
+for (let run = 0; run < scaled(3); run++) {
   Deno.test(`servers of a shard that are killed and cut off answer as one (${run + 1})`, async () => {
     await simulate(async (world) => {
       const shard = new SimulatedShard(world, NAMES);

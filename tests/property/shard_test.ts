@@ -8,13 +8,13 @@
 
 import { strict as assert } from "node:assert";
 import { ShardMember } from "../../src/cluster/shard/member.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { MOVES_MISTAKES } from "./_moves_mistakes.ts";
 import { MISTAKES } from "./_shard_mistakes.ts";
 import { runSchedule } from "./_shard_schedule.ts";
 
 const SCHEDULES = 500 *
-  Number(Deno.env.get("AIKV_PROPERTY_RUNS") ?? 2);
+  scaled(2, "AIKV_PROPERTY_RUNS");
 
 Deno.test("whatever happens to a shard, clients see one server, and it comes back", () => {
   const random = new SeededRandom(testSeed());

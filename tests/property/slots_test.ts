@@ -8,7 +8,7 @@ import { strict as assert } from "node:assert";
 import type { LsmEngine } from "../../src/server/durability/lsm_engine.ts";
 import { test } from "../_support/long_test.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { openEngine } from "../unit/commands/lsm_harness.ts";
 import {
@@ -18,7 +18,7 @@ import {
 import { HeldSink } from "../unit/storage/rdb/_sinks.ts";
 import { DATABASES, randomWrite } from "./_writes.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 12);
+const ROUNDS = scaled(12, "AIKV_PROPERTY_ROUNDS");
 const SETTINGS = {
   "cluster-enabled": "yes",
   "enable-debug-command": "yes",

@@ -5,14 +5,14 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SeededRandom, testSeed } from "../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { openEngine } from "../unit/commands/lsm_harness.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 
 const CLIENTS = 5;
 const KEYS = 40;
-const ROUNDS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 60);
+const ROUNDS = scaled(60, "AIKV_PROPERTY_ROUNDS");
 const COMMANDS_MAX = 30;
 
 function bulk(value: string | undefined): string {

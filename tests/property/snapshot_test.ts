@@ -10,14 +10,19 @@ import {
   END_BYTES,
   headerBytes,
 } from "../../src/storage/rdb/bytes.ts";
-import { bytesToLatin1, SeededRandom, testSeed } from "../_support/mod.ts";
+import {
+  bytesToLatin1,
+  scaled,
+  SeededRandom,
+  testSeed,
+} from "../_support/mod.ts";
 import {
   type TestClient,
   TestServer,
 } from "../unit/commands/server_harness.ts";
 import { DATABASES, loadFile, randomWrite } from "./_writes.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_PROPERTY_ROUNDS") ?? 12);
+const ROUNDS = scaled(12, "AIKV_PROPERTY_ROUNDS");
 const SETTINGS = {
   "enable-debug-command": "yes",
   "hash-max-listpack-entries": "4",

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "../_support/fast_check.ts";
+import { scaled } from "../_support/scale.ts";
 import { KeySpace, LAYOUTS } from "../unit/asm/_keyspace.ts";
 import { type Operation, Workload } from "./_model.ts";
 
@@ -33,7 +34,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         both.rollbackAll();
         both.compare();
       }),
-      { numRuns: 120 },
+      { numRuns: scaled(120) },
     );
   });
 
@@ -52,7 +53,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         // The list of scanned elements may have grown once.
         assert.ok(both.space.payloadBytes() - baseline <= 2_048);
       }),
-      { numRuns: 60 },
+      { numRuns: scaled(60) },
     );
   });
 
@@ -69,7 +70,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         both.rollbackAll();
         both.compare();
       }),
-      { numRuns: 60 },
+      { numRuns: scaled(60) },
     );
   });
 }

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { parseAclFile, Users } from "../../../src/acl/mod.ts";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
-import { SeededRandom, testSeed } from "../../_support/mod.ts";
+import { scaled, SeededRandom, testSeed } from "../../_support/mod.ts";
 import { described, wholeContext } from "./_context.ts";
 
-const ROUNDS = 3000;
+const ROUNDS = scaled(3000);
 
 const WORDS = [
   ...["on", "off", "nopass", "resetpass", "reset", "clearselectors"],
@@ -87,7 +87,7 @@ Deno.test("files made at random are read, and what is saved is read the same", (
   const seed = testSeed();
   const random = new SeededRandom(seed);
   const context = wholeContext();
-  for (let round = 0; round < 300; round++) {
+  for (let round = 0; round < scaled(300); round++) {
     const lines = Array.from({ length: random.integer(0, 5) }, () => {
       const rules = Array.from(
         { length: random.integer(0, 4) },

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import fc from "fast-check";
+import fc from "../../_support/fast_check.ts";
 import {
   isBefore,
   ringBytes,

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { bytes, Kernels, random, text } from "../_kernels.ts";
 import { Client, encode, feed, join, UNAUTHENTICATED } from "./_harness.ts";
 import { type Outcome, parseOne } from "./_model.ts";
+import { scaled } from "../../../_support/scale.ts";
 
 const kernels = new Kernels();
 const { call } = kernels;
@@ -51,7 +52,7 @@ Deno.test("random pipelines, whole and broken, in random pieces, parse as the mo
   const seed = 20240917;
   const next = random(seed);
   const before = call.memoryUsed();
-  for (let round = 0; round < 15_000; round++) {
+  for (let round = 0; round < scaled(15_000); round++) {
     const parts = Array.from({ length: 1 + next(4) }, () => command(next));
     let data = join(parts);
     if (next(2)) data = damage(next, data);

@@ -11,7 +11,7 @@ import {
   ReplyScanner,
 } from "../../../../src/cluster/forwarding/reply_scanner.ts";
 import fc from "../../../_support/fast_check.ts";
-import { RespDecoder } from "../../../_support/mod.ts";
+import { RespDecoder, scaled } from "../../../_support/mod.ts";
 
 const line = fc.stringMatching(/^[ -~]{0,9}$/);
 const length = fc.integer({ min: 0, max: 300 });
@@ -81,7 +81,7 @@ Deno.test("replies end where they end, in whatever pieces they come", () => {
         assert.deepEqual(ends(replies.join(""), pieces), expected);
       },
     ),
-    { numRuns: 2000 },
+    { numRuns: scaled(2000) },
   );
 });
 
@@ -99,7 +99,7 @@ Deno.test("a client's decoder finds the same ends", () => {
       }
       assert.deepEqual(ends(text, [text.length]), found);
     }),
-    { numRuns: 500 },
+    { numRuns: scaled(500) },
   );
 });
 

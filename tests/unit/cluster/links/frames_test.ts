@@ -6,6 +6,7 @@ import {
 } from "../../../../src/cluster/links/frame_reader.ts";
 import { frameOf } from "../../../../src/cluster/links/frame_writer.ts";
 import fc from "../../../_support/fast_check.ts";
+import { scaled } from "../../../_support/scale.ts";
 
 /** Has a reader read bytes in pieces of these lengths, again and again. */
 function read(
@@ -61,7 +62,7 @@ Deno.test("messages are read as they were written, in whatever pieces they come"
         frames.map((parts) => parts.map(fromBytes)),
       );
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(60) },
   );
 });
 
@@ -115,6 +116,6 @@ Deno.test("whatever comes, it is read or refused, within the room for a message"
         if (!(error instanceof FrameError)) throw error;
       }
     }),
-    { numRuns: 3000 },
+    { numRuns: scaled(3000) },
   );
 });

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import fc from "fast-check";
+import fc from "../../../_support/fast_check.ts";
 import { orderBy } from "../../../../console/keys/order.ts";
 
 Deno.test("values are ordered, equal ones stay as they were, unknown ones are last", () => {

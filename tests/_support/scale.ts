@@ -1,0 +1,24 @@
+/** The size of generated tests, which `AIKV_TEST_SCALE` multiplies. */
+
+/** The factor in `AIKV_TEST_SCALE`; 1 if it is not set. */
+export function testScale(given = Deno.env.get("AIKV_TEST_SCALE")): number {
+  if (!given) return 1;
+  const scale = Number(given);
+  if (scale > 0 && Number.isFinite(scale)) return scale;
+  throw new RangeError(`AIKV_TEST_SCALE must be a positive number: ${given}`);
+}
+
+/**
+ * The number of cases that a generated test runs: `count` times the scale, rounded up.
+ * @param variable an environment variable that, if it is set, gives the exact number
+ */
+export function scaled(count: number, variable?: string): number {
+  const given = variable === undefined ? undefined : Deno.env.get(variable);
+  return given ? Number(given) : Math.ceil(count * testScale());
+}
+
+/** Like {@linkcode scaled}, for a test that tries every n-th case: n shrinks instead. */
+export function scaledStride(stride: number, variable: string): number {
+  const given = Deno.env.get(variable);
+  return given ? Number(given) : Math.ceil(stride / testScale());
+}
