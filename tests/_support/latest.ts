@@ -2,8 +2,8 @@
  * The latest Redis and Valkey, whose newer commands AiKv has, for tests that the
  * facts about those commands are right. The environment variables
  * `AIKV_TEST_REDIS_8` and `AIKV_TEST_VALKEY` name the programs, unless these are
- * found by their usual names. Without them such tests are ignored, on a build
- * machine as well: no Debian package has them.
+ * found by their usual names. Without them such tests are ignored, which
+ * `.ci/run` counts as a failure.
  */
 
 import { programVersion } from "./redis_tools.ts";

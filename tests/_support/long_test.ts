@@ -1,6 +1,6 @@
 /**
- * Tests that take long: a build machine has each of them in one of several runs. The
- * environment variable `AIKV_TEST_PART` (`K/N`) says which are run, without it all.
+ * Long tests, whose files belong in the full tier. The environment variable
+ * `AIKV_TEST_PART` (`K/N`) selects a part of them; without it all run.
  */
 
 import { keySlot } from "../../src/base/key_slot.ts";

@@ -1,7 +1,7 @@
 /**
  * Seeded random choices for generated tests. Every run of the tests makes the
- * same ones; `deno task explore` makes others, and tells the seed when one of
- * them fails a test.
+ * same ones; `deno task test:soak` and `deno task explore` make others, and print
+ * the seed.
  */
 
 const SEED_DEFAULT = 20261125;

@@ -335,7 +335,7 @@ async function copyTree(from: string, to: string): Promise<void> {
   }
 }
 
-async function findOnPath(program: string): Promise<string | undefined> {
+export async function findOnPath(program: string): Promise<string | undefined> {
   for (const folder of (Deno.env.get("PATH") ?? "").split(":")) {
     const path = join(folder, program);
     try {
@@ -357,9 +357,13 @@ function homeIn(scratch: string): Record<string, string> {
   return { HOME: scratch, XDG_CACHE_HOME: cache };
 }
 
-function killGroup(leader: number): void {
+/** Signals all processes of a group, if any are left. */
+export function killGroup(
+  leader: number,
+  signal: Deno.Signal = "SIGKILL",
+): void {
   try {
-    Deno.kill(-leader, "SIGKILL");
+    Deno.kill(-leader, signal);
   } catch {
     // The whole group has ended.
   }

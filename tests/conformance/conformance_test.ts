@@ -237,9 +237,11 @@ async function runTcl(script: string): Promise<string[]> {
 }
 
 const ignore = Deno.env.get("CI") !== "true" && !hasTcl();
+const reason = ignore ? " (ignored: needs tclsh)" : "";
 
 Deno.test({
-  name: "the old suite takes listpacks of small lists and sets, no others",
+  name:
+    `the old suite takes listpacks of small lists and sets, no others${reason}`,
   ignore,
   async fn() {
     assert.deepEqual(await runTcl(LISTPACKS_SCRIPT), [
@@ -256,7 +258,8 @@ Deno.test({
 });
 
 Deno.test({
-  name: "programs that write in the background live without assertions",
+  name:
+    `programs that write in the background live without assertions${reason}`,
   ignore,
   async fn() {
     const script = `if {[catch {${SMALL_LISTPACKS}} e]} {puts $e} {puts fine}`;
@@ -273,7 +276,8 @@ test "counts on the one that failed" {}
 `;
 
 Deno.test({
-  name: "units for Sentinel print what the others print, and end at a failure",
+  name:
+    `units for Sentinel print what the others print, and end at a failure${reason}`,
   ignore,
   async fn() {
     const directory = await Deno.makeTempDir();

@@ -56,6 +56,7 @@ function canListen(hostname: string): boolean {
 }
 
 const hasIpv6 = canListen("::1");
+const ipv6Reason = hasIpv6 ? "" : " (ignored: needs IPv6)";
 
 async function startTcp(
   threads: readonly string[],
@@ -137,13 +138,13 @@ const KINDS: readonly Kind[] = [
       ], IPV4_CLIENT),
   },
   {
-    name: "TCP on IPv6",
+    name: `TCP on IPv6${ipv6Reason}`,
     ignore: !hasIpv6,
     start: (threads) =>
       startTcp(threads, ["127.0.0.1", "::1"], ["::1"], IPV6_CLIENT),
   },
   {
-    name: "TCP on all addresses of both families",
+    name: `TCP on all addresses of both families${ipv6Reason}`,
     ignore: !hasIpv6,
     start: (threads) =>
       startTcp(

@@ -1,0 +1,66 @@
+/** Runs a job in a process group of its own, so that none of its servers outlives it. */
+
+import { delimiter, dirname } from "node:path";
+import { repositoryRoot } from "../_support/server.ts";
+import { killGroup } from "../conformance/_suite.ts";
+
+/** The time from SIGTERM to SIGKILL, and the wait for output after the exit. */
+const GRACE_MS = 3000;
+
+export interface Execution {
+  /** Standard output, then standard error. */
+  readonly output: string;
+  readonly code: number;
+}
+
+/** Runs `deno` with these arguments to its end, or until the signal aborts it. */
+export async function execute(
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+): Promise<Execution> {
+  // The programs in bin/ look for Deno on the path.
+  const PATH = Deno.env.get("PATH") + delimiter + dirname(Deno.execPath());
+  const child = new Deno.Command(Deno.execPath(), {
+    args: [...args],
+    cwd: repositoryRoot,
+    env: { ...env, PATH, NO_COLOR: "1" },
+    detached: true,
+    stdin: "null",
+    stdout: "piped",
+    stderr: "piped",
+  }).spawn();
+  let killer: ReturnType<typeof setTimeout> | undefined;
+  const stop = () => {
+    killGroup(child.pid, "SIGTERM");
+    killer = setTimeout(() => killGroup(child.pid), GRACE_MS);
+  };
+  signal.addEventListener("abort", stop);
+  const reading = new AbortController();
+  const texts = [child.stdout, child.stderr].map((stream) =>
+    readText(stream, reading.signal)
+  );
+  const { code } = await child.status;
+  signal.removeEventListener("abort", stop);
+  clearTimeout(killer);
+  killGroup(child.pid);
+  // A process that has left the group may still hold the pipes.
+  const timer = setTimeout(() => reading.abort(), GRACE_MS);
+  const output = (await Promise.all(texts)).join("");
+  clearTimeout(timer);
+  return { output, code };
+}
+
+async function readText(
+  stream: ReadableStream<Uint8Array<ArrayBuffer>>,
+  signal: AbortSignal,
+): Promise<string> {
+  const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
+  signal.addEventListener("abort", () => reader.cancel());
+  let text = "";
+  for (;;) {
+    const { done, value } = await reader.read();
+    if (done) return text;
+    text += value;
+  }
+}

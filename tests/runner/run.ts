@@ -1,0 +1,75 @@
+/** `deno task test`, `test:full` and `test:soak`; see docs/internals/testing.md. */
+
+import { testScale } from "../_support/scale.ts";
+import { repositoryRoot } from "../_support/server.ts";
+import { type Job, selectJobs } from "./jobs.ts";
+import { parseOptions, type RunOptions, USAGE } from "./options.ts";
+import { TestRun } from "./test_run.ts";
+
+const SOAK_SCALE = "3";
+
+/** The variables of a soak run. A variable that is already set keeps its value. */
+function soakEnvironment(): Record<string, string> {
+  const defaults = {
+    AIKV_TEST_SEED: String(crypto.getRandomValues(new Uint32Array(1))[0]),
+    AIKV_TEST_SCALE: SOAK_SCALE,
+    // The two servers read their clocks in turn, and now and then a second ends between.
+    AIKV_DIFF_ONCE: "3",
+  };
+  return Object.fromEntries(
+    Object.entries(defaults).map((
+      [name, value],
+    ) => [name, Deno.env.get(name) || value]),
+  );
+}
+
+/** Downloads and transpiles the imports once, and has `deno test` check the flags. */
+async function prepare(
+  jobs: readonly Job[],
+  { flags }: RunOptions,
+): Promise<boolean> {
+  const files = jobs.map(({ name }) => name).filter((name) =>
+    name.startsWith("tests/")
+  );
+  if (files.length === 0) return true;
+  const { success } = await new Deno.Command(Deno.execPath(), {
+    args: [
+      ...["test", "--quiet", "--no-run", "--no-check", "--permit-no-files"],
+      ...flags,
+      ...files,
+    ],
+    cwd: repositoryRoot,
+  }).spawn().status;
+  return success;
+}
+
+async function main(): Promise<number> {
+  if (Deno.args.includes("--help")) {
+    console.log(USAGE);
+    return 0;
+  }
+  const options = parseOptions(Deno.args);
+  const jobs = selectJobs(options);
+  if (options.isListing) {
+    for (const { name } of jobs) console.log(name);
+    return 0;
+  }
+  const env = options.tier === "soak" ? soakEnvironment() : {};
+  const run = new TestRun(jobs, options, env, testScale(env.AIKV_TEST_SCALE));
+  console.log(`Running ${jobs.length} jobs, ${options.workers} at a time`);
+  const settings = Object.entries(env).map((each) => each.join("=")).join(" ");
+  if (settings !== "") console.log(settings);
+  if (!await prepare(jobs, options)) return 1;
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    Deno.addSignalListener(signal, () => run.interrupt());
+  }
+  return await run.complete() ? 0 : 1;
+}
+
+try {
+  Deno.exit(await main());
+} catch (error) {
+  if (!(error instanceof RangeError)) throw error;
+  console.error(`${error.message}\n\n${USAGE}`);
+  Deno.exit(2);
+}

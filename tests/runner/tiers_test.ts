@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { dirname, join } from "node:path";
+import { repositoryRoot } from "../_support/mod.ts";
+import baseline from "../conformance/baseline.json" with { type: "json" };
+import { importSpecifiers, stripSource } from "../unit/_source_text.ts";
+import { selectJobs } from "./jobs.ts";
+import { parseOptions } from "./options.ts";
+import {
+  matches,
+  NOT_QUICK,
+  QUICK,
+  SERIAL,
+  testFiles,
+  tierOf,
+} from "./tiers.ts";
+
+const namesOf = (...args) =>
+  selectJobs(parseOptions(args)).map(({ name }) => name);
+const read = (path) => Deno.readTextFileSync(join(repositoryRoot, path));
+const quick = namesOf("quick");
+
+function below(folder) {
+  return [...Deno.readDirSync(join(repositoryRoot, folder))].flatMap(
+    ({ name, isDirectory }) =>
+      isDirectory ? below(`${folder}/${name}`) : [`${folder}/${name}`],
+  );
+}
+
+Deno.test("every test file is in a tier, and each tier includes the one before", () => {
+  const [full, soak] = [namesOf("full"), namesOf("soak")];
+  const files = ["tests", "src", "asm", "bench", "console", "npm"].flatMap(
+    below,
+  )
+    .filter((path) => /_test\.tsx?$/.test(path));
+  assert.deepEqual(files.filter((path) => !full.includes(path)), []);
+  assert.deepEqual(
+    [...quick, ...namesOf("full", "--skip-quick")].sort(),
+    full.toSorted(),
+  );
+  const longUnits = Object.keys(baseline).filter((unit) =>
+    baseline[unit].isLong
+  )
+    .map((unit) => `conformance/${unit}`);
+  assert.deepEqual(soak.toSorted(), [...full, ...longUnits].sort());
+  assert.equal(soak.length, testFiles().length + Object.keys(baseline).length);
+});
+
+Deno.test("a new file takes the tier of its folder", () => {
+  assert.equal(tierOf("tests/unit/new/thing_test.ts"), "quick");
+  assert.equal(tierOf("tests/e2e/thing_test.ts"), "full");
+  assert.equal(tierOf("tests/new/thing_test.ts"), "full");
+});
+
+Deno.test("every rule of the tiers applies to a file", () => {
+  const files = testFiles();
+  const unused = [...QUICK, ...NOT_QUICK, ...SERIAL]
+    .filter((rule) => !files.some((path) => matches([rule], path)));
+  assert.deepEqual(unused, []);
+});
+
+Deno.test("no long test is in the quick tier", () => {
+  const long = quick.filter((path) =>
+    /^import \{ test\b.*\/long_test\.ts"/m.test(read(path))
+  );
+  assert.deepEqual(long, []);
+});
+
+/** Subsystems that tests reach through a server instead of importing them. */
+const THROUGH_A_SERVER = {
+  "src/pubsub/": "unit/commands/pubsub",
+  "src/server/changes/": "unit/commands/list_blocking",
+  "src/server/forwarding/": "unit/server/forwarding/forwarding",
+  "src/server/migration/": "unit/commands/migrate",
+  "src/server/replication/": "smoke/replication",
+  "src/server/scripts/": "unit/commands/scripting",
+  "src/storage/rdb/": "unit/storage/rdb/load",
+  "src/telemetry/": "smoke/monitoring",
+};
+
+Deno.test("the quick tier covers every subsystem", () => {
+  // Imports are followed through the tests' own helpers, but not through the source.
+  const helpers = below("tests").filter((path) => path.endsWith(".ts"));
+  const reached = new Set(quick);
+  for (const path of reached) {
+    if (!helpers.includes(path)) continue;
+    for (
+      const { specifier, isTypeOnly } of importSpecifiers(
+        stripSource(read(path)),
+      )
+    ) {
+      if (specifier.startsWith(".") && !isTypeOnly) {
+        reached.add(join(dirname(path), specifier));
+      }
+    }
+  }
+  const subsystems = new Set(
+    ["src", "console"].flatMap(below).flatMap((path) =>
+      /^(?:src\/(?:server\/|storage\/)?\w+|console)\//.exec(path) ?? []
+    ),
+  );
+  const missing = [...subsystems].filter((folder) =>
+    !reached.values().some((path) => path.startsWith(folder)) &&
+    !quick.includes(`tests/${THROUGH_A_SERVER[folder]}_test.ts`)
+  );
+  assert.deepEqual(missing, []);
+  for (const name of ["clients", "persistence", "replication", "cluster"]) {
+    assert(quick.includes(`tests/smoke/${name}_test.ts`), name);
+  }
+});
+
+Deno.test("paths select files of any tier, and an order is the same for the same seed", () => {
+  assert.deepEqual(namesOf("quick", "tests/compatibility/"), [
+    "tests/compatibility/releases_test.ts",
+  ]);
+  assert.deepEqual(namesOf("full", "conformance/unit/auth"), [
+    "conformance/unit/auth",
+  ]);
+  assert.throws(() => namesOf("quick", "tests/uni"), /no tests in tests\/uni/);
+  const inOrder = (seed) => namesOf("full", "--order", seed);
+  assert.deepEqual(inOrder("1"), inOrder("1"));
+  assert.notDeepEqual(inOrder("1"), inOrder("2"));
+  assert.deepEqual(inOrder("1").sort(), namesOf("full").sort());
+});
