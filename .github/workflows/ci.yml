@@ -28,17 +28,22 @@ jobs:
       - run: deno task check
 
   test:
-    # Debian 12 has the Redis 7.0.15 that the differential tests and the
-    # conformance baseline refer to.
     runs-on: ubuntu-latest
-    container: debian:bookworm
+    container:
+      # Debian 12 has the Redis 7.0.15 that the differential tests and the
+      # conformance baseline refer to. Node 20 is the oldest supported line.
+      image: node:20-bookworm
+      # Tests kill processes and wait until they are gone, so orphans must be reaped.
+      options: --init
     timeout-minutes: 60
     steps:
-      - name: Install Git, Node and certificates
-        run: |
-          apt-get -q update
-          apt-get -q install -y --no-install-recommends ca-certificates git nodejs npm
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - name: Let Git read the checkout, which belongs to another user
+        run: git config --global --add safe.directory '*'
+      # .ci/run installs Redis 8.8, Valkey and the linters with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run
