@@ -1,8 +1,9 @@
 /** The command line of the test runner. */
 
 import { availableParallelism } from "node:os";
-import { normalize } from "node:path";
+import { relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { repositoryRoot } from "../_support/server.ts";
 import { type Tier, TIERS } from "./tiers.ts";
 
 export const USAGE = `deno task test|test:full|test:soak [options] [path …]
@@ -68,7 +69,9 @@ export function parseOptions([name, ...args]: readonly string[]): RunOptions {
   });
   return {
     tier,
-    paths: positionals.map((path) => normalize(path).replace(/\/$/, "")),
+    paths: positionals.map((path) =>
+      relative(repositoryRoot, resolve(repositoryRoot, path))
+    ),
     flags,
     workers: numberOf("jobs", values.jobs, 1) ??
       Math.min(availableParallelism(), WORKERS_MAX),

@@ -39,11 +39,11 @@ const EXCERPT_COLUMNS = 200;
 
 /** The part of a failed job's output that is repeated at the end of the run. */
 export function excerptOf(output: string): string {
-  const lines = output.split("\n").filter((line) => line.trim() !== "");
-  const errors = lines.findIndex((line) => line.trim() === "ERRORS");
-  const excerpt = errors < 0
+  const errors = /^ ERRORS *$([^]*)^ FAILURES *$/m.exec(output)?.[1];
+  const lines = (errors ?? output).split("\n").filter((line) => line.trim());
+  const excerpt = errors === undefined
     ? lines.slice(-EXCERPT_LINES)
-    : lines.slice(errors + 1, errors + 1 + EXCERPT_LINES);
+    : lines.slice(0, EXCERPT_LINES);
   return excerpt.map((line) => `    ${line.slice(0, EXCERPT_COLUMNS)}`)
     .join("\n");
 }

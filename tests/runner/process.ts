@@ -35,6 +35,7 @@ export async function execute(
     killGroup(child.pid, "SIGTERM");
     killer = setTimeout(() => killGroup(child.pid), GRACE_MS);
   };
+  if (signal.aborted) stop();
   signal.addEventListener("abort", stop);
   const reading = new AbortController();
   const texts = [child.stdout, child.stderr].map((stream) =>
