@@ -79,13 +79,14 @@ export const NOT_QUICK: readonly string[] = [
 
 /**
  * Files that run one at a time. They depend on the timing of several server
- * processes, write to `dist/`, or fill a heap of 4 GiB.
+ * processes, build packages, or fill a heap of 4 GiB.
  */
 export const SERIAL: readonly string[] = [
   "crash/",
   "e2e/",
   "property/ceiling",
   "property/high_memory",
+  "unit/deploy/",
   "unit/server/full_heap",
 ];
 
