@@ -3,6 +3,8 @@
 import { findFreePort } from "./ports.ts";
 import { type StartOptions, startServer, type TestServer } from "./server.ts";
 
+export { findFreePort as freePort };
+
 /** Starts a server; its console is at `address`. */
 export async function startConsole(
   { options = [], ...others }: StartOptions = {},

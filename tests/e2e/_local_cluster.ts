@@ -3,6 +3,8 @@
 import { strict as assert } from "node:assert";
 import { findFreePorts, repositoryRoot, RespClient } from "../_support/mod.ts";
 
+export { findFreePorts };
+
 /** Nodes that a test may add. */
 const NODES_MAX = 4;
 export const PASSWORD = "geheim ß";
