@@ -1,5 +1,7 @@
 /** Files of tests that nobody needs afterwards. */
 
+const START_DIRECTORY = Deno.cwd();
+
 let directories: string[] | undefined;
 
 /**
@@ -18,7 +20,20 @@ export async function temporaryDirectory(): Promise<string> {
   return directory;
 }
 
+/**
+ * Changes to a temporary directory, unless the test has chosen one. A server in this
+ * process saves to the working directory, where it would replace the checkout's own
+ * `dump.rdb`, and share it with the test files that run in parallel.
+ */
+export async function leaveStartDirectory(): Promise<void> {
+  const isThere = () => Deno.cwd() === START_DIRECTORY;
+  if (!isThere()) return;
+  const directory = await temporaryDirectory();
+  if (isThere()) Deno.chdir(directory);
+}
+
 function removeDirectories(): void {
+  Deno.chdir(START_DIRECTORY);
   for (const directory of directories ?? []) {
     Deno.removeSync(directory, { recursive: true });
   }

@@ -11,6 +11,7 @@ import { Config } from "../../../src/config/mod.ts";
 import { Core } from "../../../src/core/mod.ts";
 import type { Sink } from "../../../src/effects/mod.ts";
 import { collectingLog } from "../../_support/log.ts";
+import { leaveStartDirectory } from "../../_support/temporary.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { Server, type ServerParts } from "../../../src/server/server.ts";
 import { MemoryNetwork } from "./memory_network.ts";
@@ -216,6 +217,7 @@ export class TestServer {
     files: Files = new DenoFiles(),
     build: "aikv_invariants" | "aikv" = "aikv_invariants",
   ): Promise<TestServer> {
+    await leaveStartDirectory();
     const url = new URL(`../../../wasm/${build}.wasm`, import.meta.url);
     const module = new WebAssembly.Module(await Deno.readFile(url));
     const core = await Core.start(
