@@ -68,7 +68,7 @@ async function repairTables(
     const result = await repairStore(files, directory, core, corrupt);
     if (result === null) return true;
     for (const line of repairReport(result)) print(line);
-    print(`${directory} is repaired`);
+    print(`${directory} was repaired`);
     return true;
   } catch (error) {
     print(`${directory} cannot be repaired: ${fileErrorText(error)}`);
@@ -84,7 +84,9 @@ async function checkTables(
 ): Promise<boolean> {
   const { files, print, readProgramFile } = parts;
   if (isInUse(files, directory)) {
-    print(`${directory} is in use by a server: LSM SCRUB verifies it there`);
+    print(
+      `${directory} is in use by a server: run LSM SCRUB on that server to verify it`,
+    );
     return false;
   }
   const module = await WebAssembly.compile(
@@ -132,7 +134,9 @@ async function checkTables(
     );
   }
   if (problems.length > 0 && tables > 0) {
-    print("--skip-damage drops the corrupt blocks, and lists what is lost");
+    print(
+      "Use --skip-damage to drop the corrupt blocks and list the lost keys",
+    );
   }
   return problems.length === 0;
 }

@@ -239,7 +239,7 @@ async function networkForClients(
   if (count === 1) return platform.network;
   if (start === undefined) {
     log.clients.warning(
-      "io-threads has no effect: threads cannot share a port here.",
+      "io-threads has no effect: threads cannot share a port on this platform.",
     );
     config.assign("io-threads", ["1"]);
     return platform.network;
@@ -379,9 +379,7 @@ export async function serve(
     supervisor: supervision.manager,
     exit: (code) => platform.exit(code),
   });
-  platform.onUncaught((error) =>
-    lifecycle.crash("nobody caught an error", error)
-  );
+  platform.onUncaught((error) => lifecycle.crash("uncaught exception", error));
   if (!limitClients(config, log, platform.openFilesMax())) {
     platform.exit(EXIT_ENVIRONMENT);
   }

@@ -83,7 +83,9 @@ export function parseOptions(
     throw new UsageError(
       command === undefined
         ? "Missing command: expected start, status or stop"
-        : `Unknown command ${command}: expected start, status or stop${didYouMean(command, COMMANDS, ". ")}`,
+        : `Unknown command ${command}: expected start, status or stop${
+          didYouMean(command, COMMANDS, ". ")
+        }`,
     );
   }
   const own = new Map<string, string>();
@@ -91,7 +93,9 @@ export function parseOptions(
   for (const directive of directivesOf(rest, absolute)) {
     const [name, ...values] = directive;
     if (OWN_OPTIONS.includes(name)) {
-      if (values.length !== 1) throw new UsageError(`--${name} requires a value`);
+      if (values.length !== 1) {
+        throw new UsageError(`--${name} requires a value`);
+      }
       own.set(name, toText(values[0]));
     } else directives.push(directive);
   }

@@ -178,7 +178,7 @@ Deno.test("slots that do not fit stay with their source, and move when there is 
     await target.call("CLUSTER", "MIGRATION", "IMPORT", SLOT, SLOT);
     await world.until(
       "the import is refused",
-      async () => (await status()).includes("no room for them in memory"),
+      async () => (await status()).includes("not enough memory for the slots"),
     );
     assert.equal(await source.digest(), expected);
     assert.equal(await source.call("EXISTS", "{b}none"), 0);

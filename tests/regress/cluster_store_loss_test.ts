@@ -176,7 +176,11 @@ for (const [how, prepare] of Object.entries(LOSSES)) {
       await untilInSync(world, replica, 2);
       await untilAgreed(world, [master, replica]);
       assert.equal(await replica.call("INCR", "a"), 2);
-      assert(!replica.log.some((line) => line.includes("no longer leads")));
+      assert(
+        !replica.log.some((line) =>
+          line.includes("This node is no longer the master")
+        ),
+      );
     });
   });
 

@@ -93,7 +93,7 @@ for (const { settings, isStoreAway } of CASES) {
       );
       assert.equal(await master.call("GET", "a"), "1");
       assert.equal(await master.call("EXISTS", "refused"), 0);
-      assert.match(master.log.join("\n"), /serves clients again/);
+      assert.match(master.log.join("\n"), /is serving clients again/);
     });
   });
 }

@@ -97,7 +97,9 @@ export function change(
   standing: Standing,
 ): Changed | string {
   const mine = shardOf(document, standing.node);
-  if (mine === undefined) return "ERR This node is in no cluster at the moment";
+  if (mine === undefined) {
+    return "ERR This node is not currently part of a cluster";
+  }
   const isMaster = standing.isMaster(standing.node);
   switch (request.kind) {
     case "add slots":
@@ -270,7 +272,7 @@ function openSlot(
   const database = isMigrating ? otherDatabaseOf(slot) : undefined;
   if (database !== undefined) {
     // Tools move those of database 0, and the rest would be deleted.
-    return `ERR Slot ${slot} has keys in database ${database}, which cannot be moved one by one`;
+    return `ERR Slot ${slot} has keys in database ${database}, which cannot be migrated key by key`;
   }
   const open = new Map(mine[side]).set(slot, node);
   return withShard(document, { ...mine, [side]: open });
@@ -299,7 +301,7 @@ function assignSlot(
   const isOthers = owner !== undefined && !isMine;
   if (isOthers && target !== mine) {
     // To Redis, only the opinion of one node would change; here it would be a fact.
-    return `ERR Slot ${slot} is served by another node, which must be asked`;
+    return `ERR Slot ${slot} is served by another node: send the command to that node`;
   }
   const assigned = withOwners(
     document,

@@ -186,7 +186,7 @@ export function parseDocument(
   try {
     const content = objectOf(JSON.parse(text), "the document");
     if (content.format !== FORMAT) {
-      throw new Damage(`format ${content.format}, which this version lacks`);
+      throw new Damage(`unsupported format ${content.format}`);
     }
     if (content.mergedInto === undefined) {
       const document = documentOf(content, before?.owners);
@@ -218,7 +218,7 @@ function documentOf(
     const members = arrayOf(shard.nodes, "nodes").map(idOf);
     if (members.length === 0) throw new Damage(`shard ${id} has no node`);
     for (const node of members) {
-      if (nodes.has(node)) throw new Damage(`node ${node} is there twice`);
+      if (nodes.has(node)) throw new Damage(`duplicate node ${node}`);
       nodes.add(node);
     }
     slotTexts.set(id, shard.slots);
@@ -234,7 +234,7 @@ function documentOf(
   const owners = ownersOf(slotTexts, ownersBefore);
   for (const { migrating, importing } of shards.values()) {
     for (const node of [...migrating.values(), ...importing.values()]) {
-      if (!nodes.has(node)) throw new Damage(`there is no node ${node}`);
+      if (!nodes.has(node)) throw new Damage(`unknown node ${node}`);
     }
   }
   return {
@@ -264,7 +264,9 @@ function parseGenerations(value: unknown): Uint32Array {
 function rangesIn(text: unknown): readonly SlotRange[] {
   const ranges = typeof text === "string" ? parseRanges(text) : undefined;
   if (ranges !== undefined) return ranges;
-  throw new Damage(`'${String(text).slice(0, SHOWN_LENGTH)}' are no slots`);
+  throw new Damage(
+    `invalid slot range '${String(text).slice(0, SHOWN_LENGTH)}'`,
+  );
 }
 
 function ownersOf(
@@ -301,7 +303,7 @@ function openSlotsOf(value: unknown): ReadonlyMap<number, string> {
     Object.entries(objectOf(value, "open slots")).map(([text, node]) => {
       const [range] = parseRanges(text) ?? [];
       if (range === undefined || text !== String(range.first)) {
-        throw new Damage(`'${text}' is no slot`);
+        throw new Damage(`invalid slot '${text}'`);
       }
       return [range.first, idOf(node)];
     }),
@@ -310,12 +312,12 @@ function openSlotsOf(value: unknown): ReadonlyMap<number, string> {
 
 function idOf(value: unknown): string {
   if (isId(value)) return value;
-  throw new Damage(`'${value}' is no id`);
+  throw new Damage(`invalid ID '${value}'`);
 }
 
 function countOf(value: unknown): number {
   if (Number.isSafeInteger(value) && Number(value) >= 0) return Number(value);
-  throw new Damage(`'${value}' is no count`);
+  throw new Damage(`invalid count '${value}'`);
 }
 
 function objectOf(value: unknown, name: string): Content {

@@ -97,7 +97,7 @@ export function joined(
     owner !== undefined && second.owners[slot] !== undefined
   );
   if (slot >= 0) {
-    return `ERR Slot ${slot} is served in both clusters: it must be given up in one of them first`;
+    return `ERR Slot ${slot} is assigned in both clusters: remove it from one of them first`;
   }
   const [ofFirst, ofSecond] = [generationsOf(first), generationsOf(second)];
   // An owner has to outrank whatever the journals of the other cluster say of its slot.

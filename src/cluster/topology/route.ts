@@ -172,7 +172,7 @@ export function refusalForNode(route: Route): string | undefined {
     case "ask":
       return `${route.kind.toUpperCase()} ${route.slot} ${route.node.id}`;
     case "cross slot":
-      return "TRYAGAIN Keys of the command are in several shards by now";
+      return "TRYAGAIN Keys in request no longer hash to the same shard";
   }
   return redirection(route, NO_APPROACH);
 }

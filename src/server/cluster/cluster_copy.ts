@@ -125,7 +125,7 @@ export class ClusterCopy {
 
   #warn(error: FileError): void {
     this.#log.warning(
-      `Cannot keep a copy of the cluster in ${this.#path}: ${
+      `Cannot save a copy of the cluster configuration to ${this.#path}: ${
         fileErrorText(error)
       }`,
     );

@@ -133,7 +133,7 @@ const FOLLOWED_OPTIONS = [
 const SHARD_CHANNEL = "shard";
 
 const ALONE =
-  "ERR The cluster cannot be changed this way within a transaction or script";
+  "ERR This cluster command is not allowed in a transaction or script";
 
 /** See the top of the file. */
 export class ClusterNode implements ClusterControl {
@@ -234,7 +234,7 @@ export class ClusterNode implements ClusterControl {
     });
     this.links.receive(SHARD_CHANNEL, (payload, { node }) => {
       const message = parseMessage(fromBytes(payload));
-      if (message === undefined) throw new FrameError("no shard's message");
+      if (message === undefined) throw new FrameError("invalid shard message");
       this.#shard.receive(node, message);
     });
     this.#offsets = new CopyOffsets({

@@ -95,7 +95,7 @@ export class Membership {
     if (entry === undefined) {
       if (this.#document.changes > 0 && mirror.isRead) {
         log.cluster.warning(
-          "The store lacks the cluster's document: putting it back",
+          "The cluster configuration is missing from the cluster store; restoring it",
         );
       }
       this.#found(ids, this.#document);
@@ -110,7 +110,7 @@ export class Membership {
     const stored = parseDocument(value, this.#document);
     if (stored.kind === "damaged") {
       log.cluster.warning(
-        `The document of cluster ${ids.cluster} in the store is damaged, going on with the one before: ${stored.problem}`,
+        `The configuration of cluster ${ids.cluster} in the cluster store is corrupt; keeping the previous one: ${stored.problem}`,
       );
     } else if (stored.kind === "merged") {
       this.#become({ ...ids, cluster: stored.into });
@@ -124,7 +124,7 @@ export class Membership {
     const newest = isSameCluster ? newestOf(this.#document, stored) : stored;
     if (newest !== stored) {
       log.cluster.warning(
-        "The cluster's document in the store is older than this node's, which takes its place",
+        "The cluster configuration in the cluster store is older than this node's; replacing it",
       );
       // The rest of the merged document may be newer than this node's place in it.
       if (shardOf(newest, ids.node) === undefined) {
@@ -132,7 +132,7 @@ export class Membership {
       } else this.#found(ids, newest, revision);
     } else if (shardOf(stored, ids.node) === undefined) {
       log.cluster.warning(
-        "The cluster has forgotten this node, which is alone now",
+        "This node was removed from the cluster and now forms a cluster of its own",
       );
       const cluster = randomId(this.#parts.random);
       this.#found({ ...ids, cluster }, this.#alone(ids));

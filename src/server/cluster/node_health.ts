@@ -39,7 +39,7 @@ const REMOVAL_TIMEOUTS = 5;
 const BUSY_MS = 1000;
 
 const CONSEQUENCE =
-  "Until that is over no master can be replaced, no slot can move, and a shard that loses a node is down";
+  "Until it recovers, failover and slot migration are unavailable, and a shard that loses a node goes down";
 
 /** See the top of the file. */
 export class NodeHealth implements ClusterHealth {
@@ -94,23 +94,23 @@ export class NodeHealth implements ClusterHealth {
     this.#isOutageLogged = isLeader;
     if (!isLeader) return;
     this.#parts.log.cluster.warning(
-      `This master cannot acknowledge commands, and refuses them with CLUSTERDOWN: ${this.#outageReason}. Connections that wait for the reply to an executed command are closed`,
+      `This master cannot acknowledge commands and rejects them with CLUSTERDOWN: ${this.#outageReason}. Connections waiting for the reply to an executed command are closed`,
     );
   }
 
   get #outageReason(): string {
     if (this.storeState !== "available") {
-      return `the in-sync set or the master has to change, but the cluster's store is ${this.storeState}`;
+      return `the in-sync set or the master has to change, but the cluster store is ${this.storeState}`;
     }
     return this.#isAtMinimum
-      ? "fewer nodes answer than cluster-min-in-sync requires"
-      : "a node in sync does not answer, and has not been removed from the in-sync set";
+      ? "fewer nodes are reachable than cluster-min-in-sync requires"
+      : "an in-sync node is not responding and has not been removed from the in-sync set";
   }
 
   endOutage(): void {
     this.isOutage = false;
     if (!this.#isOutageLogged) return;
-    this.#parts.log.cluster.notice("This node serves clients again");
+    this.#parts.log.cluster.notice("This node is serving clients again");
   }
 
   #probeLater(): void {
@@ -146,7 +146,7 @@ export class NodeHealth implements ClusterHealth {
     if (state === this.storeState) return;
     this.storeState = state;
     const log = this.#parts.log.cluster;
-    const text = `The cluster's store is ${state}`;
+    const text = `The cluster store is ${state}`;
     if (state === "available") log.notice(`${text} again`);
     else log.warning(`${text}: ${reason}. ${CONSEQUENCE}`);
   }

@@ -151,7 +151,7 @@ export class NodeShard {
     this.#tellSettings();
     if (!hasDiskError || !this.#place?.others.size) return;
     log.cluster.warning(
-      "This node cannot write to its disk. Until it can, it leaves the master's role to any other node in sync",
+      "This node cannot write to its disk. Until it can, it yields the master role to any other in-sync node",
     );
   }
 

@@ -288,7 +288,9 @@ export class ShardRunner {
         this.#serve("nothing");
         return replication.lead(this.#historyOf(action.epoch));
       case "step-down":
-        this.#parts.log.notice("This node no longer leads its shard");
+        this.#parts.log.notice(
+          "This node is no longer the master of its shard",
+        );
         if (this.#hasRunningCommand) this.#parts.onDeposedCommand?.();
         replication.rest(NOBODY);
         return this.#serve(undefined);
@@ -347,7 +349,7 @@ export class ShardRunner {
   #disown(): void {
     const { log, replication } = this.#parts;
     log.warning(
-      "This node's data do not match its replication offset; requesting a full sync",
+      "This node's data does not match its replication offset; requesting a full sync",
     );
     // Offset 0 stands for no data at all.
     const offset = Math.max(1, replication.offset);
@@ -362,7 +364,9 @@ export class ShardRunner {
     const key = this.#recordKey;
     store.read(key).then(({ revision, entries }) => {
       if (this.#isClosed) return;
-      if (this.#isStoreAway) log.notice("The cluster's store answers again");
+      if (this.#isStoreAway) {
+        log.notice("The cluster store is responding again");
+      }
       this.#isStoreAway = false;
       this.#watch ??= store.watch(key, revision, {
         onCommit: ({ revision, changes }) => {
@@ -384,7 +388,7 @@ export class ShardRunner {
       // The core notices that there is no answer, and asks again, many times a second.
       if (this.#isStoreAway) return;
       this.#isStoreAway = true;
-      log.notice(`The cluster's store cannot be read: ${error.message}`);
+      log.notice(`The cluster store cannot be read: ${error.message}`);
     });
   }
 
@@ -403,7 +407,7 @@ export class ShardRunner {
     const state = parseRecord(value);
     if (state === undefined) {
       this.#parts.log.warning(
-        `The record of the shard in the cluster's store is of no use: ${value}`,
+        `The shard's record in the cluster store is invalid: ${value}`,
       );
       return;
     }
@@ -424,7 +428,7 @@ export class ShardRunner {
     this.#replace(base, next).then(({ kind }) => {
       if (kind !== "done") return;
       this.#parts.log.warning(
-        `The cluster's store has lost the record of this node's shard, or changes to it; wrote back the record of epoch ${next.epoch}`,
+        `The cluster store has lost the record of this node's shard, or changes to it; restored the record of epoch ${next.epoch}`,
       );
     });
   }

@@ -116,7 +116,7 @@ export class StoreMirror {
   /** Everything that is known becomes older than anything that is to come. */
   #begin(): void {
     this.#log.warning(
-      "The cluster's store has lost changes that this node knows of",
+      "The cluster store has lost changes that this node had already seen",
     );
     this.#lossCount++;
     this.#revision = 0;
@@ -135,7 +135,7 @@ export class StoreMirror {
         if (!(error instanceof StoreError)) throw error;
         if (isFirst) {
           this.#log.warning(
-            `Cannot read the cluster's store, going on with what is known: ${error.message}`,
+            `Cannot read the cluster store; continuing with the last known state: ${error.message}`,
           );
         }
       }
@@ -188,7 +188,7 @@ export class StoreMirror {
       // From here on it may have been executed, or may be at any time.
       if (!isAsked) {
         this.#log.warning(
-          `The cluster's store has not said whether it made a change, asking again: ${outcome.reason}`,
+          `The cluster store did not confirm a change; retrying: ${outcome.reason}`,
         );
       }
       await delay(RETRY_MS);

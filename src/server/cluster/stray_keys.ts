@@ -227,7 +227,7 @@ export class StrayKeys {
     if (this.#removed > 0) {
       this.#completedJobs++;
       log.cluster.notice(
-        `Deleted ${this.#removed} keys of slots that are another node's now`,
+        `Deleted ${this.#removed} keys in slots that now belong to another node`,
       );
     }
     this.#removed = 0;

@@ -109,7 +109,7 @@ export interface EngineOptions {
 export function ensureMemoryLimit(config: Config, log: Logs): void {
   if (config.values.maxmemory !== 0) return;
   log.server.notice(
-    "The LSM engine keeps up to 3 GB in memory: maxmemory is not set.",
+    "maxmemory is not set, so the LSM engine keeps up to 3 GB in memory.",
   );
   config.assign("maxmemory", ["3gb"]);
 }

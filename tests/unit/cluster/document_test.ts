@@ -104,11 +104,14 @@ Deno.test("a document in which something does not fit is damaged, and says what"
     [text({}, 2), /format 2/],
     [text([]), /shards must be an object/],
     [text({ [shardId(1)]: shard([], "") }), /has no node/],
-    [text({ [shardId(1)]: shard(["x"], "") }), /'x' is no id/],
-    [text({ [shardId(1)]: shard([one], "5-3") }), /'5-3' are no slots/],
-    [text({ [shardId(1)]: shard([one], ["5"]) }), /'5' are no slots/],
-    [text({ [shardId(1)]: shard([one], "1;2") }), /'1;2' are no slots/],
-    [text({ [shardId(1)]: shard([one], "16384") }), /'16384' are no slots/],
+    [text({ [shardId(1)]: shard(["x"], "") }), /invalid ID 'x'/],
+    [text({ [shardId(1)]: shard([one], "5-3") }), /invalid slot range '5-3'/],
+    [text({ [shardId(1)]: shard([one], ["5"]) }), /invalid slot range '5'/],
+    [text({ [shardId(1)]: shard([one], "1;2") }), /invalid slot range '1;2'/],
+    [
+      text({ [shardId(1)]: shard([one], "16384") }),
+      /invalid slot range '16384'/,
+    ],
     [
       text({
         [shardId(1)]: shard([one], "0-9"),
@@ -118,11 +121,11 @@ Deno.test("a document in which something does not fit is damaged, and says what"
     ],
     [
       text({ [shardId(1)]: shard([one], ""), [shardId(2)]: shard([one], "") }),
-      /is there twice/,
+      /duplicate node/,
     ],
     [
       text({ [shardId(1)]: { ...shard([one], ""), importing: { 1: two } } }),
-      /there is no node/,
+      /unknown node/,
     ],
   ];
   for (const [content, problem] of damaged) {
@@ -248,7 +251,7 @@ Deno.test("clusters join unless both serve a slot", () => {
     ranges: [{ first: 9, last: 10 }],
   });
   const result = joined(first, other);
-  assert.match(String(result), /^ERR Slot 9 is served in both clusters/);
+  assert.match(String(result), /^ERR Slot 9 is assigned in both clusters/);
 });
 
 Deno.test("config epochs are given as Redis gives them", () => {

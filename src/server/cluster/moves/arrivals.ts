@@ -42,9 +42,9 @@ interface Arrival {
 const FLUSH_MS = 1000;
 /** Nothing is taken for so long when there was no room. */
 const FULL_MS = 10_000;
-const FLUSHED = "all keys of the node are to be removed";
+const FLUSHED = "a flush of the node's keys is pending";
 const NOT_EMPTIED = "the slots have changed their owner";
-const OPEN = "keys of these slots are being moved one by one";
+const OPEN = "these slots are being migrated key by key";
 
 /** For flows that are taken by nobody. */
 const NOBODY: FlowEvents = {
@@ -118,7 +118,7 @@ export class Arrivals implements FlushGuard {
     const attempt: Attempt = JSON.parse(attemptText);
     const arrival = this.#arrivals.find((one) => isSame(one.attempt, attempt));
     if (arrival === undefined || arrival.copy !== undefined) {
-      flow.end("this attempt is over");
+      flow.end("the migration attempt has ended");
       return NOBODY;
     }
     const { problem, ready, slots } = arrival;
@@ -153,7 +153,7 @@ export class Arrivals implements FlushGuard {
     if (this.#flushTimer !== undefined) return;
     this.#flushTimer = setTimeout(() => {
       this.flushProblem =
-        "TRYAGAIN Slots are on their way here from a node that does not answer";
+        "TRYAGAIN Slots are being imported from a node that is not responding";
       this.#parts.routing.holds.guard(this);
     }, FLUSH_MS);
     for (const arrival of this.#arrivals) refuse(arrival, FLUSHED);

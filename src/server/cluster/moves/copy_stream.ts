@@ -213,7 +213,7 @@ export class CopyStream
     if (held !== undefined) {
       this.#check(held.add(batch));
       if (held.length > MOVE_WAITING_BYTES_MAX) {
-        this.#fail("too much is written to the slots meanwhile");
+        this.#fail("too many writes to the slots during the migration");
       }
     }
     if (this.#feed.length === before) return;
@@ -228,7 +228,7 @@ export class CopyStream
 
   #check(result: SlotEffects): void {
     if (result === "added") return;
-    this.#fail(result === "any" ? "data were flushed" : result);
+    this.#fail(result === "any" ? "the data was flushed" : result);
   }
 
   missed(): void {
@@ -253,7 +253,7 @@ export class CopyStream
     this.#drain();
     this.#send();
     if (this.waitingBytes > MOVE_WAITING_BYTES_MAX + this.#group.bytes) {
-      this.#fail("the other node takes them too slowly");
+      this.#fail("the target is importing too slowly");
     }
   }
 

@@ -55,7 +55,7 @@ interface Mark {
 }
 
 /** Reason to take nothing more. */
-export const NO_ROOM = "it has no room for them in memory";
+export const NO_ROOM = "not enough memory for the slots";
 /** Pause before another look at whatever holds it up. */
 const HELD_MS = 2;
 
@@ -133,7 +133,7 @@ export class IncomingCopy implements FlowEvents {
 
   onEnd(): void {
     // The source says by a message what follows from that.
-    this.close("it has ended");
+    this.close("the transfer has ended");
   }
 
   /** Says that bytes are in nobody's way, as long as few of them wait, or one command needs them. */
@@ -206,7 +206,9 @@ export class IncomingCopy implements FlowEvents {
       }
       if (stop === "grown") return undefined;
       if (stop !== "more") {
-        return stop === "outOfMemory" ? NO_ROOM : "no commands";
+        return stop === "outOfMemory"
+          ? NO_ROOM
+          : "protocol error: expected a command";
       }
       if (taken > 0) stepBytes = STREAM_STEP_BYTES;
       else if (length === query.length) return undefined;

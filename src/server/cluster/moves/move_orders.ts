@@ -190,7 +190,7 @@ export class MoveOrders {
     try {
       problem = await links.ask(owner.master.id, WANTED, wishText(wish));
     } catch (error) {
-      problem = `The source does not answer: ${(error as Error).message}`;
+      problem = `The source is not responding: ${(error as Error).message}`;
     }
     const task = tasks.get(wish.move);
     if (!this.#orders.has(wish.move) || problem === "" || task === undefined) {

@@ -98,7 +98,11 @@ export class MoveTasks {
       case "stepped down":
         for (const task of this.#tasks.values()) {
           if (hasEnded(task)) continue;
-          this.become(task.id, "failed", "this node leads its shard no more");
+          this.become(
+            task.id,
+            "failed",
+            "this node is no longer the master of its shard",
+          );
         }
         return;
     }

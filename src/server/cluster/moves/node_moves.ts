@@ -169,11 +169,13 @@ export class NodeMoves implements MoveControl {
         // It tries several times a second, for as long as it takes.
         if (this.#tasks.get(step.move)?.problem === step.reason) break;
         log.cluster.notice(
-          `Slots of move ${step.move} stay for now: ${step.reason}`,
+          `Slot migration ${step.move} will be retried: ${step.reason}`,
         );
         break;
       case "ended":
-        log.cluster.notice(`Move ${step.move} has ended: ${step.outcome}`);
+        log.cluster.notice(
+          `Slot migration ${step.move} ended: ${step.outcome}`,
+        );
     }
     this.#tasks.follow(step);
     if (step.kind === "ended") this.#tellEnd(step.move);
@@ -208,7 +210,7 @@ export class NodeMoves implements MoveControl {
       const isConcerned = task.direction === "here" && !hasEnded(task) &&
         task.ranges.some(({ first }) => concerned.has(first));
       if (!isConcerned) continue;
-      const problem = "the source has given the attempt up";
+      const problem = "the source aborted the attempt";
       if (state === "moved") this.#tasks.become(task.id, state);
       else if (this.#orders.has(task.id)) this.#tasks.retry(task.id, problem);
       // If the source tries again, it says so.
@@ -252,15 +254,17 @@ export class NodeMoves implements MoveControl {
     const task = this.#tasks.get(move);
     if (task !== undefined && !hasEnded(task)) return undefined;
     const target = view.shardsByNode.get(from);
-    if (!this.#mover.isReady) return "The source does not lead its shard";
+    if (!this.#mover.isReady) {
+      return "The source is not the master of its shard";
+    }
     if (target?.id !== to) return "The source does not know the target";
     if (slots.some((slot) => view.ownerOf(slot) !== view.myShard)) {
-      return "The source does not have the slots";
+      return "The source does not own the slots";
     }
     const { importing, migrating } = view.myShard;
     const isBusy = (slot: number) =>
       this.isMoving(slot) || importing.has(slot) || migrating.has(slot);
-    if (slots.some(isBusy)) return "The slots are on their way already";
+    if (slots.some(isBusy)) return "The slots are already being migrated";
     this.#start(wish, from);
     return undefined;
   }
@@ -310,12 +314,12 @@ function readJson(text: string) {
   try {
     return JSON.parse(text);
   } catch {
-    throw new FrameError("no message about slots");
+    throw new FrameError("invalid slot migration message");
   }
 }
 
 function wishOf(text: string): Wish {
   const wish = parseWish(text);
-  if (wish === undefined) throw new Error("no slots");
+  if (wish === undefined) throw new Error("invalid slot migration request");
   return wish;
 }

@@ -112,7 +112,7 @@ export class OutgoingCopy {
     this.#events = events;
     parts.links.reach(order.to).then(
       () => this.#open(),
-      (error) => this.#fail(`the other node is out of reach: ${error.message}`),
+      (error) => this.#fail(`the target is unreachable: ${error.message}`),
     );
   }
 
@@ -148,10 +148,10 @@ export class OutgoingCopy {
       onData: () => {},
       onNote: () => {},
       onRoom: () => this.#stream?.goOn(),
-      onEnd: ([reason = "it has ended"] = ["the connection is lost"]) =>
-        this.#fail(`the other node takes no more: ${reason}`),
+      onEnd: ([reason = "the transfer has ended"] = ["connection lost"]) =>
+        this.#fail(`the target stopped importing: ${reason}`),
     });
-    if (this.#flow === undefined) this.#fail("the other node is out of reach");
+    if (this.#flow === undefined) this.#fail("the target is unreachable");
     else this.#copy(this.#flow);
   }
 

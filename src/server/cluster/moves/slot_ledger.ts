@@ -143,7 +143,7 @@ export class SlotLedger {
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       this.#parts.log.cluster.verbose(
-        `Slots have to wait for the store: ${error.message}`,
+        `Slot migration is waiting for the cluster store: ${error.message}`,
       );
       return false;
     }

@@ -196,7 +196,7 @@ export class SlotMover {
     this.#timerMs = Infinity;
     for (const copy of this.#copies) copy.close();
     this.#copies = [];
-    this.#arrivals.endAll("this node leads no more");
+    this.#arrivals.endAll("this node is no longer the master");
     this.#leaving.clear();
     this.#access.openAll("all");
     this.#parts.onStep({ kind: "stepped down" });
@@ -374,7 +374,7 @@ export class SlotMover {
         this.#arrivals.add(action.attempt, action.slots);
         return this.#arrivals.refuseOpen(this.#view.myShard.importing);
       case "drop":
-        this.#arrivals.end(action.slots, "it has been given up");
+        this.#arrivals.end(action.slots, "the migration was aborted");
         this.#forget(action.slots, this.#parts.permits.remove(action.slots));
         return onStep({ kind: "dropped", slots: action.slots });
       case "own":

@@ -299,7 +299,7 @@ Deno.test("room is made with other keys than those on their way", async () => {
     await world.run(5_000);
     assert.equal(sizeOf(second), 0);
     const [task] = await tasksOf(first);
-    assert.match(String(task.last_error), /no room for them in memory/);
+    assert.match(String(task.last_error), /not enough memory for the slots/);
     await second.call("CONFIG", "SET", "maxmemory", 0);
     await untilMoved(world, second);
     await world.until("keys expire", () => sizeOf(second) === MANY);
@@ -389,7 +389,7 @@ Deno.test("a move is cancelled, and clients go on where they were", async () => 
     await world.run(1_000);
     const [waiting] = await tasksOf(second);
     assert.equal(waiting.state, "connecting");
-    assert.match(String(waiting.last_error), /on their way already/);
+    assert.match(String(waiting.last_error), /already being migrated/);
     await first.call(...slot, "STABLE");
     await world.until(
       "the slot has moved",

@@ -68,7 +68,7 @@ Deno.test("a node that starts while the store is out of reach knows its cluster"
     assert.equal(await first.call("DBSIZE"), 0);
     assert.equal(await first.call("SET", "b", 1), "OK");
     const told = first.log.filter((line) =>
-      /store (cannot|answers)/.test(line)
+      /store (cannot|is responding)/.test(line)
     );
     assert.equal(told.length, 2, told.slice(0, 5).join("\n"));
   });
