@@ -5,6 +5,7 @@
  * @module
  */
 
+import { DATABASES_MAX } from "./base/limits.ts";
 import { DefinitionChecker } from "./acl/mod.ts";
 import { fromText, lowerCase } from "./base/byte_string.ts";
 import { EXIT_ENVIRONMENT } from "./base/exit_code.ts";
@@ -299,8 +300,20 @@ async function takeData(platform: Platform, server: Server): Promise<void> {
   if (server.engine !== undefined) {
     const isTaken = await importAtStart(server, server.engine);
     if (!isTaken) platform.exit(EXIT_ENVIRONMENT);
-  }
+  } else warnOfIgnoredSnapshot(platform, server);
   if (!await loadData(server)) platform.exit(EXIT_ENVIRONMENT);
+}
+
+/** As in Redis, `appendonly yes` starts empty even if only a snapshot has the data. */
+function warnOfIgnoredSnapshot({ files }: Platform, server: Server): void {
+  const { appendonly, appenddirname, appendfilename, dbfilename } =
+    server.config.values;
+  const exists = (path: string) => files.stat(path) !== null;
+  if (!appendonly || exists(appenddirname) || exists(appendfilename)) return;
+  if (!exists(dbfilename)) return;
+  server.log.warning(
+    `Starting empty: appendonly is yes, so ${dbfilename} is not loaded, and the next save overwrites it. To keep its data, run SHUTDOWN NOSAVE, delete ${appenddirname}, start with appendonly no, and run CONFIG SET appendonly yes.`,
+  );
 }
 
 function hearSignals(
@@ -382,6 +395,9 @@ export async function serve(
   platform.onUncaught((error) => lifecycle.crash("uncaught exception", error));
   if (!limitClients(config, log, platform.openFilesMax())) {
     platform.exit(EXIT_ENVIRONMENT);
+  }
+  if (config.values.databases > DATABASES_MAX) {
+    lifecycle.fatal(`databases must be at most ${DATABASES_MAX}.`);
   }
   const wasm = platform.readProgramFile("wasm/aikv.wasm");
   const seed = new Uint8Array(24);

@@ -204,3 +204,6 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
  * client, about: entries of maps and sets in V8's heap.
  */
 export const RETAINED_NAME_BYTES = 320;
+
+/** More empty databases than this do not fit in the core's heap. */
+export const DATABASES_MAX = 40_000_000;
