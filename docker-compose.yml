@@ -2,8 +2,8 @@
 #
 #   docker compose up
 #
-# Beside it, a replica (port 6380) or a cluster of four nodes, which any client can
-# use as one server (port 7000):
+# Beside it, a replica (port 6380) or a cluster of four nodes, which forwards commands
+# for clients without cluster support (port 7000):
 #
 #   docker compose --profile replica up
 #   docker compose --profile cluster up

@@ -1,5 +1,5 @@
 /**
- * The ABI: every export of the core, flat. Numbers only; nothing throws.
+ * The ABI: every export of the core, flat. Numbers only; only a host callback throws.
  */
 import { laneSlotsInit } from "./commands/lane_slots";
 import { databasesInit } from "./keyspace/database";

@@ -23,7 +23,8 @@ function newestSource(dir: string): number {
 }
 
 function isFresh(): boolean {
-  const source = newestSource(SOURCE_DIR);
+  // The page bundles the server's option and command tables.
+  const source = Math.max(newestSource(SOURCE_DIR), newestSource("src"));
   try {
     return OUTPUTS.every((name) =>
       (Deno.statSync(`${OUT_DIR}/${name}`).mtime?.getTime() ?? 0) >= source

@@ -3,8 +3,8 @@
  * fresh, and moves byte strings in and out.
  *
  * Pointers are byte offsets. Those above 2 GiB arrive in JavaScript negative;
- * they may be handed back as they are, and only this file turns them into
- * offsets of a view (`>>> 0`).
+ * they may be handed back as they are, and whoever uses one as the offset of a
+ * view converts it first (`>>> 0`).
  */
 
 import { latin1FromBytes } from "../base/latin1.ts";
