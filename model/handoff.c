@@ -38,12 +38,7 @@ static int shards = 3, movesMax = 3;
   M(S11a, "a shard deletes keys of another's slot without asking") \
   M(S11b, "the owner allows that while its attempt may still be completed") \
   M(S11c, "permission to delete outlasts the start of a new attempt")
-#define ID(id, text) id,
-#define ROW(id, text) { #id, text },
-enum { NO_MISTAKE, MISTAKES(ID) MISTAKES_END };
-static const struct { const char *id, *text; } mistakes[] = { { "", "" }, MISTAKES(ROW) };
-static int mistake = NO_MISTAKE;
-#define KEPT(rule) (mistake != rule)
+#include "options.h"
 
 static int ownerFor(const State *s, int n) { return s->owner[s->shard[n].known]; }
 static bool owns(const State *s, int n) {
@@ -201,18 +196,11 @@ static void show(const State *s) {                // each document: generation a
   printf("\n");
 }
 int main(int count, char **words) {
-  bool heal = false;
   for (int i = 1; i < count; i++) {
     const char *w = words[i], *v = i + 1 < count ? words[i + 1] : "";
     if (!strcmp(w, "--shards")) shards = atoi(v), i++;
     else if (!strcmp(w, "--moves")) movesMax = atoi(v), i++;
-    else if (!strcmp(w, "--heals")) heal = true;
-    else if (!strcmp(w, "--trace")) keepStates = true;
-    else if (!strcmp(w, "--mistake")) {
-      for (int m = 1; m < MISTAKES_END; m++) if (!strcmp(v, mistakes[m].id)) mistake = m;
-      if (!mistake) { printf("no mistake %s\n", v); return 2; }
-      keepStates = true; i++;
-    } else { printf("unknown option %s\n", w); return 2; }
+    else i += sharedOption(w, v);
   }
   if (shards < 2 || shards > SHARDS_MAX || movesMax >= GENERATIONS_MAX) { puts("out of range"); return 2; }
   State s; memset(&s, 0, sizeof s);

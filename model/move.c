@@ -49,12 +49,7 @@ static int effects = 2;
   M(S6, "the source resumes when its request gets no answer") \
   M(S7, "a new leader trusts the slot table that it had before") \
   M(S8, "a target answers as soon as it has everything")
-#define ENUM(id, text) id,
-enum { NO_MISTAKE, MISTAKES(ENUM) MISTAKES_END };
-#define ROW(id, text) { #id, text },
-static const struct { const char *id, *text; } mistakes[] = { { "", "" }, MISTAKES(ROW) };
-static int mistake = NO_MISTAKE;
-#define KEPT(rule) (mistake != rule)
+#include "options.h"
 
 static const char *name(int p, const State *s) {
   static char text[4][20]; static int i; i = (i + 1) % 4;
@@ -268,17 +263,10 @@ static void show(const State *s) {                // each write: offset, and a l
   printf("\n");
 }
 int main(int count, char **words) {
-  bool heal = false;
   for (int i = 1; i < count; i++) {
     const char *w = words[i], *v = i + 1 < count ? words[i + 1] : "";
     if (!strcmp(w, "--effects")) effects = atoi(v), i++;
-    else if (!strcmp(w, "--heals")) heal = true;
-    else if (!strcmp(w, "--trace")) keepStates = true;
-    else if (!strcmp(w, "--mistake")) {
-      for (int m = 1; m < MISTAKES_END; m++) if (!strcmp(v, mistakes[m].id)) mistake = m;
-      if (!mistake) { printf("no mistake %s\n", v); return 2; }
-      keepStates = true; i++;
-    } else { printf("unknown option %s\n", w); return 2; }
+    else i += sharedOption(w, v);
   }
   State s; memset(&s, 0, sizeof s);
   EACH(p) s.process[p].from = s.process[p].to = NOBODY, s.process[p].empty = 1;

@@ -53,12 +53,7 @@ static bool hasJournal = false;
   M(R27d, "a node that runs trusts the record after a long time without the store") \
   M(R28, "a restored record is taken as the refusal of a request") \
   M(R29, "a leader applies an entry that it has only asked for")
-#define ID(id, text) id,
-#define ROW(id, text) { #id, text },
-enum { NO_MISTAKE, MISTAKES(ID) MISTAKES_END };
-static const struct { const char *id, *text; } mistakes[] = { { "", "" }, MISTAKES(ROW) };
-static int mistake = NO_MISTAKE;
-#define KEPT(rule) (mistake != rule)
+#include "options.h"
 
 // ---------------------------------------------------------------- what a node concludes
 static int rank(Record r) { return r.epoch << 8 | r.version; }                            // R25
@@ -268,7 +263,6 @@ static void show(const State *s) {
   printf("\n");
 }
 int main(int count, char **words) {
-  bool heal = false;
   for (int i = 1; i < count; i++) {
     const char *w = words[i], *v = i + 1 < count ? words[i + 1] : "";
     if (!strcmp(w, "--nodes")) nodes = atoi(v), i++;
@@ -276,13 +270,7 @@ int main(int count, char **words) {
     else if (!strcmp(w, "--losses")) lossesMax = atoi(v), i++;
     else if (!strcmp(w, "--restarts")) restartsMax = atoi(v), i++;
     else if (!strcmp(w, "--journal")) hasJournal = true;
-    else if (!strcmp(w, "--heals")) heal = true;
-    else if (!strcmp(w, "--trace")) keepStates = true;
-    else if (!strcmp(w, "--mistake")) {
-      for (int m = 1; m < MISTAKES_END; m++) if (!strcmp(v, mistakes[m].id)) mistake = m;
-      if (!mistake) { printf("no mistake %s\n", v); return 2; }
-      keepStates = true; i++;
-    } else { printf("unknown option %s\n", w); return 2; }
+    else i += sharedOption(w, v);
   }
   if (nodes < 1 || nodes > NODES_MAX || changesMax >= HISTORY_MAX) { puts("out of range"); return 2; }
   State s; memset(&s, 0, sizeof s);

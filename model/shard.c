@@ -98,12 +98,7 @@ static bool longCommands = false;  // a command may outlive the lease and the ep
   M(R22, "the operator chooses although a process with a listed copy still runs") \
   M(R23, "a replaced leader follows its successor while a command of its own still runs") \
   M(R24, "the thread that answers heartbeats goes on when its node stands for election")
-#define ID(id, text) id,
-#define ROW(id, text) { #id, text },
-enum { NO_MISTAKE, MISTAKES(ID) MISTAKES_END };
-static const struct { const char *id, *text; } mistakes[] = { { "", "" }, MISTAKES(ROW) };
-static int mistake = NO_MISTAKE;
-#define KEPT(rule) (mistake != rule)
+#include "options.h"
 static bool exact = false;       // tell more states apart than needed, to check that those taken for the same are the same
 
 // ---------------------------------------------------------------- what a leader concludes from what it knows
@@ -559,7 +554,7 @@ static void show(const State *s) {
   if (faultNow >= 0) printf("       and %c %s\n", NAME(faultNow % nodes), faults[faultNow / nodes]);
 }
 int main(int count, char **words) {
-  bool together = true, heal = false;
+  bool together = true;
   for (int i = 1; i < count; i++) {
     const char *w = words[i], *v = i + 1 < count ? words[i + 1] : "";
     if (!strcmp(w, "--nodes")) nodes = atoi(v), i++;
@@ -570,15 +565,10 @@ int main(int count, char **words) {
     else if (!strcmp(w, "--slow")) slow = true;
     else if (!strcmp(w, "--long")) longCommands = true;
     else if (!strcmp(w, "--new")) together = false;
-    else if (!strcmp(w, "--heals")) heal = true;
-    else if (!strcmp(w, "--trace")) keepStates = true;
     else if (!strcmp(w, "--exact")) exact = true;
-    else if (!strcmp(w, "--mistake")) {
-      for (int m = 1; m < MISTAKES_END; m++) if (!strcmp(v, mistakes[m].id)) mistake = m;
-      if (!mistake) { printf("no mistake %s\n", v); return 2; }
-      keepStates = exact = true; i++;
-    } else { printf("unknown option %s\n", w); return 2; }
+    else i += sharedOption(w, v);
   }
+  if (mistake) exact = true;
   if (nodes < 1 || nodes > NODES_MAX || effects < 1 || effects > EFFECTS_MAX) { puts("out of range"); return 2; }
   State s; memset(&s, 0, sizeof s);
   s.failedAt = SILENT;
