@@ -81,7 +81,6 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
       - run: deno task build-npm
       - run: npm install --global npm@11
       - name: Name the repository, which --provenance compares with this workflow's
