@@ -38,6 +38,11 @@ function claimBlock(): Deno.TcpListener {
   throw new Error(`all ${BLOCK_COUNT} blocks of test ports are in use`);
 }
 
+/** Claims the file's block now, so that a test that checks for leaks does not open it. */
+export function claimPorts(): Deno.TcpListener {
+  return claim ??= claimBlock();
+}
+
 function isFree(port: number): boolean {
   return [0, DIRECT_PORT_OFFSET, BUS_PORT_OFFSET].every((offset) => {
     using listener = tryListen(port + offset);
@@ -47,10 +52,10 @@ function isFree(port: number): boolean {
 
 /** The first of `count` consecutive free ports, whose direct and bus ports are free too. */
 export function findFreePorts(count: number): number {
-  claim ??= claimBlock();
+  const { port: base } = claimPorts().addr;
   for (let tried = 0; tried < BLOCK_PORTS; tried++) {
     if (cursor + count > BLOCK_PORTS) cursor = 1;
-    const first = claim.addr.port + cursor;
+    const first = base + cursor;
     const ports = Array.from({ length: count }, (_, index) => first + index);
     if (ports.every(isFree)) {
       cursor += count;
@@ -58,7 +63,7 @@ export function findFreePorts(count: number): number {
     }
     cursor++;
   }
-  throw new Error(`no ${count} free ports above ${claim.addr.port}`);
+  throw new Error(`no ${count} free ports above ${base}`);
 }
 
 /** A free port that no other test file is given. */

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import type { Job, QueueEvents, RelayMessage } from "bullmq";
 import { Redis } from "ioredis";
 import { sleep } from "../_support/mod.ts";
+import { claimPorts } from "../_support/ports.ts";
 import { run, runSteps, type Steps, within } from "./_bullmq.ts";
 
 /** Timers have millisecond ticks, and the two ends round differently. */
@@ -371,6 +372,8 @@ const STEPS: Steps = {
     );
   },
 };
+
+claimPorts();
 
 Deno.test({
   name: "BullMQ keeps its queues on AiKv",

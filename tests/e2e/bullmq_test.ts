@@ -9,6 +9,7 @@ import {
 } from "bullmq";
 import { TestCluster } from "../_support/cluster.ts";
 import { sleep } from "../_support/mod.ts";
+import { claimPorts } from "../_support/ports.ts";
 import { run, runSteps, runStepsOn, type Steps, within } from "./_bullmq.ts";
 
 /** Expiry and timers have millisecond ticks, and the two ends round differently. */
@@ -413,6 +414,8 @@ const STEPS: Steps = {
       hanging.resolve();
     },
 };
+
+claimPorts();
 
 Deno.test({
   name: "BullMQ runs jobs on AiKv",

@@ -10,6 +10,7 @@ import {
   RateLimiterUnion,
 } from "rate-limiter-flexible";
 import { sleep, startServer } from "../_support/mod.ts";
+import { claimPorts } from "../_support/ports.ts";
 
 /** Takes every key for a holder, or none. */
 const ACQUIRE = `
@@ -235,6 +236,8 @@ const STEPS: Readonly<Record<string, Step>> = {
     assert(performance.now() - fromMs >= 998);
   },
 };
+
+claimPorts();
 
 Deno.test({
   name: "locks and rate limiters of npm work on AiKv",

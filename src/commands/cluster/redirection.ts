@@ -53,7 +53,7 @@ export const readonly: CommandSpec = {
 export const readwrite: CommandSpec = {
   name: "readwrite",
   summary:
-    "Enables read-write queries for a connection to a Redis Cluster replica node.",
+    "Enables read-write queries for a connection to a Reids Cluster replica node.",
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
