@@ -47,7 +47,8 @@ function startMaster(stream: string) {
           Buffer.concat([Buffer.from(head), RDB, Buffer.from(stream)]),
         );
       } else if (!text.includes("ACK")) {
-        const count = text.match(/^\*/gm)!.length;
+        // A replica that is loading sends bare newlines.
+        const count = text.match(/^\*/gm)?.length ?? 0;
         await writer.write(Buffer.from("+OK\r\n".repeat(count)));
       }
     }
