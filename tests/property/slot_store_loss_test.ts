@@ -115,6 +115,19 @@ for (const [name, [masters, replicas, move]] of Object.entries(CLUSTERS)) {
         trouble(world.random.fork()),
       ]);
       await untilAgreed(world, world.servers);
+      if (move === moveAtomically) {
+        await world.until(
+          "no slot is open, and each key is in one shard",
+          () =>
+            mastersOf(world).every((node) =>
+              viewOf(node).myShard.importing.size === 0
+            ) &&
+            mastersOf(world).reduce(
+                (sum, { server }) => sum + server.keyspace.size(0),
+                0,
+              ) === counters.length,
+        );
+      }
       for (const counter of counters) redirections += counter.redirections;
     }, 1);
     assert(redirections > 5 * LOSSES, `${redirections} redirections`);

@@ -183,7 +183,7 @@ Deno.test("the next master of a source completes a move that only the journal ha
     const [replica] = await addReplicas(world, source, 1, DURABLE);
     const isJournaled = () =>
       [...world.store.database.table.read("").entries.values()]
-        .some(({ value }) => value.includes('"journal"'));
+        .some(({ value }) => /"journal".*"slots\W+3300/.test(value));
     await source.call(
       ...["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", SLOT, SLOT],
       ...["NODE", await nodeIdOf(target)],
@@ -249,5 +249,59 @@ Deno.test("a move to a master that has just joined survives a store that has nev
     await target.start();
     await untilAgreed(world, [source, other, target]);
     assert.equal(await target.call("GET", "b"), "new");
+  });
+});
+
+for (const [how, prepare] of Object.entries(LOSSES)) {
+  for (const isHandedOff of [true, false]) {
+    const who = isHandedOff ? "source" : "target";
+    Deno.test(`a ${who} deletes what a move has left, and opens no slot for it (store ${how})`, async () => {
+      await simulate(async (world) => {
+        const [source, target] = await start(world);
+        const lose = prepare(world);
+        const [owner, other] = isHandedOff
+          ? [target, source]
+          : [source, target];
+        await source.call(
+          ...["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", SLOT, SLOT],
+          ...["NODE", await nodeIdOf(target)],
+        );
+        const hasCopy = () => target.server.keyspace.size(0) > 0;
+        await world.time.runUntil(
+          isHandedOff ? () => !ownsSlot(source) : hasCopy,
+          5_000,
+        );
+        source.kill();
+        await world.run(20);
+        if (!isHandedOff) target.kill();
+        lose();
+        await world.run(1_000);
+        await other.start();
+        await world.run(3_000);
+        if (!owner.isAlive) await owner.start();
+        await world.until(
+          "the keys are gone",
+          () => other.server.keyspace.size(0) === 0,
+        );
+        assert.equal(other.server.cluster.view.myShard.importing.size, 0);
+        assert.equal(await owner.call("GET", "b"), "old");
+      });
+    });
+  }
+}
+
+Deno.test("a master that has given its last slot away stays one while it imports others", async () => {
+  await simulate(async (world) => {
+    const [source, target] = await startCluster(world, 2, "");
+    await source.call("SET", "b", "old");
+    await target.call("CLUSTER", "MIGRATION", "IMPORT", 0, 8191);
+    await world.time.runUntil(() => !ownsSlot(source), 5_000);
+    await source.call("CLUSTER", "MIGRATION", "IMPORT", SLOT, SLOT);
+    world.network.separate(source.machine, target.machine);
+    await world.run(3_000);
+    world.network.heal();
+    await world.until("the slot is back", () => ownsSlot(source));
+    assert(source.server.cluster.view.isMaster);
+    assert.equal(await source.call("GET", "b"), "old");
   });
 });

@@ -255,7 +255,7 @@ export class ClusterNode implements ClusterControl {
       view: () => this.view,
       led: () => this.#shard.led,
       hold: (slots) => this.#hold(slots),
-      leftOversWith: (slots) => this.moves.leftOversWith(slots),
+      journalText: () => this.#shard.journalText,
       onSettled: () => this.moves.follow(this.view),
     });
     this.#changes = new ClusterChanges({
@@ -319,7 +319,10 @@ export class ClusterNode implements ClusterControl {
       removeKeys: (slots) => this.#strayKeys.remove(slots),
       removeStrayKeys: () => this.#strayKeys.removeAll(),
     });
-    this.#voluntaryMoves = new VoluntaryMoves(own);
+    this.#voluntaryMoves = new VoluntaryMoves({
+      ...own,
+      isMigrating: () => !this.moves.tasks.every(hasEnded),
+    });
   }
 
   /** In an outage of the shard: the error for commands that would be held up. */

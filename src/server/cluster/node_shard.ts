@@ -248,6 +248,11 @@ export class NodeShard {
     return this.#place?.runner.holdsLease === true;
   }
 
+  /** The journal of the newest record that this node knows of its shard. */
+  get journalText(): string | undefined {
+    return this.#place?.isLeaving ? undefined : this.#memory?.record.journal;
+  }
+
   /** The shard that this node leads; undefined if it does not. */
   get led(): LedShard | undefined {
     const { leadingEpoch: epoch } = this;

@@ -2,7 +2,8 @@
  * The write-ahead log of a shard's slots (S10). The store may lose changes of the cluster's
  * document, but a shard's record outlives that (R29). So the leader keeps in the record an
  * excerpt of the document, with every slot that the shard has given away or opened for
- * MIGRATE, and applies it wherever the document is older.
+ * MIGRATE, and applies it wherever the document is older. The journal also names the slots
+ * in which a migration may have left keys, which could else be taken for the only copy.
  *
  * Commands for a slot wait while the journal and the document disagree about it.
  */
@@ -23,11 +24,13 @@ import {
   withNewerSlots,
 } from "../../cluster/topology/generations.ts";
 import { hasJournal } from "../../cluster/topology/node_facts.ts";
+import { parseRanges, rangesText } from "../../cluster/topology/slots.ts";
 import { shardKey } from "../../cluster/topology/store_keys.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { StoredDocument } from "./membership.ts";
-import type { StoreMirror, Swap } from "./store_mirror.ts";
+import { rangesOf, slotsOf } from "./moves/move_tasks.ts";
+import type { StoreMirror } from "./store_mirror.ts";
 
 /** The shard that a node leads. */
 export interface LedShard {
@@ -44,12 +47,12 @@ export interface SlotJournalParts {
   readonly mirror: StoreMirror;
   readonly membership: { readonly stored: StoredDocument | undefined };
   view(): ClusterView;
+  /** The journal in the newest record that this node knows of its shard. */
+  journalText(): string | undefined;
   /** Undefined unless this node leads. */
   led(): LedShard | undefined;
   /** Commands for these slots wait until the function that is returned is called. */
   hold(slots: readonly number[]): () => void;
-  /** The change that marks the keys of these slots for deletion, if it has any to mark. */
-  leftOversWith(slots: readonly number[]): Swap | undefined;
   /** The journal and the document agree again. */
   onSettled(): void;
 }
@@ -58,6 +61,14 @@ export interface SlotJournalParts {
 interface Departure {
   readonly slots: readonly number[];
   readonly entry: ClusterDocument;
+  readonly isCopied: boolean;
+}
+
+/** A journal's text, its excerpt of the document, and the slots that it names as left over. */
+interface ParsedJournal {
+  readonly text: string;
+  readonly journal: ClusterDocument;
+  readonly leftOvers: ReadonlySet<number>;
 }
 
 /** Pause before another attempt, unless the store has changed. */
@@ -66,12 +77,18 @@ const RETRY_MS = 200;
 /** Keeps the journal of the shard that this node leads, and the document, in step. */
 export class SlotJournal {
   readonly #parts: SlotJournalParts;
-  /** Shard and epoch of the leadership that the next two fields belong to. */
+  /** Shard and epoch of the leadership that the next three fields belong to. */
   #leadership: string | undefined = undefined;
   #departures: Departure[] = [];
+  /** Whether each of these slots is to be named as left over. */
+  readonly #marks = new Map<number, boolean>();
   /** The text that the record is to have, until it has it. */
   #requested: string | undefined = undefined;
-  #parsed = { text: "", journal: NO_SLOTS };
+  #parsed: ParsedJournal = {
+    text: "",
+    journal: NO_SLOTS,
+    leftOvers: new Set(),
+  };
   #held: readonly number[] = [];
   #release: (() => void) | undefined = undefined;
   #isApplying = false;
@@ -96,6 +113,22 @@ export class SlotJournal {
     return this.#isSettled;
   }
 
+  /** Slots in which the shard may hold keys that a migration has left. */
+  get leftOvers(): ReadonlySet<number> {
+    return this.#parse(this.#parts.journalText() ?? "").leftOvers;
+  }
+
+  /** Adds slots to {@linkcode leftOvers} or removes them; resolves as `settled` does. */
+  markLeftOvers(slots: readonly number[], isLeftOver: boolean): Promise<void> {
+    const { leftOvers } = this;
+    const isDone = this.#isSettled &&
+      slots.every((slot) => leftOvers.has(slot) === isLeftOver);
+    if (isDone || this.#led === undefined) return Promise.resolve();
+    for (const slot of slots) this.#marks.set(slot, isLeftOver);
+    this.follow();
+    return this.settled();
+  }
+
   /** Resolves when it is settled, which it is when the leadership ends. */
   settled(): Promise<void> {
     if (this.#isSettled) return Promise.resolve();
@@ -106,14 +139,16 @@ export class SlotJournal {
    * Gives slots of this shard the owners that they have in `after`, through the journal.
    * That cannot be called off. When it resolves, the document shows the outcome: nothing
    * has changed if another change of these slots came first, or the leadership has ended.
+   * @param isCopied their keys have been copied to the new owner, and are left over here
    */
   giveAway(
     before: ClusterDocument,
     after: ClusterDocument,
     slots: readonly number[],
+    isCopied = false,
   ): Promise<void> {
     const entry = excerpt(successor(before, after), slots);
-    this.#departures.push({ slots, entry });
+    this.#departures.push({ slots, entry, isCopied });
     this.follow();
     return this.settled();
   }
@@ -125,15 +160,17 @@ export class SlotJournal {
     if (leadership !== this.#leadership) {
       this.#leadership = leadership;
       this.#departures = [];
+      this.#marks.clear();
       this.#requested = undefined;
     }
     if (led === undefined) return this.#settle();
     if (this.#requested === led.record.journal) this.#requested = undefined;
-    const journal = this.#parse(led.record.journal ?? "");
+    const { journal } = this.#parse(led.record.journal ?? "");
     const unapplied = newerSlots(this.#parts.view().document, journal);
     const unrecorded = this.isInUse ? this.#unrecordedMigrations(journal) : [];
     const slots = [...unapplied, ...unrecorded];
-    const isIdle = slots.length === 0 && this.#departures.length === 0;
+    const isIdle =
+      slots.length + this.#departures.length + this.#marks.size === 0;
     if (isIdle && this.#requested === undefined) return this.#settle();
     this.#isSettled = false;
     this.#hold(slots);
@@ -154,17 +191,21 @@ export class SlotJournal {
     return led?.id === this.#parts.view().myShard.id ? led : undefined;
   }
 
-  #parse(text: string): ClusterDocument {
-    if (text === this.#parsed.text) return this.#parsed.journal;
+  #parse(text: string): ParsedJournal {
+    if (text === this.#parsed.text) return this.#parsed;
     const stored = parseDocument(text);
     if (text !== "" && stored.kind === "damaged") {
       this.#parts.log.cluster.warning(
         `Ignoring the corrupt slot journal in the shard's record: ${stored.problem}`,
       );
     }
-    const journal = stored.kind === "document" ? stored.document : NO_SLOTS;
-    this.#parsed = { text, journal };
-    return journal;
+    const isValid = stored.kind === "document";
+    const ranges = isValid && parseRanges(String(JSON.parse(text).leftOvers));
+    return this.#parsed = {
+      text,
+      journal: isValid ? stored.document : NO_SLOTS,
+      leftOvers: new Set(slotsOf(ranges || [])),
+    };
   }
 
   /** Slots of this shard that were opened for MIGRATE, or closed, without the journal. */
@@ -203,12 +244,25 @@ export class SlotJournal {
   ): void {
     let { document } = this.#parts.view();
     const slots = new Set([...newerSlots(NO_SLOTS, journal), ...unrecorded]);
-    for (const { entry, slots: leaving } of this.#departures.splice(0)) {
+    const leftOvers = new Set(this.leftOvers);
+    for (const [slot, isLeftOver] of this.#marks) {
+      if (isLeftOver) leftOvers.add(slot);
+      else leftOvers.delete(slot);
+    }
+    this.#marks.clear();
+    for (const departure of this.#departures.splice(0)) {
+      const { entry, slots: leaving, isCopied } = departure;
       if (newerSlots(document, entry).length < leaving.length) continue;
       document = withNewerSlots(document, entry);
-      for (const slot of leaving) slots.add(slot);
+      for (const slot of leaving) {
+        slots.add(slot);
+        if (isCopied) leftOvers.add(slot);
+      }
     }
-    const text = documentText(excerpt(document, [...slots]));
+    const text = JSON.stringify({
+      ...JSON.parse(documentText(excerpt(document, [...slots]))),
+      leftOvers: rangesText(rangesOf([...leftOvers])),
+    });
     if (text === led.record.journal) return this.#settle();
     this.#requested = text;
     led.writeJournal(text);
@@ -242,19 +296,13 @@ export class SlotJournal {
     { key, revision, document }: StoredDocument,
     journal: ClusterDocument,
   ): Promise<boolean> {
-    const { leftOversWith, mirror } = this.#parts;
     const value = documentText(successor(withNewerSlots(document, journal)));
-    const left = leftOversWith(
-      newerSlots(document, journal)
-        .filter((slot) => (journal.owners[slot] ?? id) !== id),
-    );
-    const swaps = [{ key, revision, value }, ...left ? [left] : []];
-    const { kind } = await mirror.commit({
+    const { kind } = await this.#parts.mirror.commit({
       conditions: [
-        ...swaps.map(({ key, revision }) => ({ key, revision })),
+        { key, revision },
         { key: shardKey(id), value: recordText(record) }, // R29
       ],
-      changes: swaps.map(({ key, value }) => ({ key, value })),
+      changes: [{ key, value }],
     });
     return kind === "done";
   }

@@ -22,6 +22,8 @@ export interface VoluntaryMovesParts {
   readonly log: Logs;
   readonly view: () => ClusterView;
   readonly change: (request: ClusterRequest) => Promise<Answer>;
+  /** Whether slots are on their way here or from here. */
+  isMigrating(): boolean;
 }
 
 /** A master's own replicas may come back within this time, as in Redis. */
@@ -61,7 +63,7 @@ export class VoluntaryMoves {
     const { config: { values } } = this.#parts;
     const isIdle = this.#successor === undefined && this.#orphanedMs.size === 0;
     if (this.#isMoving || this.#isClosed || isIdle) return;
-    if (values.clusterAllowReplicaMigration) {
+    if (values.clusterAllowReplicaMigration && !this.#parts.isMigrating()) {
       const shard = this.#successorShard() ?? this.#orphan();
       if (shard !== undefined) this.#moveTo(shard);
     }

@@ -1,12 +1,14 @@
 /**
  * Slots of which this shard may have keys that are worth nothing: a part of what another
- * shard was giving it, or what it has given away. The store remembers them, so that
- * whoever leads the shard next deletes these keys, and no others.
+ * shard was giving it, or what it has given away. The shard's journal remembers them, or
+ * a key of the store beside nodes without journals, so that whoever leads the shard next
+ * deletes these keys, and no others.
  */
 
 import { StoreError } from "../../../cluster/store/store.ts";
 import { parseRanges, rangesText } from "../../../cluster/topology/slots.ts";
 import { leftOversKey } from "../../../cluster/topology/store_keys.ts";
+import type { SlotJournal } from "../slot_journal.ts";
 import type { StoreMirror, Swap } from "../store_mirror.ts";
 import { rangesOf, slotsOf } from "./move_tasks.ts";
 
@@ -19,6 +21,10 @@ export interface LeftOversParts {
     };
   };
   readonly mirror: StoreMirror;
+  readonly journal: Pick<
+    SlotJournal,
+    "isInUse" | "leftOvers" | "markLeftOvers"
+  >;
   readonly lead: {
     readonly leadingEpoch: number | undefined;
     readonly offset: number;
@@ -50,8 +56,15 @@ export class LeftOvers {
 
   /** As far as is known; undefined as long as the store has not been read. */
   get slots(): ReadonlySet<number> | undefined {
-    const { mirror, shard } = this.#parts;
+    const { journal: { leftOvers }, mirror } = this.#parts;
     if (!mirror.isRead) return undefined;
+    const stored = this.#stored;
+    return stored.size === 0 ? leftOvers : new Set([...stored, ...leftOvers]);
+  }
+
+  /** The slots in the store's key. */
+  get #stored(): ReadonlySet<number> {
+    const { mirror, shard } = this.#parts;
     const text = mirror.get(leftOversKey(shard()))?.value ?? "";
     if (text !== this.#text) {
       this.#text = text;
@@ -64,7 +77,10 @@ export class LeftOvers {
 
   /** Remembers more slots; resolves when the store does. */
   add(slots: readonly number[]): Promise<void> {
-    return this.#change(() => this.withMore(slots));
+    const { journal } = this.#parts;
+    return journal.isInUse
+      ? journal.markLeftOvers(slots, true)
+      : this.#change(() => this.withMore(slots));
   }
 
   /**
@@ -84,17 +100,19 @@ export class LeftOvers {
   }
 
   /** The keys of these slots are gone, or the shard's own. */
-  remove(slots: readonly number[]): Promise<void> {
+  async remove(slots: readonly number[]): Promise<void> {
     const gone = new Set(slots);
-    return this.#change((known) => {
+    const unmarked = this.#parts.journal.markLeftOvers(slots, false);
+    await this.#change((known) => {
       const rest = [...known].filter((slot) => !gone.has(slot));
       return rest.length === known.size ? undefined : this.#swap(rest);
     });
+    await unmarked;
   }
 
   /** The entry with more slots, for a transaction; undefined: it has them. */
   withMore(slots: readonly number[]): Swap | undefined {
-    const known = this.slots ?? new Set();
+    const known = this.#stored;
     const all = new Set([...known, ...slots]);
     return all.size === known.size ? undefined : this.#swap([...all]);
   }
@@ -119,7 +137,7 @@ export class LeftOvers {
   ): Promise<void> {
     while (!this.#isClosed) {
       try {
-        const swap = next(this.slots ?? new Set());
+        const swap = next(this.#stored);
         if (swap === undefined || await this.#parts.mirror.swap([swap])) return;
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;

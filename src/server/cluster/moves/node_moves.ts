@@ -27,7 +27,6 @@ import {
 import { hasEnded, MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
 import { SLOTS_FLOW } from "./outgoing_copy.ts";
 import { RemovalPermits } from "./removal_permits.ts";
-import type { Swap } from "../store_mirror.ts";
 import {
   MOVES_CHANNEL,
   type MoveStep,
@@ -117,13 +116,6 @@ export class NodeMoves implements MoveControl {
   /** Nothing is left of slots, unless they are the node's own, or come here. */
   noteRemoved(slots: readonly number[]): void {
     this.#leftOvers.forget(slots);
-  }
-
-  /** The change that marks those of these slots as left over of which there are keys. */
-  leftOversWith(slots: readonly number[]): Swap | undefined {
-    return this.#leftOvers.withMore(
-      slots.filter((slot) => this.#hasKeys(slot)),
-    );
   }
 
   #hasStray(slot: number): boolean {

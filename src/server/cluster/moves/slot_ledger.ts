@@ -179,7 +179,7 @@ export class SlotLedger {
       leadership === this.#leadershipCount && this.#hasEpochsOf(action) &&
       slots.every((slot) => before.owners[slot] === this.#me);
     if (!isPossible) return;
-    await journal.giveAway(before, giveSlots(before, slots, to), slots);
+    await journal.giveAway(before, giveSlots(before, slots, to), slots, true);
   }
 
   /** Beside nodes of a release without journals, one transaction on the document decides. */
