@@ -150,6 +150,7 @@ export class ClusterChanges {
       this.#parts.catchUp();
       if (!journal.isSettled) {
         if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
+        await mirror.refresh();
         await journal.settled();
         continue;
       }
@@ -219,6 +220,8 @@ export class ClusterChanges {
     const release = hold([...lost, ...opened]);
     try {
       if (lost.length > 0 && journal.isInUse) {
+        // An entry cannot be taken back, so a store that is away has to show first.
+        await mirror.refresh();
         await journal.giveAway(before, after, lost);
         return "journaled";
       }
