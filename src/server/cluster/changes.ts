@@ -139,6 +139,12 @@ export class ClusterChanges {
     return this.#parts.health.storeState === "unwritable";
   }
 
+  /** Rejects with `StoreError` if the store is still away: the journal would wait for it. */
+  async #checkStore(): Promise<void> {
+    const { health, mirror } = this.#parts;
+    if (health.storeState === "unreachable") await mirror.refresh();
+  }
+
   async #change(
     requests: readonly DocumentRequest[],
   ): Promise<readonly Answer[]> {
@@ -150,7 +156,7 @@ export class ClusterChanges {
       this.#parts.catchUp();
       if (!journal.isSettled) {
         if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
-        await mirror.refresh();
+        await this.#checkStore();
         await journal.settled();
         continue;
       }
@@ -220,8 +226,7 @@ export class ClusterChanges {
     const release = hold([...lost, ...opened]);
     try {
       if (lost.length > 0 && journal.isInUse) {
-        // An entry cannot be taken back, so a store that is away has to show first.
-        await mirror.refresh();
+        await this.#checkStore();
         await journal.giveAway(before, after, lost);
         return "journaled";
       }
