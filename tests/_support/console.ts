@@ -3,8 +3,6 @@
 import { findFreePort } from "./ports.ts";
 import { type StartOptions, startServer, type TestServer } from "./server.ts";
 
-export { findFreePort as freePort };
-
 /** Starts a server; its console is at `address`. */
 export async function startConsole(
   { options = [], ...others }: StartOptions = {},

@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import { RespClient, startServer } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
-import { findFreePorts } from "./_local_cluster.ts";
+import { findFreePorts } from "../_support/ports.ts";
 
 export type Environment = Record<string, string>;
 

@@ -3,8 +3,6 @@
 import { strict as assert } from "node:assert";
 import { findFreePorts, repositoryRoot, RespClient } from "../_support/mod.ts";
 
-export { findFreePorts };
-
 /** Nodes that a test may add. */
 const NODES_MAX = 4;
 export const PASSWORD = "geheim ß";

@@ -3,7 +3,8 @@
 import { strict as assert } from "node:assert";
 import { browserTest, newPage } from "../_support/browser.ts";
 import { TestCluster } from "../_support/cluster.ts";
-import { freePort, startConsole } from "../_support/console.ts";
+import { startConsole } from "../_support/console.ts";
+import { findFreePort } from "../_support/ports.ts";
 
 browserTest(
   "values of another database are shown as what they are, and saved as they are typed",
@@ -112,7 +113,7 @@ browserTest(
     });
     const [node] = cluster.nodes;
     using client = await node.connect();
-    const port = freePort();
+    const port = findFreePort();
     await client.call("CONFIG", "SET", "console-port", port);
     await client.call("MSET", "a", 1, "b", 2);
     const id = (await client.call("CLUSTER", "MYID")).slice(0, 8);
