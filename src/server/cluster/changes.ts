@@ -92,7 +92,7 @@ const UNWRITABLE: Answer = {
 };
 
 const NOT_LEADING: Answer = {
-  error: "TRYAGAIN This node does not lead its shard at the moment",
+  error: "TRYAGAIN This node is not currently the master of its shard",
 };
 
 const UNCONFIRMED: Answer = {
