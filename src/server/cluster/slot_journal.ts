@@ -24,12 +24,11 @@ import {
   withNewerSlots,
 } from "../../cluster/topology/generations.ts";
 import { hasJournal } from "../../cluster/topology/node_facts.ts";
-import { parseRanges, rangesText } from "../../cluster/topology/slots.ts";
 import { shardKey } from "../../cluster/topology/store_keys.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Logs } from "../../observability/log.ts";
 import type { StoredDocument } from "./membership.ts";
-import { rangesOf, slotsOf } from "./moves/move_tasks.ts";
+import { parseSlots, slotsText } from "./moves/move_tasks.ts";
 import type { StoreMirror } from "./store_mirror.ts";
 
 /** The shard that a node leads. */
@@ -200,11 +199,11 @@ export class SlotJournal {
       );
     }
     const isValid = stored.kind === "document";
-    const ranges = isValid && parseRanges(String(JSON.parse(text).leftOvers));
+    const leftOvers = isValid ? String(JSON.parse(text).leftOvers) : "";
     return this.#parsed = {
       text,
       journal: isValid ? stored.document : NO_SLOTS,
-      leftOvers: new Set(slotsOf(ranges || [])),
+      leftOvers: new Set(parseSlots(leftOvers)),
     };
   }
 
@@ -261,7 +260,7 @@ export class SlotJournal {
     }
     const text = JSON.stringify({
       ...JSON.parse(documentText(excerpt(document, [...slots]))),
-      leftOvers: rangesText(rangesOf([...leftOvers])),
+      leftOvers: slotsText([...leftOvers]),
     });
     if (text === led.record.journal) return this.#settle();
     this.#requested = text;

@@ -6,11 +6,10 @@
  */
 
 import { StoreError } from "../../../cluster/store/store.ts";
-import { parseRanges, rangesText } from "../../../cluster/topology/slots.ts";
 import { leftOversKey } from "../../../cluster/topology/store_keys.ts";
 import type { SlotJournal } from "../slot_journal.ts";
 import type { StoreMirror, Swap } from "../store_mirror.ts";
-import { rangesOf, slotsOf } from "./move_tasks.ts";
+import { parseSlots, slotsText } from "./move_tasks.ts";
 
 /** Dependencies of {@linkcode LeftOvers}. */
 export interface LeftOversParts {
@@ -68,9 +67,7 @@ export class LeftOvers {
     const text = mirror.get(leftOversKey(shard()))?.value ?? "";
     if (text !== this.#text) {
       this.#text = text;
-      this.#slots = new Set(
-        text === "" ? [] : slotsOf(parseRanges(text) ?? []),
-      );
+      this.#slots = new Set(parseSlots(text));
     }
     return this.#slots;
   }
@@ -120,7 +117,7 @@ export class LeftOvers {
   #swap(slots: readonly number[]): Swap {
     const { mirror, shard } = this.#parts;
     const key = leftOversKey(shard());
-    const text = rangesText(rangesOf(slots));
+    const text = slotsText(slots);
     const revision = mirror.revisionOf(key);
     return { key, revision, value: text === "" ? null : text };
   }

@@ -1,7 +1,11 @@
 /** Moves of slots that this node takes part in, or has a while ago, as operators see them. */
 
 import { MOVES_REMEMBERED } from "../../../base/limits.ts";
-import type { SlotRange } from "../../../cluster/topology/slots.ts";
+import {
+  parseRanges,
+  rangesText,
+  type SlotRange,
+} from "../../../cluster/topology/slots.ts";
 import type { MoveState, MoveTask } from "../../../commands/services.ts";
 import type { MoveStep } from "./slot_mover.ts";
 
@@ -125,4 +129,14 @@ export function slotsOf(ranges: readonly SlotRange[]): number[] {
   return ranges.flatMap(({ first, last }) =>
     Array.from({ length: last - first + 1 }, (_, index) => first + index)
   );
+}
+
+/** Slots as ranges with commas between them. */
+export function slotsText(slots: readonly number[]): string {
+  return rangesText(rangesOf(slots));
+}
+
+/** The slots of a text of {@linkcode slotsText}; none if it is corrupt. */
+export function parseSlots(text: string): number[] {
+  return slotsOf(parseRanges(text) ?? []);
 }

@@ -7,10 +7,9 @@
 import type { Links } from "../../../cluster/links/links.ts";
 import type { Attempt } from "../../../cluster/migration/messages.ts";
 import { migrationTarget } from "../../../cluster/topology/generations.ts";
-import { parseRanges, rangesText } from "../../../cluster/topology/slots.ts";
 import type { ClusterView } from "../../../cluster/topology/view.ts";
 import { isElsewhere } from "../stray_keys.ts";
-import { rangesOf, slotsOf } from "./move_tasks.ts";
+import { parseSlots, slotsText } from "./move_tasks.ts";
 
 /** Dependencies of {@linkcode RemovalPermits}. */
 export interface RemovalPermitsParts {
@@ -106,7 +105,7 @@ export class RemovalPermits {
     slots: readonly number[],
     attempt: Attempt | undefined,
   ): Promise<readonly number[]> {
-    const request: Request = { slots: rangesText(rangesOf(slots)), attempt };
+    const request: Request = { slots: slotsText(slots), attempt };
     try {
       const { links } = this.#parts;
       return parseSlots(
@@ -129,10 +128,6 @@ export class RemovalPermits {
       document.owners[slot] === myShard.id && !copied.has(slot) &&
       shardsByNode.get(migrationTarget(document, slot) ?? "") !== shard
     );
-    return rangesText(rangesOf(allowed));
+    return slotsText(allowed);
   }
-}
-
-function parseSlots(text: string): readonly number[] {
-  return slotsOf(parseRanges(text) ?? []);
 }
