@@ -131,18 +131,18 @@ export {
 export {
   ADD_NOT_AN_INTEGER as STRING_ADD_NOT_AN_INTEGER,
   ADD_OVERFLOW as STRING_ADD_OVERFLOW,
-} from "./types/string";
-export { BIT_CHANGED } from "./types/bitmap";
+} from "./types/string/string";
+export { BIT_CHANGED } from "./types/string/bitmap";
 export {
   BITFIELD_CHANGED,
   BITFIELD_FAILED,
   BITFIELD_OUT_OF_MEMORY,
-} from "./types/bitfield";
+} from "./types/string/bitfield";
 export {
   DENSE as HLL_DENSE,
   HEADER_BYTES as HLL_HEADER_BYTES,
-} from "./types/hyperloglog";
-export { EDIT_CORRUPT as HLL_CORRUPT } from "./types/hyperloglog_edit";
+} from "./types/string/hyperloglog";
+export { EDIT_CORRUPT as HLL_CORRUPT } from "./types/string/hyperloglog_edit";
 export {
   ADD_NOT_AN_INTEGER as HASH_ADD_NOT_AN_INTEGER,
   ADD_OVERFLOW as HASH_ADD_OVERFLOW,
@@ -157,7 +157,7 @@ export {
   FIELD_EXPIRED,
   FIELD_FOUND,
 } from "./types/hash/hash";
-export { REPLY_FIELDS, REPLY_VALUES } from "./commands/hashes";
+export { REPLY_FIELDS, REPLY_VALUES } from "./types/hash/commands/hashes";
 export {
   ADD_ADDED as ZSET_ADDED,
   ADD_GT as ZSET_GT,
@@ -180,7 +180,7 @@ export {
   RANGE_REVERSE,
   RANGE_SCORES,
   RUN_NAN,
-} from "./commands/zsets";
+} from "./types/zset/commands/zsets";
 export {
   SORT_ALPHA,
   SORT_BINARY,
@@ -197,7 +197,7 @@ export {
   SET_BELOW_DELETED as STREAM_SET_BELOW_DELETED,
   SET_BELOW_TOP as STREAM_SET_BELOW_TOP,
   SET_FEWER_THAN_LENGTH as STREAM_SET_FEWER_THAN_LENGTH,
-} from "./commands/stream_write";
+} from "./types/stream/commands/write";
 export {
   REFERENCES_DELETE,
   REFERENCES_KEEP,
@@ -213,7 +213,7 @@ export {
   GREP_OUT_OF_MEMORY,
   GREP_REGEX,
   GREP_VALUES,
-} from "./commands/array_grep";
+} from "./types/array/commands/grep";
 export {
   OP_AND as ARRAY_AND,
   OP_ASK as ARRAY_OP_ASK,
@@ -223,7 +223,7 @@ export {
   OP_OR as ARRAY_OR,
   OP_SUM as ARRAY_SUM,
   OP_XOR as ARRAY_XOR,
-} from "./commands/array_op";
+} from "./types/array/commands/op";
 export {
   SEARCH_ASK,
   SEARCH_OUT_OF_MEMORY,
@@ -235,7 +235,7 @@ export {
   VECTOR_F32,
   VECTOR_Q8,
 } from "./types/vector_set/layout";
-export { IDLE_OUT_OF_MEMORY } from "./commands/stream_groups";
+export { IDLE_OUT_OF_MEMORY } from "./types/stream/commands/groups";
 export { READ_UNKNOWN as STREAM_READ_UNKNOWN } from "./types/stream/layout";
 
 // The LSM store.

@@ -3,7 +3,7 @@
  */
 import { laneSlotsInit } from "./commands/lane_slots";
 import { databasesInit } from "./keyspace/database";
-import { emittedInit } from "./keyspace/dict_scan";
+import { emittedInit } from "./structures/dict/dict_scan";
 import { effectsInit } from "./keyspace/effects_log";
 import { setHasSlots } from "./keyspace/key_hash";
 import { slotKeysInit } from "./keyspace/slot_keys";
@@ -186,8 +186,8 @@ export {
   retiredFree,
   sparesEnd,
 } from "./keyspace/flush";
-export { dictResizing } from "./keyspace/dict";
-export { emittedAt, emittedTotal, emittedWasLost } from "./keyspace/dict_scan";
+export { dictResizing } from "./structures/dict/dict";
+export { emittedAt, emittedTotal, emittedWasLost } from "./structures/dict/dict_scan";
 export {
   entryEncoding,
   entryFlags,
@@ -296,8 +296,8 @@ export {
   stringView,
   stringViewLength,
   stringViewPtr,
-} from "./types/string";
-export { stringAppend, stringSetPadded, stringSetRange } from "./types/string_edit";
+} from "./types/string/string";
+export { stringAppend, stringSetPadded, stringSetRange } from "./types/string/string_edit";
 export { nameAdd, nameContainer, nameFind } from "./commands/names";
 export {
   laneAbort,
@@ -335,8 +335,8 @@ export {
   storedRecord, storedRecordsBegin, storedRecordsData, storedRecordsEnd,
   storedRecordsLength,
 } from "./rdb/stored_record";
-export { commandsBegin as snapshotUnselect } from "./log/record";
-export { storedCommands } from "./log/stored_commands";
+export { commandsBegin as snapshotUnselect } from "./rewrite/record";
+export { storedCommands } from "./rewrite/stored_commands";
 export { effectPlaces, effectsOfSlots } from "./commands/effect_slots";
 export { keysReply, scanFilter, scanReply, scanRun } from "./commands/keys";
 export {
@@ -346,8 +346,8 @@ export {
   entryIsStill, slotStates, slotStatesChanged,
 } from "./keyspace/slot_states";
 export { epochsRenew } from "./keyspace/epochs";
-export { stringReply, stringSumReply } from "./commands/strings";
-export { stringDigest, stringIs } from "./types/string_compare";
+export { stringReply, stringSumReply } from "./types/string/commands/strings";
+export { stringDigest, stringIs } from "./types/string/string_compare";
 export { valueLength } from "./types/value";
 export { valuePtr } from "./keyspace/entry";
 export { undoReserve } from "./keyspace/undo";
@@ -373,7 +373,7 @@ export {
   lpView,
   lpViewLength,
   lpViewPtr,
-} from "./types/listpack";
+} from "./structures/listpack";
 export {
   setAddArguments, setAddSome, setCard, setHas, setRemove, setRemoveArguments,
 } from "./types/set/set";
@@ -396,7 +396,7 @@ export {
   setMembersReply,
   setScanReply,
   setScanRun,
-} from "./commands/sets";
+} from "./types/set/commands/sets";
 export {
   sortCount,
   sortEnd,
@@ -417,16 +417,16 @@ export {
   bitmapCount,
   bitmapFind,
   bitmapSet,
-} from "./types/bitmap";
-export { bitmapOp } from "./types/bitop";
+} from "./types/string/bitmap";
+export { bitmapOp } from "./types/string/bitop";
 export {
   bitfieldAdd,
   bitfieldGet,
   bitfieldResult,
   bitfieldRoom,
   bitfieldSet,
-} from "./types/bitfield";
-export { stringRoom } from "./types/string_edit";
+} from "./types/string/bitfield";
+export { stringRoom } from "./types/string/string_edit";
 export {
   hllAdd,
   hllCheck,
@@ -438,8 +438,8 @@ export {
   hllUnionBegin,
   hllUnionReply,
   hllUnionStore,
-} from "./commands/hyperloglog";
-export { hllSelfTest, hllSelfTestDetail } from "./commands/hyperloglog_selftest";
+} from "./types/string/commands/hyperloglog";
+export { hllSelfTest, hllSelfTestDetail } from "./types/string/commands/hyperloglog_selftest";
 export { lzfCompress, lzfDecompress } from "./base/lzf";
 export {
   listCreate,
@@ -471,7 +471,7 @@ export {
 export { listCarried, listCarry, listLeave } from "./types/list/carry";
 export { listCheck } from "./types/list/check";
 export { listConfigure, listSetLarge } from "./types/list/limits";
-export { listPositionsReply, listReply } from "./commands/lists";
+export { listPositionsReply, listReply } from "./types/list/commands/lists";
 export {
   hashAdd, hashAllowExpiry, hashCount, hashDropField, hashExpireField,
   hashFieldExpiry, hashFind, hashFoundView, hashPersistField, hashSet, hashTake,
@@ -487,21 +487,21 @@ export {
   hashAllReply, hashDeleteArguments, hashGetArguments, hashGetReply,
   hashRandomDistinct, hashRandomMany, hashRandomReply, hashScanReply,
   hashScanRun, hashSetArguments, hashSetMayFail, hashSetPairs, hashSumReply,
-} from "./commands/hashes";
+} from "./types/hash/commands/hashes";
 export { setAllowExpiry } from "./types/set/timed";
-export { hashGetDelete } from "./commands/hash_take";
+export { hashGetDelete } from "./types/hash/commands/take";
 export {
   fieldExpiresAny,
   memberExpiresAny,
   fieldExpiresCount,
   fieldExpiresNext,
 } from "./keyspace/field_expires";
-export * from "./commands/streams";
-export * from "./commands/arrays";
+export * from "./types/stream/exports";
+export * from "./types/array/exports";
 export { featureWasUsed } from "./keyspace/features";
 export { arrayTotal } from "./types/array/array";
 export { vectorSetTotal } from "./types/vector_set/vector_set";
-export * from "./commands/vector_sets";
+export * from "./types/vector_set/exports";
 export { fieldExpiresCheck, hashCheck } from "./types/hash/check";
 export {
   zsetAdd,
@@ -555,7 +555,7 @@ export {
   zscanReply,
   zscanRun,
   zscoreReply,
-} from "./commands/zsets";
+} from "./types/zset/commands/zsets";
 export {
   zmoveChanged,
   zmoveLength,
@@ -565,7 +565,7 @@ export {
   zmoveRange,
   zmoveReply,
   zmoveScore,
-} from "./commands/zset_move";
+} from "./types/zset/commands/move";
 export {
   geoDecode,
   geoDistance,
@@ -574,7 +574,7 @@ export {
   geoLatitude,
   geoLongitude,
   geoStandardDigit,
-} from "./types/geo/hash";
+} from "./types/zset/geo/hash";
 export {
   geoResultCount,
   geoResultDistance,
@@ -585,7 +585,7 @@ export {
   geoStoreAdd,
   geoStoreBegin,
   geoStoreEnd,
-} from "./types/geo/search";
+} from "./types/zset/geo/search";
 export { streamCheck } from "./types/stream/check";
 export {
   jsonBytes,
@@ -596,8 +596,8 @@ export {
   jsonTotalBytes,
   jsonUndone,
   jsonWithdraw,
-} from "./types/json";
-export { jsonEdited, jsonPending, jsonStore } from "./types/json_edit";
+} from "./types/json/json";
+export { jsonEdited, jsonPending, jsonStore } from "./types/json/json_edit";
 export {
   dump,
   dumpData,

@@ -11,9 +11,9 @@
 
 import { cpuUsage } from "node:process";
 import { parseArgs } from "node:util";
-import { parseStoreAddress } from "../src/cluster/store/address.ts";
-import { openStore } from "../src/cluster/store/open_store.ts";
-import type { Store } from "../src/cluster/store/store.ts";
+import { parseStoreAddress } from "../src/cluster/metadata_store/address.ts";
+import { openStore } from "../src/cluster/metadata_store/open_store.ts";
+import type { Store } from "../src/cluster/metadata_store/store.ts";
 import { DenoFiles } from "../src/platform/deno/files.ts";
 import { SystemRandom } from "../src/platform/random.ts";
 import { DenoHttpClient } from "../src/platform/deno/http_client.ts";

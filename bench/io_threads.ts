@@ -10,7 +10,7 @@ import { parseArgs } from "node:util";
 import { denoPlatform } from "../src/platform/deno/mod.ts";
 import { startWorker } from "../src/platform/deno/worker_line.ts";
 import type { WorkerLine } from "../src/base/platform.ts";
-import { serve } from "../src/serve.ts";
+import { serve } from "../src/bin/serve.ts";
 import type { RingLoad } from "./_ring_load.ts";
 import { findFreePort } from "../tests/_support/server.ts";
 

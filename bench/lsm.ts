@@ -17,7 +17,7 @@ import {
   DEFAULT_OPTIONS,
   LsmStore,
   RemoteTables,
-} from "../src/storage/lsm/mod.ts";
+} from "../src/persistence/lsm/mod.ts";
 
 function option(name: string, otherwise: number): number {
   const prefix = `--${name}=`;
@@ -36,7 +36,7 @@ const module = new WebAssembly.Module(
 );
 
 async function startThread(directory: string): Promise<RemoteTables> {
-  const thread = new URL("../src/lsm_worker.ts", import.meta.url);
+  const thread = new URL("../src/bin/lsm_worker.ts", import.meta.url);
   return new RemoteTables(await startWorker(thread, { module, directory }));
 }
 

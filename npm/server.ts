@@ -10,8 +10,8 @@ import type { Platform } from "../src/base/platform.ts";
 import {
   type HeartbeatPlan,
   HeartbeatSender,
-} from "../src/cluster/links/heartbeat_sender.ts";
-import { type Beginning, serveTablesOn } from "../src/lsm_thread.ts";
+} from "../src/cluster/bus/heartbeat_sender.ts";
+import { type Beginning, serveTablesOn } from "../src/bin/lsm_thread.ts";
 import {
   type Beginning as IoBeginning,
   SocketThread,
@@ -20,7 +20,7 @@ import { NodeFiles } from "../src/platform/node/files.ts";
 import { nodePlatform } from "../src/platform/node/mod.ts";
 import { NodePrograms } from "../src/platform/node/programs.ts";
 import { startWorker } from "../src/platform/node/worker_line.ts";
-import { serve } from "../src/serve.ts";
+import { serve } from "../src/bin/serve.ts";
 import { obey } from "./control.ts";
 import {
   CONTROLLED,
@@ -38,10 +38,12 @@ const HEARTBEATS: ThreadRole = { aikv: "heartbeats" };
 
 /** The tools are loaded on demand, so that they cost a server nothing. */
 const TOOLS = {
-  "aikv-check": async () => (await import("../src/run_check.ts")).runCheck,
+  "aikv-check": async () =>
+    (await import("../src/tools/check/main.ts")).runCheck,
   "aikv-cluster": async () =>
-    (await import("../src/run_cluster.ts")).runCluster,
-  "aikv-follow": async () => (await import("../src/run_follow.ts")).runFollow,
+    (await import("../src/tools/local_cluster/main.ts")).runCluster,
+  "aikv-follow": async () =>
+    (await import("../src/tools/follow/main.ts")).runFollow,
 };
 
 function platform(): Platform {

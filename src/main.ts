@@ -5,6 +5,6 @@
  */
 
 import { denoPlatform } from "./platform/deno/mod.ts";
-import { serve } from "./serve.ts";
+import { serve } from "./bin/serve.ts";
 
 if (import.meta.main) await serve(denoPlatform, Deno.args);

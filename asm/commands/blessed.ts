@@ -1,7 +1,7 @@
 /** Replies of BLESS SCAN. */
 import { keySlot } from "../base/crc16";
-import { emittedAt, emittedCount } from "../keyspace/dict_scan";
-import { memberKey, memberKeyLength } from "../keyspace/element";
+import { emittedAt, emittedCount } from "../structures/dict/dict_scan";
+import { memberKey, memberKeyLength } from "../structures/dict/element";
 import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";
 import { replyBulk } from "../resp/reply";
 

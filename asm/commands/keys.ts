@@ -11,7 +11,7 @@ import {
   emittedReset,
   emittedSetCount,
   scanSome,
-} from "../keyspace/dict_scan";
+} from "../structures/dict/dict_scan";
 import { entryKey, entryKeyLength, entryType } from "../keyspace/entry";
 import { isExpired } from "../keyspace/expiry";
 import { hasSlots } from "../keyspace/key_hash";

@@ -95,7 +95,7 @@ import {
   laneMset,
   laneSet,
   laneStrlen,
-} from "./lane_strings";
+} from "../types/string/lane";
 import {
   laneHdel,
   laneHexists,
@@ -105,7 +105,7 @@ import {
   laneHlen,
   laneHmget,
   laneHset,
-} from "./lane_hashes";
+} from "../types/hash/lane";
 import { laneDel, laneExists, laneExpire, laneTtl } from "./lane_keys";
 import {
   laneLlen,
@@ -115,15 +115,15 @@ import {
   lanePop,
   lanePush,
   laneRpoplpush,
-} from "./lane_lists";
+} from "../types/list/lane";
 import {
   laneSadd,
   laneScard,
   laneSismember,
   laneSpop,
   laneSrem,
-} from "./lane_sets";
-import { laneXadd, laneXtrim } from "./lane_streams";
+} from "../types/set/lane";
+import { laneXadd, laneXtrim } from "../types/stream/lane";
 import {
   laneZadd,
   laneZcard,
@@ -132,7 +132,7 @@ import {
   laneZrangebyscore,
   laneZrem,
   laneZscore,
-} from "./lane_zsets";
+} from "../types/zset/lane";
 import { foundKernel, nameFind } from "./names";
 
 export const LANE_READS: u32 = 1;

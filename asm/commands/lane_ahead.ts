@@ -23,7 +23,7 @@ import { bytesEqual } from "../base/bytes";
 import { siphash } from "../base/siphash";
 import { databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
-import { bucketOf, bucketPeek, dictCount } from "../keyspace/dict";
+import { bucketOf, bucketPeek, dictCount } from "../structures/dict/dict";
 import {
   ENCODING_HASHTABLE,
   ENCODING_SKIPLIST,

@@ -2,8 +2,8 @@
 import { crc16, SLOT_COUNT } from "../base/crc16";
 import { coldKeys, coldSlotKeys } from "../keyspace/cold";
 import { databaseDict } from "../keyspace/database";
-import { dictCount } from "../keyspace/dict";
-import { dictScan, emittedAt, emittedCount, emittedReset } from "../keyspace/dict_scan";
+import { dictCount } from "../structures/dict/dict";
+import { dictScan, emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import { entryUsage } from "../keyspace/entry_value";
 import { slotCount, slotDict } from "../keyspace/slot_keys";
 import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";

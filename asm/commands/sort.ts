@@ -19,7 +19,7 @@ import {
   LOOKUP_STATS,
   LOOKUP_TOUCH,
 } from "../keyspace/keyspace";
-import { stringView, viewLength, viewPtr } from "../types/string";
+import { stringView, viewLength, viewPtr } from "../types/string/string";
 
 const RECORD_BYTES: u32 = 24;
 const CAPACITY_MIN: u32 = 64;

@@ -22,9 +22,9 @@ import {
   dictShrinkIfSparse,
   elementAdd,
   elementRemoveFound,
-} from "./dict";
-import { dictScanSome, emittedReset } from "./dict_scan";
-import { KIND_MEMBER, memberHeaderBytes, memberWrite } from "./element";
+} from "../structures/dict/dict";
+import { dictScanSome, emittedReset } from "../structures/dict/dict_scan";
+import { KIND_MEMBER, memberHeaderBytes, memberWrite } from "../structures/dict/element";
 import { entryKey, entryKeyLength } from "./entry";
 import { touched } from "./touched";
 import { undoAlloc, undoFree, undoReserve } from "./undo";

@@ -18,8 +18,8 @@ import {
   target,
   targetBits,
   usedMask,
-} from "./dict";
-import { walkBucket, walkEnd } from "./dict_walk";
+} from "../structures/dict/dict";
+import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
 import {
   entryExpires,
   entryKey,

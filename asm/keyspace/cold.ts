@@ -43,22 +43,22 @@ import {
   databasesVisit,
 } from "./database";
 import { keysFind } from "./database_keys";
-import { dictAdd, dictCount, dictFind, dictNew, dictRemoveFound } from "./dict";
+import { dictAdd, dictCount, dictFind, dictNew, dictRemoveFound } from "../structures/dict/dict";
 import {
   dictScan,
   emittedAt,
   emittedCount,
   emittedLost,
   emittedReset,
-} from "./dict_scan";
-import { walkFreeSome } from "./dict_walk";
+} from "../structures/dict/dict_scan";
+import { walkFreeSome } from "../structures/dict/dict_walk";
 import {
   KIND_MEMBER,
   memberHeaderBytes,
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "./element";
+} from "../structures/dict/element";
 import {
   entryKey,
   entryKeyLength,

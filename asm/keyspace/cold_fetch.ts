@@ -1,7 +1,7 @@
 /** Keys on their way from the store into memory, and out of it. */
 import { alloc, free, usableSize } from "../base/memory";
 import { decodedEntry, decodeValue } from "../rdb/decode";
-import { readActiveTimes } from "../rdb/decode_stream";
+import { readActiveTimes } from "../types/stream/rdb_decode";
 import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
 import { RDB_JSON, RDB_STRING } from "../rdb/layout";
 import { problem, problemReset } from "../rdb/problem";
@@ -25,7 +25,7 @@ import {
 import { databaseCold, databaseDict } from "./database";
 import { attach, takeOut } from "./attach";
 import { keysFind, keysScan } from "./database_keys";
-import { emittedAt, emittedCount, emittedReset } from "./dict_scan";
+import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import {
   ENCODING_INT,
   ENTRY_EXPIRES,

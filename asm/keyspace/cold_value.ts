@@ -22,7 +22,7 @@
 import { keySlot } from "../base/crc16";
 import { xxh64 } from "../base/xxh64";
 import { encodeValue, rdbTypeOf } from "../rdb/encode";
-import { encodeActiveTimes } from "../rdb/encode_stream";
+import { encodeActiveTimes } from "../types/stream/rdb_encode";
 import { RDB_JSON, RDB_STREAM_2 } from "../rdb/layout";
 import {
   outFailed,

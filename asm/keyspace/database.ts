@@ -12,8 +12,8 @@
  */
 import { alloc } from "../base/memory";
 import { keysNew, keysRandom, keysResize, keysScan } from "./database_keys";
-import { dictCount } from "./dict";
-import { emittedAt, emittedCount, emittedLost, emittedReset } from "./dict_scan";
+import { dictCount } from "../structures/dict/dict";
+import { emittedAt, emittedCount, emittedLost, emittedReset } from "../structures/dict/dict_scan";
 import {
   expiresCount,
   expiresNew,

@@ -12,10 +12,10 @@ import {
   dictNew,
   dictRemoveFound,
   dictShrinkIfSparse,
-} from "./dict";
-import { dictDrain, dictScan } from "./dict_scan";
-import { dictRandom } from "./dict_random";
-import { KIND_ENTRY } from "./element";
+} from "../structures/dict/dict";
+import { dictDrain, dictScan } from "../structures/dict/dict_scan";
+import { dictRandom } from "../structures/dict/dict_random";
+import { KIND_ENTRY } from "../structures/dict/element";
 import { hasSlots } from "./key_hash";
 import {
   slotBucket,

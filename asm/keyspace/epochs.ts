@@ -15,7 +15,7 @@ import {
   sparesExist,
 } from "./database";
 import { keysScan } from "./database_keys";
-import { emittedAt, emittedCount, emittedLost, emittedReset } from "./dict_scan";
+import { emittedAt, emittedCount, emittedLost, emittedReset } from "../structures/dict/dict_scan";
 import {
   entryEpoch,
   EPOCHS,

@@ -4,7 +4,7 @@ import { expiryMs } from "./clock";
 import { coldOn, markChanged } from "./cold";
 import { databaseDict, databaseExpires } from "./database";
 import { keysLocate } from "./database_keys";
-import { dictPutFound } from "./dict";
+import { dictPutFound } from "../structures/dict/dict";
 import {
   ENTRY_EXPIRES,
   ENTRY_INLINE,

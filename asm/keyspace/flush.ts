@@ -22,8 +22,8 @@ import {
   sparesForget,
 } from "./database";
 import { keysDrain, keysFree, keysNew } from "./database_keys";
-import { dictCount } from "./dict";
-import { emittedAt, emittedCount } from "./dict_scan";
+import { dictCount } from "../structures/dict/dict";
+import { emittedAt, emittedCount } from "../structures/dict/dict_scan";
 import { ENCODING_HASHTABLE, TYPE_SET } from "./entry";
 import { entryFree } from "./entry_value";
 import { expiresFree, expiresNew } from "./expires";

@@ -1,12 +1,12 @@
 /** Figures of the table that holds the keys of a database: O(1), in a cluster O(slots). */
 import { databaseDict } from "./database";
-import { dictResizing } from "./dict";
+import { dictResizing } from "../structures/dict/dict";
 import {
   dictBuckets,
   dictChains,
   dictLeavingBytes,
   dictOverhead,
-} from "./dict_figures";
+} from "../structures/dict/dict_figures";
 import { hasSlots } from "./key_hash";
 import { slotKeysOwnBytes, slotKeysSum } from "./slot_keys";
 

@@ -28,7 +28,7 @@ import {
   keysLocate,
   keysRemoveFound,
 } from "./database_keys";
-import { dictPutFound } from "./dict";
+import { dictPutFound } from "../structures/dict/dict";
 import {
   ENTRY_EXPIRES,
   ENTRY_INLINE,

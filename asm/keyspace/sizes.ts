@@ -13,7 +13,7 @@ import { digitCount } from "../base/number";
 import { valueLength } from "../types/value";
 import { databaseDict } from "./database";
 import { keysScan } from "./database_keys";
-import { emittedAt, emittedCount, emittedReset } from "./dict_scan";
+import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import {
   ENCODING_INT,
   ENTRY_INLINE,

@@ -37,9 +37,9 @@ import {
   dictResizing,
   dictShrinkIfSparse,
   table,
-} from "./dict";
-import { dictDrainOn, dictScan, emittedCount, emittedReset } from "./dict_scan";
-import { dictRandom } from "./dict_random";
+} from "../structures/dict/dict";
+import { dictDrainOn, dictScan, emittedCount, emittedReset } from "../structures/dict/dict_scan";
+import { dictRandom } from "../structures/dict/dict_random";
 import { entryKey, entryKeyLength } from "./entry";
 import { slotOfHash } from "./key_hash";
 import { random32 } from "./random";

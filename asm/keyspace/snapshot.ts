@@ -37,13 +37,13 @@ import {
   recordWrite,
 } from "../rdb/record";
 import { spillAllow } from "../rdb/spill";
-import { goOnAt } from "../log/progress";
+import { goOnAt } from "../rewrite/progress";
 import {
   commandsBegin,
   commandsDocument,
   commandsPiece,
   commandsWrite,
-} from "../log/record";
+} from "../rewrite/record";
 import {
   coldLeave,
   coldLeavingGraves,
@@ -54,10 +54,10 @@ import {
 import { coldWrite, coldWriteDeletion, coldWriteDocument } from "./cold_value";
 import { databaseDict, databaseKeys, databasesCount } from "./database";
 import { keysScan } from "./database_keys";
-import { childOf, dictCount, hasChild, slotAddress, usedMask } from "./dict";
-import { emittedAt, emittedCount, emittedLost, emittedReset } from "./dict_scan";
-import { walkBucket, walkEnd } from "./dict_walk";
-import { memberKey, memberKeyLength } from "./element";
+import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
+import { emittedAt, emittedCount, emittedLost, emittedReset } from "../structures/dict/dict_scan";
+import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
+import { memberKey, memberKeyLength } from "../structures/dict/element";
 import {
   entryEpoch,
   entryKey,

@@ -7,7 +7,7 @@
  *   +16 u32 database   +20 u32 access   +24 u32 length of the key, +28 the key
  */
 import { alloc, free } from "../base/memory";
-import { jsonHandle } from "../types/json";
+import { jsonHandle } from "../types/json/json";
 import { entryExpires, entryKey, entryKeyLength, entryWhen } from "./entry";
 
 const HEADER_BYTES: u32 = 28;

@@ -15,7 +15,7 @@ import {
   bufferSetLength,
 } from "../base/buffer";
 import { free, memoryUseReserve, resize } from "../base/memory";
-import { jsonCommit, jsonUndo } from "../types/json";
+import { jsonCommit, jsonUndo } from "../types/json/json";
 import { valueDrop, valueFree } from "../types/value";
 import { attach, detach } from "./attach";
 import { coldCount, coldFree, unbury } from "./cold";
@@ -35,7 +35,7 @@ import {
   dictPutFound,
   dictRemoveFound,
   elementHash,
-} from "./dict";
+} from "../structures/dict/dict";
 import {
   ENCODING_INT,
   ENTRY_INLINE,

@@ -9,10 +9,10 @@ import {
   emittedCount,
   emittedLost,
   emittedReset,
-} from "../keyspace/dict_scan";
-import { memberKey, memberKeyLength } from "../keyspace/element";
+} from "../structures/dict/dict_scan";
+import { memberKey, memberKeyLength } from "../structures/dict/element";
 import { keySlot } from "../base/crc16";
-import { bulk, bulkInteger, bulkWord, command } from "../log/out";
+import { bulk, bulkInteger, bulkWord, command } from "../rewrite/out";
 import {
   inputBegin,
   inputEnd,

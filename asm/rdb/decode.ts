@@ -21,15 +21,15 @@ import {
 } from "../keyspace/entry";
 import { undoResume, undoSuspend } from "../keyspace/undo";
 import { valueFree } from "../types/value";
-import { decodeArray } from "./decode_array";
-import { decodeBitmap } from "./decode_bitmap";
-import { decodeModuleDocument, isModuleDocument } from "./decode_document";
-import { decodeHash, hashEncoding } from "./decode_hash";
-import { decodeList, listEncoding } from "./decode_list";
-import { decodeSet, setEncoding } from "./decode_set";
-import { decodeStream } from "./decode_stream";
-import { decodeVectorSet } from "./decode_vector_set";
-import { decodeScored, scoredEncoding } from "./decode_zset";
+import { decodeArray } from "../types/array/rdb_decode";
+import { decodeBitmap } from "../types/string/decode_bitmap";
+import { decodeModuleDocument, isModuleDocument } from "../types/json/rdb_decode";
+import { decodeHash, hashEncoding } from "../types/hash/rdb_decode";
+import { decodeList, listEncoding } from "../types/list/rdb_decode";
+import { decodeSet, setEncoding } from "../types/set/rdb_decode";
+import { decodeStream } from "../types/stream/rdb_decode";
+import { decodeVectorSet } from "../types/vector_set/rdb_decode";
+import { decodeScored, scoredEncoding } from "../types/zset/rdb_decode";
 import { VALKEY_HASH } from "./dialect";
 import { readLength, readString } from "./input";
 import {

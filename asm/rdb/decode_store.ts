@@ -7,7 +7,7 @@ import {
   fieldExpiresSchedule,
 } from "../keyspace/field_expires";
 import { hashNextExpiry } from "../types/hash/mod";
-import { stringSet, stringSetExpiring } from "../types/string";
+import { stringSet, stringSetExpiring } from "../types/string/string";
 import {
   decodedDrop,
   decodedEncoding,

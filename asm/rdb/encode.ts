@@ -11,9 +11,9 @@ import {
   hasChild,
   slotAddress,
   usedMask,
-} from "../keyspace/dict";
-import { walkBucket, walkEnd } from "../keyspace/dict_walk";
-import { memberKey, memberKeyLength } from "../keyspace/element";
+} from "../structures/dict/dict";
+import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
+import { memberKey, memberKeyLength } from "../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_INT,
@@ -53,7 +53,7 @@ import {
   nodeNext,
   nodePacked,
 } from "../types/list/node";
-import { elementBytes, LP_HEADER_BYTES, lpBytes, lpCount } from "../types/listpack";
+import { elementBytes, LP_HEADER_BYTES, lpBytes, lpCount } from "../structures/listpack";
 import { intsetBytes } from "../types/set/intset";
 import {
   elementMember,
@@ -67,10 +67,10 @@ import {
   leafElement,
   nodeCount,
   treeLast,
-} from "../types/zset/tree";
-import { encodeArray } from "./encode_array";
-import { encodeStream, streamForm } from "./encode_stream";
-import { encodeVectorSet } from "./encode_vector_set";
+} from "../structures/btree";
+import { encodeArray } from "../types/array/rdb_encode";
+import { encodeStream, streamForm } from "../types/stream/rdb_encode";
+import { encodeVectorSet } from "../types/vector_set/rdb_encode";
 import {
   CONTAINER_PACKED,
   CONTAINER_PLAIN,

@@ -27,7 +27,7 @@ import {
   forgetConsumerTimes,
   keepConsumerTimes,
   takeConsumerTimes,
-} from "./consumer_times";
+} from "../types/stream/rdb_consumer_times";
 import {
   decodedDrop,
   decodedIsDocument,
@@ -36,9 +36,9 @@ import {
   typeOf,
 } from "./decode";
 import { decodedStore } from "./decode_store";
-import { takeRecounted } from "./decode_stream";
+import { takeRecounted } from "../types/stream/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_SLOT_IMPORT } from "./dialect";
-import { readTemplate, templatesDrop } from "./hash_templates";
+import { readTemplate, templatesDrop } from "../types/hash/rdb_templates";
 import {
   at,
   inputBegin,

@@ -12,9 +12,9 @@
  *   M what a module has written, up to its end
  *   T the ID of a hash template, whose number of fields says how often […]
  */
-import { SCORE_NAN } from "./decode_zset";
+import { SCORE_NAN } from "../types/zset/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
-import { templateFieldCount } from "./hash_templates";
+import { templateFieldCount } from "../types/hash/rdb_templates";
 import {
   at,
   inputBegin,

@@ -29,7 +29,7 @@ import {
   lpPtr,
   lpValidate,
   lpView,
-} from "../types/listpack";
+} from "../structures/listpack";
 import { textLength, textPtr } from "./input";
 import { problem, PROBLEM_MEMORY, problemNote } from "./problem";
 

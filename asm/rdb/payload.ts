@@ -13,7 +13,7 @@ import { decodedDrop, decodedIsDocument, decodeValue } from "./decode";
 import { decodedStore } from "./decode_store";
 import { inputBegin, inputEnd, readByte } from "./input";
 import { numberFrom } from "./dialect";
-import { isTemplateReference } from "./hash_templates";
+import { isTemplateReference } from "../types/hash/rdb_templates";
 import {
   OPCODE_KEY_META,
   RDB_VERSION_MAX,

@@ -14,10 +14,10 @@ import {
   documentKeyLength,
   documentWhen,
 } from "../keyspace/snapshot_documents";
-import { putConsumerTimes } from "./consumer_times";
+import { putConsumerTimes } from "../types/stream/rdb_consumer_times";
 import { encodeValue, rdbTypeOf } from "./encode";
-import { encodePairs } from "./encode_pairs";
-import { encodeStream } from "./encode_stream";
+import { encodePairs } from "../types/hash/rdb_pairs";
+import { encodeStream } from "../types/stream/rdb_encode";
 import {
   MODULE_END,
   MODULE_JSON_TEXT,

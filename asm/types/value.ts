@@ -28,7 +28,7 @@ import {
   arrayUsage,
 } from "./array/mod";
 import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./hash/mod";
-import { jsonCopy, jsonFree, jsonUsage } from "./json";
+import { jsonCopy, jsonFree, jsonUsage } from "./json/json";
 import { listCopy, listFreeSome, listLength, listUsage } from "./list/mod";
 import { setCopy, setLength, setUsage } from "./set/mod";
 import { setFreeSome } from "./set/member";

@@ -23,8 +23,8 @@ import {
   documentKeys,
   documentToString,
   recordDocuments,
-} from "./foreign_data.ts";
-import type { RdbForm } from "../storage/mod.ts";
+} from "../types/json/commands/foreign_data.ts";
+import type { RdbForm } from "../persistence/mod.ts";
 import type { Services } from "./services.ts";
 import { recordTranslated, tellValues } from "./translation.ts";
 

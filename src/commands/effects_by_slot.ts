@@ -10,7 +10,7 @@ import { OutOfMemory } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 import { FrameArguments } from "./frame_arguments.ts";
 import { getKeys } from "./key_positions.ts";
-import { serialize } from "./keys/dump.ts";
+import { serialize } from "./generic/dump.ts";
 
 /** Commands that do to each key what they do to it alone, and how many arguments each has. */
 const DIVISIBLE: Readonly<Record<string, number>> = {

@@ -5,7 +5,7 @@
  */
 
 import { lowerCase } from "../base/byte_string.ts";
-import type { RdbForm } from "../storage/mod.ts";
+import type { RdbForm } from "../persistence/mod.ts";
 import { legacyKeyRange } from "./key_positions.ts";
 import {
   ACL_CATEGORIES,

@@ -7,13 +7,13 @@ import type { Clock, Files, Random } from "../base/interfaces.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
-import type { JsonDocuments } from "../json/mod.ts";
+import type { JsonDocuments } from "../types/json/documents/mod.ts";
 import type { Keyspace } from "../keyspace/mod.ts";
-import type { CommandLogs } from "../observability/command_log.ts";
-import type { KeySizes } from "../observability/key_sizes.ts";
-import type { LatencyMonitor } from "../observability/latency.ts";
-import type { Logs } from "../observability/log.ts";
-import type { CommandStats, ServerStats } from "../observability/stats.ts";
+import type { CommandLogs } from "../monitoring/stats/command_log.ts";
+import type { KeySizes } from "../monitoring/stats/key_sizes.ts";
+import type { LatencyMonitor } from "../monitoring/stats/latency.ts";
+import type { Logs } from "../monitoring/log/log.ts";
+import type { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
 import type {
   Blocking,
   TrackingControl,
@@ -29,14 +29,14 @@ import type {
   AofControl,
   LsmControl,
   Persistence,
-} from "./services/durability.ts";
+} from "./services/persistence.ts";
 import type { ClusterControl } from "./services/cluster.ts";
 import type { CommandTable } from "./entries.ts";
 import type { Executor, ScriptControl } from "./services/execution.ts";
 import type { HotKeysControl } from "./services/hot_keys.ts";
 import type { PubSubControl } from "./services/messages.ts";
 import type { ReplicationControl } from "./services/replication.ts";
-import type { MigrationControl } from "./services/migration.ts";
+import type { MigrationControl } from "./services/migrate_command.ts";
 import type {
   DebugSwitches,
   Lifecycle,
@@ -80,7 +80,7 @@ export type {
   Delivery,
   MigrationControl,
   Shipment,
-} from "./services/migration.ts";
+} from "./services/migrate_command.ts";
 export type {
   Executor,
   RunningScript,
@@ -95,7 +95,7 @@ export type {
   Persistence,
   PersistenceFigures,
   ReloadOptions,
-} from "./services/durability.ts";
+} from "./services/persistence.ts";
 export type {
   DebugSwitches,
   Lifecycle,

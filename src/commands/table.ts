@@ -5,75 +5,116 @@
 
 import { CommandTable } from "./entries.ts";
 import type { CommandSpec } from "./spec.ts";
-import { psetex, set, setex, setnx } from "./string/set.ts";
-import { get, getdel, getex, getset } from "./string/get.ts";
-import { delex, delifeq, digest } from "./string/compare.ts";
-import { decr, decrby, incr, incrby, incrbyfloat } from "./string/incr.ts";
-import { increx } from "./string/increx.ts";
-import { append, getrange, setrange, strlen, substr } from "./string/range.ts";
-import { mget, mset, msetnx } from "./string/multi.ts";
-import { msetex } from "./string/msetex.ts";
-import { lcs } from "./string/lcs.ts";
-import { bitcount, bitpos, getbit, setbit } from "./bitmap/bits.ts";
-import { bitfield, bitfieldRo } from "./bitmap/bitfield.ts";
-import { bitop } from "./bitmap/bitop.ts";
-import { pfadd, pfcount, pfmerge } from "./hyperloglog/hyperloglog.ts";
-import { pfdebug, pfselftest } from "./hyperloglog/debug.ts";
-import { lpush, lpushx, rpush, rpushx } from "./list/push.ts";
-import { lmpop, lpop, rpop } from "./list/pop.ts";
-import { blmpop, blpop, brpop } from "./list/block.ts";
-import { blmove, brpoplpush, lmove, rpoplpush } from "./list/move.ts";
-import { blmovem, lmovem } from "./list/move_many.ts";
-import { lindex, llen, lrange, ltrim } from "./list/range.ts";
-import { linsert, lrem, lset } from "./list/edit.ts";
-import { lpos } from "./list/position.ts";
-import { ardel, ardelrange } from "./array/delete.ts";
-import { arget, argetrange, arlastitems, armget, arscan } from "./array/get.ts";
-import { argrep } from "./array/grep.ts";
-import { arcount, arinfo, arlen } from "./array/info.ts";
-import { arinsert, arnext, arring, arseek } from "./array/insert.ts";
-import { arop } from "./array/op.ts";
-import { armset, arset } from "./array/set.ts";
+import { psetex, set, setex, setnx } from "../types/string/commands/set.ts";
+import { get, getdel, getex, getset } from "../types/string/commands/get.ts";
+import { delex, delifeq, digest } from "../types/string/commands/compare.ts";
+import {
+  decr,
+  decrby,
+  incr,
+  incrby,
+  incrbyfloat,
+} from "../types/string/commands/incr.ts";
+import { increx } from "../types/string/commands/increx.ts";
+import {
+  append,
+  getrange,
+  setrange,
+  strlen,
+  substr,
+} from "../types/string/commands/range.ts";
+import { mget, mset, msetnx } from "../types/string/commands/multi.ts";
+import { msetex } from "../types/string/commands/msetex.ts";
+import { lcs } from "../types/string/commands/lcs.ts";
+import {
+  bitcount,
+  bitpos,
+  getbit,
+  setbit,
+} from "../types/string/bitmap/bits.ts";
+import { bitfield, bitfieldRo } from "../types/string/bitmap/bitfield.ts";
+import { bitop } from "../types/string/bitmap/bitop.ts";
+import {
+  pfadd,
+  pfcount,
+  pfmerge,
+} from "../types/string/hyperloglog/hyperloglog.ts";
+import { pfdebug, pfselftest } from "../types/string/hyperloglog/debug.ts";
+import { lpush, lpushx, rpush, rpushx } from "../types/list/commands/push.ts";
+import { lmpop, lpop, rpop } from "../types/list/commands/pop.ts";
+import { blmpop, blpop, brpop } from "../types/list/commands/block.ts";
+import {
+  blmove,
+  brpoplpush,
+  lmove,
+  rpoplpush,
+} from "../types/list/commands/move.ts";
+import { blmovem, lmovem } from "../types/list/commands/move_many.ts";
+import { lindex, llen, lrange, ltrim } from "../types/list/commands/range.ts";
+import { linsert, lrem, lset } from "../types/list/commands/edit.ts";
+import { lpos } from "../types/list/commands/position.ts";
+import { ardel, ardelrange } from "../types/array/commands/delete.ts";
+import {
+  arget,
+  argetrange,
+  arlastitems,
+  armget,
+  arscan,
+} from "../types/array/commands/get.ts";
+import { argrep } from "../types/array/commands/grep.ts";
+import { arcount, arinfo, arlen } from "../types/array/commands/info.ts";
+import {
+  arinsert,
+  arnext,
+  arring,
+  arseek,
+} from "../types/array/commands/insert.ts";
+import { arop } from "../types/array/commands/op.ts";
+import { armset, arset } from "../types/array/commands/set.ts";
 import {
   expire,
   expireat,
   persist,
   pexpire,
   pexpireat,
-} from "./keys/expire.ts";
-import { expiretime, pexpiretime, pttl, ttl } from "./keys/ttl.ts";
-import { del, exists, touch, unlink } from "./keys/del.ts";
-import { rename, renamenx } from "./keys/rename.ts";
-import { keys, randomkey, scan } from "./keys/scan.ts";
-import { bless } from "./keys/bless.ts";
-import { object } from "./keys/object.ts";
+} from "./generic/expire.ts";
+import { expiretime, pexpiretime, pttl, ttl } from "./generic/ttl.ts";
+import { del, exists, touch, unlink } from "./generic/del.ts";
+import { rename, renamenx } from "./generic/rename.ts";
+import { keys, randomkey, scan } from "./generic/scan.ts";
+import { bless } from "./generic/bless.ts";
+import { object } from "./generic/object.ts";
 import {
   jsonArrappend,
   jsonArrinsert,
   jsonArrpop,
   jsonArrtrim,
-} from "./json/array.ts";
-import { jsonDebug, jsonResp } from "./json/debug.ts";
-import { jsonClear, jsonDel, jsonForget } from "./json/del.ts";
-import { jsonGet, jsonMget } from "./json/get.ts";
+} from "../types/json/commands/array.ts";
+import { jsonDebug, jsonResp } from "../types/json/commands/debug.ts";
+import { jsonClear, jsonDel, jsonForget } from "../types/json/commands/del.ts";
+import { jsonGet, jsonMget } from "../types/json/commands/get.ts";
 import {
   jsonArrindex,
   jsonArrlen,
   jsonObjkeys,
   jsonObjlen,
-} from "./json/inspect.ts";
-import { jsonNumincrby, jsonNummultby, jsonNumpowby } from "./json/number.ts";
+} from "../types/json/commands/inspect.ts";
+import {
+  jsonNumincrby,
+  jsonNummultby,
+  jsonNumpowby,
+} from "../types/json/commands/number.ts";
 import {
   jsonStrappend,
   jsonStrlen,
   jsonToggle,
   jsonType,
-} from "./json/scalar.ts";
-import { jsonMerge, jsonMset, jsonSet } from "./json/set.ts";
-import { copy, move } from "./keys/copy.ts";
-import { dump, restore, restoreAsking } from "./keys/dump.ts";
-import { type } from "./keys/type.ts";
-import { hdel, hmset, hset, hsetnx } from "./hash/set.ts";
+} from "../types/json/commands/scalar.ts";
+import { jsonMerge, jsonMset, jsonSet } from "../types/json/commands/set.ts";
+import { copy, move } from "./generic/copy.ts";
+import { dump, restore, restoreAsking } from "./generic/dump.ts";
+import { type } from "./generic/type.ts";
+import { hdel, hmset, hset, hsetnx } from "../types/hash/commands/set.ts";
 import {
   hexists,
   hget,
@@ -83,24 +124,29 @@ import {
   hmget,
   hstrlen,
   hvals,
-} from "./hash/get.ts";
-import { hgetdel, hgetex } from "./hash/getex.ts";
-import { hsetex } from "./hash/setex.ts";
-import { hincrby, hincrbyfloat } from "./hash/incr.ts";
-import { hrandfield } from "./hash/random.ts";
-import { hscan } from "./hash/scan.ts";
+} from "../types/hash/commands/get.ts";
+import { hgetdel, hgetex } from "../types/hash/commands/getex.ts";
+import { hsetex } from "../types/hash/commands/setex.ts";
+import { hincrby, hincrbyfloat } from "../types/hash/commands/incr.ts";
+import { hrandfield } from "../types/hash/commands/random.ts";
+import { hscan } from "../types/hash/commands/scan.ts";
 import {
   hexpire,
   hexpireat,
   hpersist,
   hpexpire,
   hpexpireat,
-} from "./hash/expire.ts";
-import { hexpiretime, hpexpiretime, hpttl, httl } from "./hash/ttl.ts";
+} from "../types/hash/commands/expire.ts";
+import {
+  hexpiretime,
+  hpexpiretime,
+  hpttl,
+  httl,
+} from "../types/hash/commands/ttl.ts";
 import { info } from "./server/info.ts";
 import { config } from "./server/config.ts";
 import { slowlog } from "./server/slowlog.ts";
-import { migrate } from "./keys/migrate.ts";
+import { migrate } from "./generic/migrate.ts";
 import { asking, readonly, readwrite } from "./cluster/redirection.ts";
 import { cluster } from "./cluster/cluster.ts";
 import { trimslots } from "./cluster/foreign_migration.ts";
@@ -142,17 +188,17 @@ import { evalCommand, evalRo, evalsha, evalshaRo } from "./scripting/eval.ts";
 import { fcall, fcallRo } from "./scripting/fcall.ts";
 import { functionCommand } from "./scripting/function.ts";
 import { script } from "./scripting/script.ts";
-import { xadd, xtrim } from "./stream/add.ts";
-import { xautoclaim, xclaim } from "./stream/claim.ts";
-import { xackdel, xdelex } from "./stream/delete.ts";
-import { xdel, xsetid } from "./stream/edit.ts";
-import { xgroup } from "./stream/group.ts";
-import { xinfo } from "./stream/info.ts";
-import { xnack } from "./stream/nack.ts";
-import { xack, xpending } from "./stream/pending.ts";
-import { xcfgset, xidmprecord } from "./stream/producers.ts";
-import { xlen, xrange, xrevrange } from "./stream/range.ts";
-import { xread, xreadgroup } from "./stream/read.ts";
+import { xadd, xtrim } from "../types/stream/commands/add.ts";
+import { xautoclaim, xclaim } from "../types/stream/commands/claim.ts";
+import { xackdel, xdelex } from "../types/stream/commands/delete.ts";
+import { xdel, xsetid } from "../types/stream/commands/edit.ts";
+import { xgroup } from "../types/stream/commands/group.ts";
+import { xinfo } from "../types/stream/commands/info.ts";
+import { xnack } from "../types/stream/commands/nack.ts";
+import { xack, xpending } from "../types/stream/commands/pending.ts";
+import { xcfgset, xidmprecord } from "../types/stream/commands/producers.ts";
+import { xlen, xrange, xrevrange } from "../types/stream/commands/range.ts";
+import { xread, xreadgroup } from "../types/stream/commands/read.ts";
 import { discard, exec, multi } from "./transactions/multi.ts";
 import { unwatch, watch } from "./transactions/watch.ts";
 import {
@@ -163,8 +209,8 @@ import {
   smismember,
   smove,
   srem,
-} from "./set/members.ts";
-import { saddex } from "./set/addex.ts";
+} from "../types/set/commands/members.ts";
+import { saddex } from "../types/set/commands/addex.ts";
 import {
   sexpire,
   sexpireat,
@@ -175,9 +221,13 @@ import {
   spexpiretime,
   spttl,
   sttl,
-} from "./set/expire.ts";
-import { sdiffcard, sintercard, sunioncard } from "./set/card.ts";
-import { spop, srandmember } from "./set/random.ts";
+} from "../types/set/commands/expire.ts";
+import {
+  sdiffcard,
+  sintercard,
+  sunioncard,
+} from "../types/set/commands/card.ts";
+import { spop, srandmember } from "../types/set/commands/random.ts";
 import {
   sdiff,
   sdiffstore,
@@ -185,24 +235,35 @@ import {
   sinterstore,
   sunion,
   sunionstore,
-} from "./set/algebra.ts";
-import { sscan } from "./set/scan.ts";
-import { sort, sortRo } from "./keys/sort.ts";
-import { geoadd } from "./geo/add.ts";
+} from "../types/set/commands/algebra.ts";
+import { sscan } from "../types/set/commands/scan.ts";
+import { sort, sortRo } from "./generic/sort.ts";
+import { geoadd } from "../types/zset/geo/add.ts";
 import {
   georadius,
   georadiusbymember,
   georadiusbymemberRo,
   georadiusRo,
-} from "./geo/radius.ts";
-import { geodist, geohash, geopos } from "./geo/read.ts";
-import { geosearch, geosearchstore } from "./geo/search.ts";
-import { vadd } from "./vector_set/add.ts";
-import { vgetattr, vsetattr } from "./vector_set/attributes.ts";
-import { vismember, vrandmember, vrange, vrem } from "./vector_set/elements.ts";
-import { vcard, vdim, vemb, vinfo, vlinks } from "./vector_set/info.ts";
-import { vsim } from "./vector_set/search.ts";
-import { zadd, zincrby } from "./zset/add.ts";
+} from "../types/zset/geo/radius.ts";
+import { geodist, geohash, geopos } from "../types/zset/geo/read.ts";
+import { geosearch, geosearchstore } from "../types/zset/geo/search.ts";
+import { vadd } from "../types/vector_set/commands/add.ts";
+import { vgetattr, vsetattr } from "../types/vector_set/commands/attributes.ts";
+import {
+  vismember,
+  vrandmember,
+  vrange,
+  vrem,
+} from "../types/vector_set/commands/elements.ts";
+import {
+  vcard,
+  vdim,
+  vemb,
+  vinfo,
+  vlinks,
+} from "../types/vector_set/commands/info.ts";
+import { vsim } from "../types/vector_set/commands/search.ts";
+import { zadd, zincrby } from "../types/zset/commands/add.ts";
 import {
   zdiff,
   zdiffstore,
@@ -211,8 +272,8 @@ import {
   zinterstore,
   zunion,
   zunionstore,
-} from "./zset/combine.ts";
-import { bzmove, zmove, zmovemember } from "./zset/move.ts";
+} from "../types/zset/commands/combine.ts";
+import { bzmove, zmove, zmovemember } from "../types/zset/commands/move.ts";
 import {
   bzmpop,
   bzpopmax,
@@ -220,8 +281,8 @@ import {
   zmpop,
   zpopmax,
   zpopmin,
-} from "./zset/pop.ts";
-import { zrandmember, zscan } from "./zset/random.ts";
+} from "../types/zset/commands/pop.ts";
+import { zrandmember, zscan } from "../types/zset/commands/random.ts";
 import {
   zrange,
   zrangebylex,
@@ -230,7 +291,7 @@ import {
   zrevrange,
   zrevrangebylex,
   zrevrangebyscore,
-} from "./zset/range.ts";
+} from "../types/zset/commands/range.ts";
 import {
   zcard,
   zcount,
@@ -239,13 +300,13 @@ import {
   zrank,
   zrevrank,
   zscore,
-} from "./zset/read.ts";
+} from "../types/zset/commands/read.ts";
 import {
   zrem,
   zremrangebylex,
   zremrangebyrank,
   zremrangebyscore,
-} from "./zset/remove.ts";
+} from "../types/zset/commands/remove.ts";
 
 /** Every top-level command, sorted by name; containers carry their subcommands. */
 export const COMMANDS: readonly CommandSpec[] = [

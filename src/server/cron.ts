@@ -11,25 +11,25 @@ import type { DebugSwitches } from "../commands/services.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
-import type { JsonDocuments } from "../json/mod.ts";
+import type { JsonDocuments } from "../types/json/documents/mod.ts";
 import {
   evict,
   type EvictionResult,
   type Keyspace,
   type LocalExpiries,
 } from "../keyspace/mod.ts";
-import type { BufferPeaks } from "../observability/buffer_peaks.ts";
-import type { LatencyMonitor } from "../observability/latency.ts";
-import type { CommandStats, ServerStats } from "../observability/stats.ts";
+import type { BufferPeaks } from "../monitoring/stats/buffer_peaks.ts";
+import type { LatencyMonitor } from "../monitoring/stats/latency.ts";
+import type { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
 import type { Tracking } from "./changes/tracking.ts";
 import type { ClientEviction } from "./clients/client_eviction.ts";
 import type { Registry } from "./clients/registry.ts";
-import type { AppendOnly } from "./durability/append_only.ts";
-import type { LsmEngine } from "./durability/lsm_engine.ts";
-import type { ServerPersistence } from "./durability/persistence.ts";
+import type { AppendOnly } from "../persistence/node/append_only.ts";
+import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
+import type { ServerPersistence } from "../persistence/node/persistence.ts";
 import type { Pause } from "./execution/pause.ts";
 import type { Turns } from "./execution/turns.ts";
-import type { Migrations } from "./migration/migrations.ts";
+import type { Migrations } from "./migrate_command/migrations.ts";
 import type { Scripting } from "./scripts/scripting.ts";
 
 /** Rates are sampled ten times a second, as in Redis. */

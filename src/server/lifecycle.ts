@@ -6,8 +6,8 @@ import { randomId } from "../base/random_id.ts";
 import { AIKV_VERSION } from "../base/version.ts";
 import type { Lifecycle, ShutdownOptions } from "../commands/services.ts";
 import type { Config } from "../config/mod.ts";
-import type { Log } from "../observability/log.ts";
-import type { LateReplicas } from "./replication/catch_up.ts";
+import type { Log } from "../monitoring/log/log.ts";
+import type { LateReplicas } from "../replication/node/catch_up.ts";
 
 /** One that has to be closed before the process ends, which waits for that. */
 export interface Closable {

@@ -20,20 +20,20 @@ import type {
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import { Effects } from "../effects/mod.ts";
-import { JsonDocuments } from "../json/mod.ts";
+import { JsonDocuments } from "../types/json/documents/mod.ts";
 import {
   type EvictionResult,
   Keyspace,
   LocalExpiries,
 } from "../keyspace/mod.ts";
-import { BufferPeaks } from "../observability/buffer_peaks.ts";
-import { CommandLogs } from "../observability/command_log.ts";
-import { KeySizes } from "../observability/key_sizes.ts";
-import { LatencyMonitor } from "../observability/latency.ts";
-import type { Log } from "../observability/log.ts";
-import { Trace } from "../observability/trace.ts";
-import { CommandStats, ServerStats } from "../observability/stats.ts";
-import { WallClock } from "../observability/wall_clock.ts";
+import { BufferPeaks } from "../monitoring/stats/buffer_peaks.ts";
+import { CommandLogs } from "../monitoring/stats/command_log.ts";
+import { KeySizes } from "../monitoring/stats/key_sizes.ts";
+import { LatencyMonitor } from "../monitoring/stats/latency.ts";
+import type { Log } from "../monitoring/log/log.ts";
+import { Trace } from "../monitoring/stats/trace.ts";
+import { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
+import { WallClock } from "../monitoring/stats/wall_clock.ts";
 import { Notifications, PubSub } from "../pubsub/mod.ts";
 import { BlockedKeys } from "./changes/blocking.ts";
 import { Outcomes } from "./changes/outcomes.ts";
@@ -49,10 +49,10 @@ import { Registry } from "./clients/registry.ts";
 import { Replies } from "./clients/replies.ts";
 import { SendBuffers } from "./clients/send_buffers.ts";
 import { followConfiguration } from "./configuration.ts";
-import { AppendOnly } from "./durability/append_only.ts";
-import type { LsmEngine } from "./durability/lsm_engine.ts";
-import { ServerPersistence } from "./durability/persistence.ts";
-import { ReplyGate } from "./durability/reply_gate.ts";
+import { AppendOnly } from "../persistence/node/append_only.ts";
+import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
+import { ServerPersistence } from "../persistence/node/persistence.ts";
+import { ReplyGate } from "../persistence/node/reply_gate.ts";
 import { Access } from "./execution/access.ts";
 import { Apply } from "./execution/apply.ts";
 import { Dispatcher } from "./execution/dispatch.ts";
@@ -71,10 +71,10 @@ import { HotKeys } from "./execution/hot_keys.ts";
 import { ShownArguments } from "./execution/shown_arguments.ts";
 import { advanceTime } from "./execution/time_travel.ts";
 import { Turns } from "./execution/turns.ts";
-import type { Forwarding } from "./forwarding/forwarding.ts";
-import { Replication } from "./replication/replication.ts";
-import type { ClusterNode } from "./cluster/cluster_node.ts";
-import { Migrations } from "./migration/migrations.ts";
+import type { Forwarding } from "../cluster/forwarding/node/forwarding.ts";
+import { Replication } from "../replication/node/replication.ts";
+import type { ClusterNode } from "../cluster/node/cluster_node.ts";
+import { Migrations } from "./migrate_command/migrations.ts";
 import { Scripting } from "./scripts/scripting.ts";
 
 /** The world that a server is put into. */

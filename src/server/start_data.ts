@@ -1,6 +1,6 @@
 /** Data that a server starts with, and where replication stood with them. */
 
-import type { ReplicationPosition } from "../storage/mod.ts";
+import type { ReplicationPosition } from "../persistence/mod.ts";
 
 /** Parts of the server that know where data may be. */
 export interface StartParts {

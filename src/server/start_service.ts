@@ -1,7 +1,7 @@
 import { Cron, type CronParts } from "./cron.ts";
 import type { Listeners } from "./clients/listeners.ts";
 import type { ServerLifecycle } from "./lifecycle.ts";
-import type { LateReplicas } from "./replication/catch_up.ts";
+import type { LateReplicas } from "../replication/node/catch_up.ts";
 
 /** Parts of the server that act by themselves, or at its end. */
 export interface ServiceParts extends CronParts {

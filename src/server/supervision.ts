@@ -1,7 +1,7 @@
 /** A service manager that is told how the server does: systemd, by its datagrams. */
 
 import type { Config } from "../config/mod.ts";
-import type { Log } from "../observability/log.ts";
+import type { Log } from "../monitoring/log/log.ts";
 
 /** The variables that a service manager sets for the process. */
 export interface SupervisionVariables {

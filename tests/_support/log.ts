@@ -1,5 +1,5 @@
 import { LOG_SUBSYSTEMS } from "../../src/config/mod.ts";
-import type { Log } from "../../src/observability/log.ts";
+import type { Log } from "../../src/monitoring/log/log.ts";
 
 /** A log that passes on its messages, whatever their level and subsystem. */
 export function collectingLog(note: (message: string) => void): Log {

@@ -4,7 +4,7 @@
  * done. Arguments: folder, name.
  */
 
-import { FileStore } from "../../src/cluster/store/files/file_store.ts";
+import { FileStore } from "../../src/cluster/metadata_store/files/file_store.ts";
 import { DenoFiles } from "../../src/platform/deno/files.ts";
 import { SystemRandom } from "../../src/platform/random.ts";
 import { LEASE_MS, LOG_BYTES_MIN } from "./_store_settings.ts";

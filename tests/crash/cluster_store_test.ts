@@ -1,7 +1,7 @@
 /** Processes that share a store in files, killed and stopped at any moment. */
 
 import { strict as assert } from "node:assert";
-import { FileStore } from "../../src/cluster/store/files/file_store.ts";
+import { FileStore } from "../../src/cluster/metadata_store/files/file_store.ts";
 import { DenoFiles } from "../../src/platform/deno/files.ts";
 import { SystemRandom } from "../../src/platform/random.ts";
 import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";

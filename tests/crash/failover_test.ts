@@ -9,7 +9,7 @@
 
 import { strict as assert } from "node:assert";
 import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
-import { etcdTest } from "../unit/cluster/_etcd.ts";
+import { etcdTest } from "../unit/cluster/metadata_store/_etcd.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";

@@ -7,9 +7,9 @@
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../src/base/interfaces.ts";
 import { RespClient as OwnClient } from "../../src/base/resp_client.ts";
-import { Cluster } from "../../src/moving/cluster/cluster.ts";
-import { ClusterCopy } from "../../src/moving/cluster/cluster_copy.ts";
-import type { Endpoint } from "../../src/moving/options.ts";
+import { Cluster } from "../../src/tools/follow/cluster/cluster.ts";
+import { ClusterCopy } from "../../src/tools/follow/cluster/cluster_copy.ts";
+import type { Endpoint } from "../../src/tools/follow/options.ts";
 import { SystemClock } from "../../src/platform/clock.ts";
 import { DenoNetwork } from "../../src/platform/deno/network.ts";
 import { TestCluster } from "../_support/cluster.ts";

@@ -14,8 +14,8 @@ import {
   testSeed,
 } from "../_support/mod.ts";
 import { AppendedList } from "../property/_appended_list.ts";
-import { etcdTest } from "../unit/cluster/_etcd.ts";
-import { until } from "../unit/cluster/store_suite.ts";
+import { etcdTest } from "../unit/cluster/metadata_store/_etcd.ts";
+import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 import { ShardClient } from "./_cluster_shard.ts";
 import { Victim } from "./_victim.ts";
 

@@ -10,8 +10,11 @@
 import { strict as assert } from "node:assert";
 import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { AppendedList } from "../property/_appended_list.ts";
-import { etcdTest, type TestEtcd } from "../unit/cluster/_etcd.ts";
-import { until } from "../unit/cluster/store_suite.ts";
+import {
+  etcdTest,
+  type TestEtcd,
+} from "../unit/cluster/metadata_store/_etcd.ts";
+import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 

@@ -3,7 +3,11 @@
 import { strict as assert } from "node:assert";
 import { latestTest, startLatest } from "../_support/latest.ts";
 import { type RespClient, startServer } from "../_support/mod.ts";
-import { keyMetadata, payload, string } from "../unit/storage/rdb/_format.ts";
+import {
+  keyMetadata,
+  payload,
+  string,
+} from "../unit/persistence/rdb/_format.ts";
 
 async function bytesOf(client: RespClient, ...words: string[]) {
   const { value } = await client.send(...words);

@@ -4,7 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SnapshotReader } from "../../src/moving/cluster/snapshot/snapshot_reader.ts";
+import { SnapshotReader } from "../../src/tools/follow/cluster/snapshot/snapshot_reader.ts";
 import {
   type Argument,
   isErrorValue,

@@ -5,8 +5,8 @@
 
 import assert from "node:assert/strict";
 import { toBytes } from "../../src/base/byte_string.ts";
-import { ExpressionError } from "../../src/commands/vector_set/_expression.ts";
-import { Filter } from "../../src/commands/vector_set/_filter.ts";
+import { ExpressionError } from "../../src/types/vector_set/commands/_expression.ts";
+import { Filter } from "../../src/types/vector_set/commands/_filter.ts";
 import { latestTest, startLatest } from "../_support/latest.ts";
 import { scaled, SeededRandom, testSeed, toPlain } from "../_support/mod.ts";
 

@@ -7,15 +7,15 @@
 
 import { DenoFiles } from "../../src/platform/deno/files.ts";
 import { startWorker } from "../../src/platform/deno/worker_line.ts";
-import { LsmStore, RemoteTables } from "../../src/storage/lsm/mod.ts";
-import { bytes, SMALL } from "../unit/storage/lsm/_store.ts";
+import { LsmStore, RemoteTables } from "../../src/persistence/lsm/mod.ts";
+import { bytes, SMALL } from "../unit/persistence/lsm/_store.ts";
 import { changesOf, dropOf } from "./_lsm_changes.ts";
 
 const [directory, modulePath] = Deno.args;
 const module = new WebAssembly.Module(Deno.readFileSync(modulePath));
 
 async function startThread(path: string): Promise<RemoteTables> {
-  const thread = new URL("../../src/lsm_worker.ts", import.meta.url);
+  const thread = new URL("../../src/bin/lsm_worker.ts", import.meta.url);
   return new RemoteTables(
     await startWorker(thread, { module, directory: path }),
   );

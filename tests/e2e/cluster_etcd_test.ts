@@ -3,8 +3,11 @@
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
 import { ConnectionClosedError, findFreePort } from "../_support/mod.ts";
-import { etcdTest, type TestEtcd } from "../unit/cluster/_etcd.ts";
-import { until } from "../unit/cluster/store_suite.ts";
+import {
+  etcdTest,
+  type TestEtcd,
+} from "../unit/cluster/metadata_store/_etcd.ts";
+import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 
 const WAIT_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { findFreePort, startServer } from "../_support/mod.ts";
-import { etcdTest } from "../unit/cluster/_etcd.ts";
+import { etcdTest } from "../unit/cluster/metadata_store/_etcd.ts";
 
 etcdTest(
   "etcd is reached directly, whatever proxy the environment names",

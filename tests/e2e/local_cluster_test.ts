@@ -7,7 +7,7 @@ import {
   RespClient,
   sleep,
 } from "../_support/mod.ts";
-import { etcdTest } from "../unit/cluster/_etcd.ts";
+import { etcdTest } from "../unit/cluster/metadata_store/_etcd.ts";
 import {
   Clients,
   command,

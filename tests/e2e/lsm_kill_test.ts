@@ -7,7 +7,7 @@ import {
   readAll,
   SMALL,
   sorted,
-} from "../unit/storage/lsm/_store.ts";
+} from "../unit/persistence/lsm/_store.ts";
 import { contentsAt } from "./_lsm_changes.ts";
 
 const ROUNDS = scaled(4, "AIKV_KILL_ROUNDS");

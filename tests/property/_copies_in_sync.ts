@@ -4,7 +4,7 @@
  * (rule R22 of docs/internals/cluster-protocol.md).
  */
 
-import { parseRecord } from "../../src/cluster/shard/record.ts";
+import { parseRecord } from "../../src/cluster/election/record.ts";
 import {
   type ClusterDocument,
   parseDocument,
@@ -13,7 +13,7 @@ import {
   CLUSTER_PREFIX,
   shardKey,
 } from "../../src/cluster/topology/store_keys.ts";
-import { ShardFile } from "../../src/server/cluster/shard_file.ts";
+import { ShardFile } from "../../src/cluster/node/shard_file.ts";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 
 const NO_LOG = { warning: () => {} };

@@ -5,7 +5,7 @@
 
 import type { Mistake } from "./_shard_mistakes.ts";
 
-const MIGRATION = "src/cluster/migration/";
+const MIGRATION = "src/cluster/slot_migration/";
 const MOVES = `${MIGRATION}slot_moves.ts`;
 const OUTGOING = `${MIGRATION}outgoing_move.ts`;
 const INCOMING = `${MIGRATION}incoming_move.ts`;

@@ -9,9 +9,12 @@
 import type {
   MoveAction,
   MoveEvent,
-} from "../../src/cluster/migration/events.ts";
-import { type Attempt, isSame } from "../../src/cluster/migration/messages.ts";
-import type { SlotMoves } from "../../src/cluster/migration/slot_moves.ts";
+} from "../../src/cluster/slot_migration/events.ts";
+import {
+  type Attempt,
+  isSame,
+} from "../../src/cluster/slot_migration/messages.ts";
+import type { SlotMoves } from "../../src/cluster/slot_migration/slot_moves.ts";
 import {
   type Data,
   NO_DATA,

@@ -8,8 +8,8 @@ import type {
   MoveAction,
   MoveEvent,
   SlotTable,
-} from "../../src/cluster/migration/events.ts";
-import type { Attempt } from "../../src/cluster/migration/messages.ts";
+} from "../../src/cluster/slot_migration/events.ts";
+import type { Attempt } from "../../src/cluster/slot_migration/messages.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import {
   type CopyConnection,

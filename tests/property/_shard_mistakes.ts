@@ -10,7 +10,7 @@ export interface Mistake {
   readonly edits: readonly (readonly [string, string, string])[];
 }
 
-const SHARD = "src/cluster/shard/";
+const SHARD = "src/cluster/election/";
 const MEMBER = `${SHARD}member.ts`;
 const REPLICA = `${SHARD}replica_role.ts`;
 const FOLLOWING = `${SHARD}following.ts`;
@@ -20,7 +20,7 @@ const HELD_COPY = `${SHARD}held_copy.ts`;
 const EPOCHS = `${SHARD}epochs.ts`;
 const RECORD_CHECK = `${SHARD}record_check.ts`;
 const CANVASS = `${SHARD}canvass.ts`;
-const CANDIDACY = `${SHARD}candidacy.ts`;
+const CANDIDACY = `${SHARD}failover.ts`;
 const STORE = `${SHARD}store_dialogue.ts`;
 const PROCESS = "tests/property/_shard_process.ts";
 

@@ -1,6 +1,6 @@
 /** The network of a simulated shard: messages by themselves, and streams in order. */
 
-import type { ShardMessage } from "../../src/cluster/shard/messages.ts";
+import type { ShardMessage } from "../../src/cluster/election/messages.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import type { ShardNode } from "./_shard_node.ts";
 import type { EventQueue } from "./_shard_queue.ts";

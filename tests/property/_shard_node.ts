@@ -1,7 +1,7 @@
 /** A node of a simulated shard: its clock, its disk, and its process, if one runs. */
 
-import type { ShardEvent } from "../../src/cluster/shard/events.ts";
-import type { RecordMemory } from "../../src/cluster/shard/record.ts";
+import type { ShardEvent } from "../../src/cluster/election/events.ts";
+import type { RecordMemory } from "../../src/cluster/election/record.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import type { Data } from "./_shard_history.ts";
 import type { Disk, ShardProcess } from "./_shard_process.ts";

@@ -8,15 +8,15 @@ import type {
   ShardAction,
   ShardEvent,
   ShardSettings,
-} from "../../src/cluster/shard/events.ts";
-import type { SavedCopy } from "../../src/cluster/shard/held_copy.ts";
-import type { ShardMember } from "../../src/cluster/shard/member.ts";
-import type { ShardMessage } from "../../src/cluster/shard/messages.ts";
+} from "../../src/cluster/election/events.ts";
+import type { SavedCopy } from "../../src/cluster/election/held_copy.ts";
+import type { ShardMember } from "../../src/cluster/election/member.ts";
+import type { ShardMessage } from "../../src/cluster/election/messages.ts";
 import type {
   RecordMemory,
   ShardRecord,
   ShardState,
-} from "../../src/cluster/shard/record.ts";
+} from "../../src/cluster/election/record.ts";
 import {
   type Data,
   NO_DATA,

@@ -3,7 +3,7 @@
  * then all is well again, or all but one thing, and it has to serve.
  */
 
-import type { ShardRecord } from "../../src/cluster/shard/record.ts";
+import type { ShardRecord } from "../../src/cluster/election/record.ts";
 import { SeededRandom } from "../_support/random.ts";
 import { BrokenHistory } from "./_shard_history.ts";
 import type { MemberClass } from "./_shard_process.ts";

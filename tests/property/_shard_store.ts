@@ -9,7 +9,7 @@ import {
   recordText,
   type ShardRecord,
   type ShardState,
-} from "../../src/cluster/shard/record.ts";
+} from "../../src/cluster/election/record.ts";
 
 /** A request that is on its way. */
 export interface Swap {

@@ -3,13 +3,13 @@
  * compare-and-swap, clients. A seed gives the same course of events each time.
  */
 
-import type { ShardSettings } from "../../src/cluster/shard/events.ts";
+import type { ShardSettings } from "../../src/cluster/election/events.ts";
 import {
   compareRecords,
   foundingState,
   isListed,
   type ShardRecord,
-} from "../../src/cluster/shard/record.ts";
+} from "../../src/cluster/election/record.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import { BrokenHistory, NO_DATA, ShardHistory } from "./_shard_history.ts";
 import { ShardNetwork } from "./_shard_network.ts";

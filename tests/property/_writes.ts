@@ -1,10 +1,10 @@
 /** Random commands that write values of all types, and loading what a server has saved. */
 
 import { DenoFiles } from "../../src/platform/deno/files.ts";
-import { fileSource } from "../../src/storage/mod.ts";
+import { fileSource } from "../../src/persistence/mod.ts";
 import type { SeededRandom } from "../_support/mod.ts";
 import type { TestServer } from "../unit/commands/server_harness.ts";
-import { loadOf } from "../unit/storage/rdb/_load.ts";
+import { loadOf } from "../unit/persistence/rdb/_load.ts";
 
 /** Databases that the commands select. */
 export const DATABASES = 3;

@@ -6,8 +6,11 @@
  */
 
 import { strict as assert } from "node:assert";
-import { FileStore } from "../../src/cluster/store/files/file_store.ts";
-import { type Reading, StoreError } from "../../src/cluster/store/store.ts";
+import { FileStore } from "../../src/cluster/metadata_store/files/file_store.ts";
+import {
+  type Reading,
+  StoreError,
+} from "../../src/cluster/metadata_store/store.ts";
 import { SystemRandom } from "../../src/platform/random.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import {
@@ -22,7 +25,7 @@ import {
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
-import { put } from "../unit/cluster/store_suite.ts";
+import { put } from "../unit/cluster/metadata_store/store_suite.ts";
 import {
   checkpoint,
   filler,

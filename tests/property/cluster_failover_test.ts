@@ -12,7 +12,7 @@ import {
   startCluster,
   untilAgreed,
   untilInSync,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 import type { SimulatedServer } from "../_support/simulation/mod.ts";
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { loseStore, makeTrouble, stallInScript } from "./_cluster_trouble.ts";

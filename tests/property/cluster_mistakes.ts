@@ -21,11 +21,11 @@ function copiedFiles(): string[] {
       .map((entry) => `${folder}/${entry.name}`);
   return [
     ...inFolder("src/cluster", /\.ts$/),
-    ...inFolder("src/cluster/shard", /\.ts$/),
-    ...inFolder("src/cluster/migration", /\.ts$/),
+    ...inFolder("src/cluster/election", /\.ts$/),
+    ...inFolder("src/cluster/slot_migration", /\.ts$/),
     ...inFolder("tests/property", /^_(?:shard|moves)_.*\.ts$/),
     ...inFolder(
-      "tests/unit/cluster/shard",
+      "tests/unit/cluster/election",
       /^(?:_probe|member_test|record_check_test)\.ts$/,
     ),
     "tests/_support/random.ts",
@@ -53,11 +53,13 @@ async function loadSchedules(
 ): Promise<(seed: number) => void> {
   const load = (path: string) => import(pathToFileURL(join(folder, path)).href);
   if (isOfMoves) {
-    const { SlotMoves } = await load("src/cluster/migration/slot_moves.ts");
+    const { SlotMoves } = await load(
+      "src/cluster/slot_migration/slot_moves.ts",
+    );
     const { runMoves } = await load("tests/property/_moves_schedule.ts");
     return (seed) => runMoves(SlotMoves, seed);
   }
-  const { ShardMember } = await load("src/cluster/shard/member.ts");
+  const { ShardMember } = await load("src/cluster/election/member.ts");
   const { runSchedule } = await load("tests/property/_shard_schedule.ts");
   return (seed) => runSchedule(ShardMember, seed);
 }
@@ -76,7 +78,7 @@ async function tryMistake(mistake: Mistake): Promise<string> {
         return `${seed} schedules: ${message.replace(/^seed \d+: /, "")}`;
       }
     }
-    return await runUnitTests(join(folder, "tests/unit/cluster/shard"));
+    return await runUnitTests(join(folder, "tests/unit/cluster/election"));
   } finally {
     Deno.removeSync(folder, { recursive: true });
   }

@@ -2,13 +2,13 @@
 
 import { strict as assert } from "node:assert";
 import type { Files } from "../../src/base/interfaces.ts";
-import { FileStore } from "../../src/cluster/store/files/file_store.ts";
+import { FileStore } from "../../src/cluster/metadata_store/files/file_store.ts";
 import type {
   Commit,
   Outcome,
   Reading,
   Store,
-} from "../../src/cluster/store/store.ts";
+} from "../../src/cluster/metadata_store/store.ts";
 import { SystemRandom } from "../../src/platform/random.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { SeededRandom, testSeed } from "../_support/random.ts";

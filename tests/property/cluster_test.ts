@@ -14,7 +14,7 @@ import {
   nodeIdOf,
   startCluster,
   untilAgreed,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { inWorlds } from "./_worlds.ts";
 

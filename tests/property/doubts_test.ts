@@ -5,11 +5,11 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { KeyUse } from "../../src/moving/cluster/source/command_kinds.ts";
+import type { KeyUse } from "../../src/tools/follow/cluster/source/command_kinds.ts";
 import {
   type DoubtfulKey,
   Doubts,
-} from "../../src/moving/cluster/shard/doubts.ts";
+} from "../../src/tools/follow/cluster/shard/doubts.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 
 const ROUNDS = scaled(1500, "AIKV_PROPERTY_ROUNDS");

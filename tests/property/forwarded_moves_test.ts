@@ -13,7 +13,7 @@ import { test } from "../_support/long_test.ts";
 import type { SeededRandom } from "../_support/mod.ts";
 import type { SimulatedClient, World } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
-import { ForwardingCluster } from "../unit/server/forwarding/_cluster.ts";
+import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const NODES = 3;

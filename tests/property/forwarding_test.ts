@@ -15,7 +15,7 @@ import {
 } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { scaled } from "../_support/scale.ts";
-import { ForwardingCluster } from "../unit/server/forwarding/_cluster.ts";
+import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
 import { randomCommand } from "./_script_commands.ts";
 
 const PIPELINES = scaled(400, "AIKV_FORWARDING_PIPELINES");

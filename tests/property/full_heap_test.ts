@@ -13,7 +13,7 @@ import {
   saveInBackground,
   startSmall,
 } from "../_support/simulation/small_heap.ts";
-import { startCluster } from "../unit/server/cluster/_nodes.ts";
+import { startCluster } from "../unit/cluster/node/_nodes.ts";
 
 const HEAP_MIB = 16;
 const LOGGING = "appendonly yes\nauto-aof-rewrite-percentage 0\nsave ''\n";

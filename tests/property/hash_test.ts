@@ -1,7 +1,7 @@
 /** Hashes beside JavaScript's maps, through random operations, undone or not. */
 import assert from "node:assert/strict";
 import { SeededRandom } from "../_support/mod.ts";
-import { HashSpace, type HeldField } from "../unit/asm/_hashes.ts";
+import { HashSpace, type HeldField } from "../unit/asm/types/_hashes.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 const KEYS = ["h1", "h2", "h3"];

@@ -12,9 +12,9 @@ import {
   JsonPathError,
   JsonWork,
   keysTo,
-} from "../../src/json/mod.ts";
-import { parseJson } from "../../src/json/parse.ts";
-import { utf8 } from "../unit/json/_space.ts";
+} from "../../src/types/json/documents/mod.ts";
+import { parseJson } from "../../src/types/json/documents/parse.ts";
+import { utf8 } from "../unit/types/json/documents/_space.ts";
 import { test } from "../_support/long_test.ts";
 import { scaled } from "../_support/scale.ts";
 

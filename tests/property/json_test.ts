@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import fc from "../_support/fast_check.ts";
 import { scaled } from "../_support/scale.ts";
 import { query } from "json-p3";
-import { JsonSpace, utf8 } from "../unit/json/_space.ts";
+import { JsonSpace, utf8 } from "../unit/types/json/documents/_space.ts";
 import {
   compilePath,
   type JsonEdit,
@@ -17,9 +17,9 @@ import {
   type JsonValue,
   keysTo,
   valueBytes,
-} from "../../src/json/mod.ts";
-import { parseJson } from "../../src/json/parse.ts";
-import { JsonWriter } from "../../src/json/serialize.ts";
+} from "../../src/types/json/documents/mod.ts";
+import { parseJson } from "../../src/types/json/documents/parse.ts";
+import { JsonWriter } from "../../src/types/json/documents/serialize.ts";
 
 const writer = new JsonWriter();
 const decoder = new TextDecoder();

@@ -9,7 +9,7 @@ import {
   readAll,
   sorted,
   write,
-} from "../unit/storage/lsm/_store.ts";
+} from "../unit/persistence/lsm/_store.ts";
 
 /** Every so many-th operation on a file is one at which the power fails. */
 const STRIDE = scaledStride(3, "AIKV_CRASH_STRIDE");

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
-import type { LsmStore } from "../../src/storage/lsm/mod.ts";
+import type { LsmStore } from "../../src/persistence/lsm/mod.ts";
 import { type Hook, MemoryFiles } from "../_support/memory_files.ts";
 import { scaled } from "../_support/scale.ts";
 import { random } from "../unit/asm/_kernels.ts";
@@ -11,7 +11,7 @@ import {
   sorted,
   text,
   write,
-} from "../unit/storage/lsm/_store.ts";
+} from "../unit/persistence/lsm/_store.ts";
 
 const SEEDS = scaled(6, "AIKV_PROPERTY_RUNS");
 const STEPS = 120;

@@ -6,14 +6,14 @@ import {
   checkStore,
   repairReport,
   repairStore,
-} from "../../src/storage/lsm/mod.ts";
+} from "../../src/persistence/lsm/mod.ts";
 import { ReplyError } from "../_support/mod.ts";
 import {
   simulate,
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
-import { lsmModule } from "../unit/storage/lsm/_store.ts";
+import { lsmModule } from "../unit/persistence/lsm/_store.ts";
 import {
   checkpoint,
   damageValue,

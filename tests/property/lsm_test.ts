@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import type { LsmStore, Scan } from "../../src/storage/lsm/mod.ts";
+import type { LsmStore, Scan } from "../../src/persistence/lsm/mod.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { scaled } from "../_support/scale.ts";
 import { random } from "../unit/asm/_kernels.ts";
@@ -12,7 +12,7 @@ import {
   sorted,
   text,
   write,
-} from "../unit/storage/lsm/_store.ts";
+} from "../unit/persistence/lsm/_store.ts";
 
 /** More seeds for longer runs. */
 const SEEDS = scaled(8, "AIKV_PROPERTY_RUNS");

@@ -7,7 +7,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SlotMoves } from "../../src/cluster/migration/slot_moves.ts";
+import { SlotMoves } from "../../src/cluster/slot_migration/slot_moves.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { runMoves } from "./_moves_schedule.ts";
 import { MovesWorld, SLOT_COUNT } from "./_moves_world.ts";

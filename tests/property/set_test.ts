@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { SeededRandom } from "../_support/mod.ts";
 import { bulks } from "../unit/asm/_frames.ts";
-import { SetSpace } from "../unit/asm/_sets.ts";
+import { SetSpace } from "../unit/asm/types/_sets.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 const KEYS = ["s1", "s2", "s3", "s4"];

@@ -4,7 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { ShardMember } from "../../src/cluster/shard/member.ts";
+import { ShardMember } from "../../src/cluster/election/member.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { type ShardOptions, ShardWorld } from "./_shard_world.ts";
 

@@ -7,7 +7,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { ShardMember } from "../../src/cluster/shard/member.ts";
+import { ShardMember } from "../../src/cluster/election/member.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { MOVES_MISTAKES } from "./_moves_mistakes.ts";
 import { MISTAKES } from "./_shard_mistakes.ts";

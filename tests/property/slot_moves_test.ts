@@ -17,7 +17,7 @@ import {
   nodeIdOf,
   startCluster,
   untilAgreed,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { makeTrouble } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";

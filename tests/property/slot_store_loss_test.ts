@@ -9,7 +9,7 @@ import {
   addReplicas,
   startCluster,
   untilAgreed,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { loseLatestChanges } from "./_cluster_trouble.ts";
 import { inWorlds } from "./_worlds.ts";

@@ -5,7 +5,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { LsmEngine } from "../../src/server/durability/lsm_engine.ts";
+import type { LsmEngine } from "../../src/persistence/node/lsm_engine.ts";
 import { test } from "../_support/long_test.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
@@ -15,7 +15,7 @@ import {
   type TestClient,
   TestServer,
 } from "../unit/commands/server_harness.ts";
-import { HeldSink } from "../unit/storage/rdb/_sinks.ts";
+import { HeldSink } from "../unit/persistence/rdb/_sinks.ts";
 import { DATABASES, randomWrite } from "./_writes.ts";
 
 const ROUNDS = scaled(12, "AIKV_PROPERTY_ROUNDS");

@@ -4,12 +4,12 @@
  */
 
 import { strict as assert } from "node:assert";
-import { Snapshots } from "../../src/storage/mod.ts";
+import { Snapshots } from "../../src/persistence/mod.ts";
 import {
   checksumBytes,
   END_BYTES,
   headerBytes,
-} from "../../src/storage/rdb/bytes.ts";
+} from "../../src/persistence/rdb/bytes.ts";
 import {
   bytesToLatin1,
   scaled,

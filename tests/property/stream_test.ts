@@ -5,7 +5,7 @@ import {
   REFERENCES_NONE,
 } from "../../src/core/mod.ts";
 import { SeededRandom, testSeed } from "../_support/mod.ts";
-import { Streams } from "../unit/asm/_streams.ts";
+import { Streams } from "../unit/asm/types/_streams.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 const KEYS = ["s", "t"];

@@ -1,7 +1,7 @@
 /** Conditional changes of strings beside a map, through random commands. */
 import assert from "node:assert/strict";
 import { SeededRandom } from "../_support/mod.ts";
-import { StringServer } from "../unit/commands/string_harness.ts";
+import { StringServer } from "../unit/types/string/string_harness.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 const KEYS = ["a", "b", "c"];

@@ -12,7 +12,7 @@ import {
   startCluster,
   untilInSync,
   untilLeads,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 
 /** It writes, and runs until a while after its server has become a replica. */
 const SCRIPT = `redis.call('SET', KEYS[1], ARGV[1])

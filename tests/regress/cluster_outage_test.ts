@@ -10,7 +10,7 @@ import {
   untilInSync,
   untilLeads,
   untilLogged,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 
 const DURABLE = "appendonly yes\nappendfsync always\n";
 

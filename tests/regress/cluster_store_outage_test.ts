@@ -8,7 +8,7 @@ import {
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
-import { addReplicas, startCluster } from "../unit/server/cluster/_nodes.ts";
+import { addReplicas, startCluster } from "../unit/cluster/node/_nodes.ts";
 
 const COMMANDS = [
   ["GET", "a"],

@@ -10,7 +10,7 @@ import {
   untilAgreed,
   untilInSync,
   untilLeads,
-} from "../unit/server/cluster/_nodes.ts";
+} from "../unit/cluster/node/_nodes.ts";
 
 const DURABLE =
   "appendonly yes\nappendfsync always\ncluster-require-full-coverage no\ncluster-allow-replica-migration no\n";

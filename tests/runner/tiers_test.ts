@@ -68,13 +68,19 @@ Deno.test("no long test is in the quick tier", () => {
 /** Subsystems that tests reach through a server instead of importing them. */
 const THROUGH_A_SERVER = {
   "src/pubsub/": "unit/commands/pubsub",
-  "src/server/changes/": "unit/commands/list_blocking",
-  "src/server/forwarding/": "unit/server/forwarding/forwarding",
-  "src/server/migration/": "unit/commands/migrate",
-  "src/server/replication/": "smoke/replication",
+  "src/server/changes/": "unit/types/list/list_blocking",
+  "src/persistence/snapshots/": "unit/persistence/node/save",
+  "src/types/array/": "unit/types/array/array",
+  "src/types/hash/": "unit/types/hash/hash",
+  "src/types/list/": "unit/types/list/list_effects",
+  "src/types/set/": "unit/types/set/set_effects",
+  "src/types/stream/": "unit/types/stream/stream_effects",
+  "src/types/zset/": "unit/types/zset/zset",
+  "src/server/migrate_command/": "unit/commands/migrate",
+  "src/replication/node/": "smoke/replication",
   "src/server/scripts/": "unit/commands/scripting",
-  "src/storage/rdb/": "unit/storage/rdb/load",
-  "src/telemetry/": "smoke/monitoring",
+  "src/persistence/rdb/": "unit/persistence/rdb/load",
+  "src/monitoring/otel/": "smoke/monitoring",
 };
 
 Deno.test("the quick tier covers every subsystem", () => {
@@ -95,7 +101,8 @@ Deno.test("the quick tier covers every subsystem", () => {
   }
   const subsystems = new Set(
     ["src", "console"].flatMap(below).flatMap((path) =>
-      /^(?:src\/(?:server\/|storage\/)?\w+|console)\//.exec(path) ?? []
+      /^(?:src\/(?:(?:server|persistence|cluster|replication|monitoring|types)\/)?\w+|console)\//
+        .exec(path) ?? []
     ),
   );
   const missing = [...subsystems].filter((folder) =>

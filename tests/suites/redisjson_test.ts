@@ -9,7 +9,7 @@ import {
   moduleData,
   string,
   stringPart,
-} from "../unit/storage/rdb/_format.ts";
+} from "../unit/persistence/rdb/_format.ts";
 import { ENGINES, goCold, infoField } from "./_engines.ts";
 
 const T = 9_999_999_999_999;

@@ -16,7 +16,7 @@ import {
   idNext,
   idPrevious,
   idRemove,
-} from "../stream/id_tree";
+} from "../../structures/id_tree";
 import {
   ARRAY_BITS,
   ARRAY_BYTES,

@@ -1,5 +1,5 @@
 /** Verifies what must hold of an array: for tests of the invariants build. */
-import { idFirst, idNext, treeCheck } from "../stream/id_tree";
+import { idFirst, idNext, treeCheck } from "../../structures/id_tree";
 import {
   arrayBits,
   arrayCount,

@@ -11,7 +11,7 @@ import {
   idNext,
   idTakeLast,
   idUsage,
-} from "../stream/id_tree";
+} from "../../structures/id_tree";
 import { arrayEnd, arrayNew } from "./array";
 import {
   ARRAY_CURSOR,

@@ -20,7 +20,7 @@ import {
   expiresFields,
   expiresWhenAt,
 } from "../../keyspace/expires";
-import { lpBytes, lpCount, lpFirst, lpValidate } from "../listpack";
+import { lpBytes, lpCount, lpFirst, lpValidate } from "../../structures/listpack";
 import { heapCount, heapField, heapWhen } from "./expiries";
 import { fieldIsVolatile, fieldPlace } from "./field";
 import { hashNextExpiry } from "./mod";

@@ -1,7 +1,7 @@
 /** Fields past their time, the soonest first. */
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
 import { fieldIsDue } from "../../keyspace/field_expires";
-import { lpFirst } from "../listpack";
+import { lpFirst } from "../../structures/listpack";
 import { heapField } from "./expiries";
 import { hashDropField } from "./hash";
 import { nameLength, nameText, viewName } from "./each";

@@ -3,15 +3,15 @@
  * time, and the hash must not be changed meanwhile.
  */
 import { expiryMs } from "../../keyspace/clock";
-import { childOf, hasChild, slotAddress, usedMask } from "../../keyspace/dict";
-import { emittedAt, emittedCount } from "../../keyspace/dict_scan";
-import { walkBucket, walkEnd } from "../../keyspace/dict_walk";
+import { childOf, hasChild, slotAddress, usedMask } from "../../structures/dict/dict";
+import { emittedAt, emittedCount } from "../../structures/dict/dict_scan";
+import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
   entryEncoding,
   valuePtr,
 } from "../../keyspace/entry";
-import { lpFirst, lpLength, lpPtr, lpView } from "../listpack";
+import { lpFirst, lpLength, lpPtr, lpView } from "../../structures/listpack";
 import { fieldKey, fieldKeyLength } from "./field";
 import { viewValue } from "./hash";
 import {

@@ -3,7 +3,7 @@
  *
  *   +0  u8   flags   FIELD_VOLATILE: the field has an expiry
  *       u32  place   in the hash's heap of expiries; only when FIELD_VOLATILE
- *       key header, field            (keyspace/element.ts)
+ *       key header, field            (structures/dict/element.ts)
  *       the same for the value
  *
  * A field of 12 bytes with a value of 10 takes a block of 32 bytes. Owner: the
@@ -15,7 +15,7 @@ import {
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../keyspace/element";
+} from "../../structures/dict/element";
 
 export const FIELD_VOLATILE: u32 = 1;
 

@@ -10,7 +10,7 @@ import { parsedI64, parseI64, writeI64 } from "../../base/number";
 import { expiryMs } from "../../keyspace/clock";
 import { collectionNew } from "../../keyspace/collection";
 import { replaceValue, setValue } from "../../keyspace/entry_value";
-import { memberKey, memberKeyLength } from "../../keyspace/element";
+import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
@@ -36,7 +36,7 @@ import {
   undoSuspend,
 } from "../../keyspace/undo";
 import { undoRollback } from "../../keyspace/undo_apply";
-import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../listpack";
+import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { fieldValue } from "./field";
 import { hashEntriesMax, hashValueBytesMax } from "./limits";
 import {

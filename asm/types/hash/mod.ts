@@ -1,7 +1,7 @@
 /** Values of type hash: what values of every type have to offer (types/value.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
 import { ENCODING_HASHTABLE, ENCODING_LISTPACK, ENCODING_LISTPACK_EX } from "../../keyspace/entry";
-import { lpBytes, lpCount } from "../listpack";
+import { lpBytes, lpCount } from "../../structures/listpack";
 import { heapCount, heapWhen } from "./expiries";
 import { EXPIRY_STEP, packNextExpiry, PLAIN_STEP } from "./pack";
 import { tableCopy, tableFreeSome, tableLength, tableUsage } from "./table";

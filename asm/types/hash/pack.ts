@@ -32,7 +32,7 @@ import {
   lpReplace,
   lpReplaceInt,
   lpView,
-} from "../listpack";
+} from "../../structures/listpack";
 import { tableFill, tableFree, tableNew } from "./table";
 
 export const PLAIN_STEP: u32 = 2;

@@ -25,15 +25,15 @@ import {
   hasChild,
   slotAddress,
   usedMask,
-} from "../../keyspace/dict";
-import { dictOverhead } from "../../keyspace/dict_figures";
-import { walkBucket, walkEnd, walkFreeSome } from "../../keyspace/dict_walk";
+} from "../../structures/dict/dict";
+import { dictOverhead } from "../../structures/dict/dict_figures";
+import { walkBucket, walkEnd, walkFreeSome } from "../../structures/dict/dict_walk";
 import {
   KIND_FIELD,
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../keyspace/element";
+} from "../../structures/dict/element";
 import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
 import { undoFree, undoOpen, undoResume, undoSuspend } from "../../keyspace/undo";
 import {

@@ -15,7 +15,7 @@ import {
 import { touched } from "../../keyspace/touched";
 import { undoReserve } from "../../keyspace/undo";
 import { frameAppend, framePop, framePush } from "../../resp/frame";
-import { lpLength, lpNext, lpPrev, lpPtr, lpSeek, lpView } from "../listpack";
+import { lpLength, lpNext, lpPrev, lpPtr, lpSeek, lpView } from "../../structures/listpack";
 import { listEnd, listOf } from "./forms";
 import {
   nodeBytes,

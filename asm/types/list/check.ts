@@ -2,7 +2,7 @@
 import { lzfDecompress } from "../../base/lzf";
 import { alloc, free, usableSize } from "../../base/memory";
 import { ENCODING_QUICKLIST, entryEncoding, valuePtr } from "../../keyspace/entry";
-import { lpBytes, lpCount, lpValidate } from "../listpack";
+import { lpBytes, lpCount, lpValidate } from "../../structures/listpack";
 import {
   listCount,
   listHead,

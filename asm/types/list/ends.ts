@@ -16,7 +16,7 @@ import {
   lpPrepare,
   lpPut,
   lpPutHeader,
-} from "../listpack";
+} from "../../structures/listpack";
 import {
   nodeBlock,
   nodeBytes,

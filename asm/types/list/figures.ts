@@ -1,6 +1,6 @@
 /** Figures of lists for DEBUG OBJECT, and walks over their elements. */
 import { free } from "../../base/memory";
-import { lpFirst, lpLength, lpNext, lpPtr, lpView } from "../listpack";
+import { lpFirst, lpLength, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { listOf, optionsOf } from "./forms";
 import {
   depthOf,

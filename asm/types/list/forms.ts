@@ -19,7 +19,7 @@ import {
   undoOpen,
   undoReserve,
 } from "../../keyspace/undo";
-import { lpBytes, lpCount } from "../listpack";
+import { lpBytes, lpCount } from "../../structures/listpack";
 import { fitsPacked, newListOptions, staysPacked } from "./limits";
 import {
   LIST_BYTES,

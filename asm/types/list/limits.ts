@@ -2,7 +2,7 @@
  * How much a node holds, by the list's `list-max-listpack-size`: a number of
  * elements, or, if negative, one of five sizes in bytes.
  */
-import { lpBytes, lpCount } from "../listpack";
+import { lpBytes, lpCount } from "../../structures/listpack";
 import {
   fillOf,
   listOptions,

@@ -21,7 +21,7 @@ import {
   lpLength,
   lpPtr,
   lpView,
-} from "../listpack";
+} from "../../structures/listpack";
 import { isPacked, staysPacked } from "./limits";
 import { listFreeSome } from "./mod";
 import {

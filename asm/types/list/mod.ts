@@ -1,7 +1,7 @@
 /** Values of type list: what values of every type have to offer (types/value.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
 import { ENCODING_QUICKLIST } from "../../keyspace/entry";
-import { lpBytes, lpCount } from "../listpack";
+import { lpBytes, lpCount } from "../../structures/listpack";
 import {
   LIST_BYTES,
   listCount,

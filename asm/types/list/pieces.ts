@@ -12,7 +12,7 @@ import {
   lpFirst,
   lpNew,
   lpNext,
-} from "../listpack";
+} from "../../structures/listpack";
 
 /** The count of a listpack that must be counted. */
 const COUNT_UNKNOWN: u32 = 0xffff;

@@ -32,7 +32,7 @@ import {
   lpPrepend,
   lpReplace,
   lpSeek,
-} from "../listpack";
+} from "../../structures/listpack";
 import {
   nodeDropFirst,
   nodeDropLast,

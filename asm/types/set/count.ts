@@ -13,7 +13,7 @@ import {
   lookAt,
   union,
   unionClear,
-} from "../hyperloglog";
+} from "../string/hyperloglog";
 import {
   begin,
   beginDifference,

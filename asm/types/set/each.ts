@@ -8,8 +8,8 @@ import {
   hasChild,
   slotAddress,
   usedMask,
-} from "../../keyspace/dict";
-import { walkBucket, walkEnd } from "../../keyspace/dict_walk";
+} from "../../structures/dict/dict";
+import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
   ENCODING_INTSET,
   ENCODING_LISTPACK,
@@ -19,7 +19,7 @@ import {
 } from "../../keyspace/entry";
 import { fieldIsDue } from "../../keyspace/field_expires";
 import { tableDict } from "../hash/table";
-import { lpFirst, lpNext } from "../listpack";
+import { lpFirst, lpNext } from "../../structures/listpack";
 import { intsetAt, intsetLength } from "./intset";
 import {
   isPast,

@@ -23,15 +23,15 @@ import {
   dictShrinkIfSparse,
   elementAdd,
   elementRemoveFound,
-} from "../../keyspace/dict";
-import { walkFreeSome } from "../../keyspace/dict_walk";
+} from "../../structures/dict/dict";
+import { walkFreeSome } from "../../structures/dict/dict_walk";
 import {
   KIND_MEMBER,
   memberHeaderBytes,
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../keyspace/element";
+} from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_INTSET,
@@ -69,7 +69,7 @@ import {
   lpNext,
   lpPtr,
   lpView,
-} from "../listpack";
+} from "../../structures/listpack";
 import {
   intsetAt,
   intsetInsert,

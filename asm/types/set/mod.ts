@@ -5,21 +5,21 @@ import {
   dictAdd,
   dictCount,
   dictNew,
-} from "../../keyspace/dict";
-import { dictOverhead } from "../../keyspace/dict_figures";
-import { walkFreeSome } from "../../keyspace/dict_walk";
+} from "../../structures/dict/dict";
+import { dictOverhead } from "../../structures/dict/dict_figures";
+import { walkFreeSome } from "../../structures/dict/dict_walk";
 import {
   KIND_MEMBER,
   memberHeaderBytes,
   memberWrite,
-} from "../../keyspace/element";
+} from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_INTSET,
   ENCODING_TABLE,
 } from "../../keyspace/entry";
 import { tableCopy, tableUsage } from "../hash/table";
-import { lpBytes } from "../listpack";
+import { lpBytes } from "../../structures/listpack";
 import { eachBegin, eachNext } from "./each";
 import { intsetBytes } from "./intset";
 import { memberCount, viewLength, viewPtr } from "./member";

@@ -1,15 +1,15 @@
 /** Members drawn at random: SRANDMEMBER and SPOP. */
 import { replaceValue } from "../../keyspace/entry_value";
-import { dictAdd, dictFind, dictNew } from "../../keyspace/dict";
-import { dictRandom } from "../../keyspace/dict_random";
-import { walkFreeBuckets } from "../../keyspace/dict_walk";
+import { dictAdd, dictFind, dictNew } from "../../structures/dict/dict";
+import { dictRandom } from "../../structures/dict/dict_random";
+import { walkFreeBuckets } from "../../structures/dict/dict_walk";
 import {
   effectArgument,
   effectBegin,
   effectEnd,
   effectsRecording,
 } from "../../keyspace/effects_log";
-import { KIND_MEMBER } from "../../keyspace/element";
+import { KIND_MEMBER } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_INTSET,
@@ -26,7 +26,7 @@ import { undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
 import { siphash } from "../../base/siphash";
 import { outputFlags, outputSelected } from "../../resp/output";
 import { replyArray, replyBulk, replyBulkI64, replySet } from "../../resp/reply";
-import { lpSeek } from "../listpack";
+import { lpSeek } from "../../structures/listpack";
 import { tableDict } from "../hash/table";
 import { eachBegin, eachNext, liveCount } from "./each";
 import { intsetAt, intsetLength } from "./intset";

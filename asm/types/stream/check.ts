@@ -2,7 +2,7 @@
 import { cursorNext, cursorStart, entryMs, entrySeq } from "./cursor";
 import { nextTurn } from "./deliveries";
 import { listAt, listCount, pendingConsumer } from "./groups";
-import { idCount, idFirst, idNext, thingMs, thingSeq, treeCheck } from "./id_tree";
+import { idCount, idFirst, idNext, thingMs, thingSeq, treeCheck } from "../../structures/id_tree";
 import {
   CONSUMER_PENDING,
   GROUP_CONSUMERS,
@@ -15,7 +15,7 @@ import {
   STREAM_LAST,
 } from "./layout";
 import { nodeCount, nodeListpack } from "./node";
-import { lpBytes, lpValidate } from "../listpack";
+import { lpBytes, lpValidate } from "../../structures/listpack";
 import { lengthOf } from "./stream";
 
 const CHECK_NODES: u32 = 1;

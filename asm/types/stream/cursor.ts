@@ -3,7 +3,7 @@
  * cursor: what walks must not be interrupted by another walk, and the listpack
  * it is in must not change.
  */
-import { elementBytes, LP_HEADER_BYTES, lpLast, lpPrev } from "../listpack";
+import { elementBytes, LP_HEADER_BYTES, lpLast, lpPrev } from "../../structures/listpack";
 import {
   idAtOrBefore,
   idFirst,
@@ -11,7 +11,7 @@ import {
   idPrevious,
   thingMs,
   thingSeq,
-} from "./id_tree";
+} from "../../structures/id_tree";
 import { ENTRY_DELETED, ENTRY_SAME_FIELDS } from "./layout";
 import { integerAt, nodeListpack, skip } from "./node";
 

@@ -8,7 +8,7 @@
  * the tree before its time or consumer change.
  */
 import { put32, put64, undoOpen, undoReserve } from "../../keyspace/undo";
-import { idAdd, idDiscard, idFirst, idNext, idRemove, thingMs, thingSeq } from "./id_tree";
+import { idAdd, idDiscard, idFirst, idNext, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
 import {
   GROUP_DELIVERIES,
   GROUP_PENDING,

@@ -26,7 +26,7 @@ import {
   idRemoved,
   thingMs,
   thingSeq,
-} from "./id_tree";
+} from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
   CONSUMER_PENDING,

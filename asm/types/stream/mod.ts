@@ -21,7 +21,7 @@ import {
   idUsage,
   thingMs,
   thingSeq,
-} from "./id_tree";
+} from "../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
   CONSUMER_PENDING,

@@ -21,7 +21,7 @@ import {
   lpGet,
   LP_HEADER_BYTES,
   lpInt,
-} from "../listpack";
+} from "../../structures/listpack";
 import { integerBytes, putInteger, putText, textBytes } from "./encode";
 import { ENTRY_SAME_FIELDS, NODE_BYTES, NODE_LISTPACK } from "./layout";
 

@@ -37,7 +37,7 @@ import {
   idUsage,
   thingMs,
   thingSeq,
-} from "./id_tree";
+} from "../../structures/id_tree";
 import { STREAM_PRODUCERS } from "./layout";
 
 const PRODUCERS_BYTES: u32 = 40;

@@ -17,7 +17,7 @@ import {
   entryMs,
   entrySeq,
 } from "./cursor";
-import { idAdd, idLast, idRemove, thingMs, thingSeq } from "./id_tree";
+import { idAdd, idLast, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
 import {
   ENTRY_DELETED,
   idCompare,

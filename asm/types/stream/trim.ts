@@ -19,7 +19,7 @@ import {
 } from "./cursor";
 import { departureNote } from "./departures";
 import { groupsOf, listAt, listCount } from "./groups";
-import { idAfter, idFirst, thingMs, thingSeq } from "./id_tree";
+import { idAfter, idFirst, thingMs, thingSeq } from "../../structures/id_tree";
 import { ENTRY_DELETED, GROUP_LAST, STREAM_LENGTH } from "./layout";
 import { FAILED, nodeCount, nodeCountDeleted, nodeListpack } from "./node";
 import {

@@ -7,7 +7,7 @@ import {
   nodeCount,
   treeCount,
   treeFirst,
-} from "../zset/tree";
+} from "../../structures/btree";
 import {
   ELEMENT_ATTRIBUTES,
   isMarked,

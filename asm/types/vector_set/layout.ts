@@ -23,7 +23,7 @@
  *                  +56 u32 number of the set, as no other has it
  *                  +60 u32 while it is being freed: leaf of the tree to free next
  *   an element     +0  u32 number of its node   +4 u32 attributes: u32 length, bytes
- *                  +8  key header, name (keyspace/element.ts)
+ *                  +8  key header, name (structures/dict/element.ts)
  *   a node         +0  u32 element              +4 u32 layers above 0
  *                  +8  u32 highest layer
  *                  +12 f32 length of the vector that was given

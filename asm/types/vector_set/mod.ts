@@ -8,7 +8,7 @@ import {
   treeBytes,
   treeFirst,
   treeFreeInner,
-} from "../zset/tree";
+} from "../../structures/btree";
 import {
   ELEMENT_ATTRIBUTES,
   layerBytes,

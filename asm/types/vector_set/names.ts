@@ -8,7 +8,7 @@ import {
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../keyspace/element";
+} from "../../structures/dict/element";
 import { undoAlloc } from "../../keyspace/undo";
 import { bytesEqual } from "../../base/bytes";
 import {
@@ -18,7 +18,7 @@ import {
   treeNeighbour,
   treeRemoveFound,
   treeSelect,
-} from "../zset/tree";
+} from "../../structures/btree";
 
 // @ts-ignore: decorator
 @inline

@@ -8,7 +8,7 @@ import {
   undoFree,
   undoReserve,
 } from "../../keyspace/undo";
-import { treeNew, TREE_RECORDS } from "../zset/tree";
+import { treeNew, TREE_RECORDS } from "../../structures/btree";
 import { graphAdd, graphRemove } from "./graph";
 import {
   chunkBitsOf,

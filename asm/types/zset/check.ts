@@ -1,8 +1,8 @@
 /** Whether sorted sets are as they must be, for tests. */
 import { bytesCompare } from "../../base/bytes";
-import { memberKey, memberKeyLength } from "../../keyspace/element";
+import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
-import { lpBytes, lpValidate } from "../listpack";
+import { lpBytes, lpValidate } from "../../structures/listpack";
 import { isSmall, zsetCount } from "./edit";
 import { largeFind, largeLength, largeRoot } from "./large";
 import {
@@ -17,7 +17,7 @@ import {
   nodeCount,
   nodeLevel,
   treeFirst,
-} from "./tree";
+} from "../../structures/btree";
 import { walkFrom, walkNext, walkScore } from "./walk";
 
 /** Whether two elements stand in order. */

@@ -19,7 +19,7 @@ import {
   emittedCount,
   emittedLost,
   emittedReset,
-} from "../../keyspace/dict_scan";
+} from "../../structures/dict/dict_scan";
 import { ENCODING_SKIPLIST, TYPE_ZSET } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { valueFree } from "../value";
@@ -41,7 +41,7 @@ import {
   largeOrder,
 } from "./large";
 import { storeLarge } from "./store";
-import { elementScore } from "./tree";
+import { elementScore } from "../../structures/btree";
 
 const INPUT_BYTES: u32 = 16;
 

@@ -10,7 +10,7 @@ import {
 } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
-import { lpBytes, LP_BYTES_MAX, lpNew, lpNext } from "../listpack";
+import { lpBytes, LP_BYTES_MAX, lpNew, lpNext } from "../../structures/listpack";
 import { valueFree } from "../value";
 import {
   largeAdd,
@@ -36,7 +36,7 @@ import {
   smallRemoveRange,
   smallSetScore,
 } from "./small";
-import { elementScore } from "./tree";
+import { elementScore } from "../../structures/btree";
 
 /** Options of `zsetAdd`. */
 export const ADD_NX: u32 = 1;

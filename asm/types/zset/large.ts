@@ -7,7 +7,7 @@
  *   +4  u32  root of the tree
  *   +8  u32  while it is being freed: leaf to free next
  *
- *   element: f64 score, key header, member (keyspace/element.ts)
+ *   element: f64 score, key header, member (structures/dict/element.ts)
  *
  * A member of 10 bytes takes about 40 bytes: 24 for its element, 10 for its slot
  * of the dict, 5 for its place in the tree.
@@ -24,16 +24,16 @@ import {
   elementAdd,
   elementRemoveFound,
   elementReplaceFound,
-} from "../../keyspace/dict";
-import { dictOverhead } from "../../keyspace/dict_figures";
-import { walkFreeSome } from "../../keyspace/dict_walk";
+} from "../../structures/dict/dict";
+import { dictOverhead } from "../../structures/dict/dict_figures";
+import { walkFreeSome } from "../../structures/dict/dict_walk";
 import {
   KIND_SCORED,
   memberHeaderBytes,
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../keyspace/element";
+} from "../../structures/dict/element";
 import {
   put64,
   undoAlloc,
@@ -56,7 +56,7 @@ import {
   treeRescored,
   treeSelect,
   TREE_RECORDS,
-} from "./tree";
+} from "../../structures/btree";
 
 const LARGE_BYTES: u32 = 16;
 /** Of a very large set, so many elements stand for all when it is measured. */

@@ -2,7 +2,7 @@
 import { free, usableSize } from "../../base/memory";
 import { ENCODING_LISTPACK } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { lpAppend, lpCopy, lpNew } from "../listpack";
+import { lpAppend, lpCopy, lpNew } from "../../structures/listpack";
 import {
   largeAdd,
   largeFreeSome,

@@ -4,7 +4,7 @@
  */
 import { bytesCompare } from "../../base/bytes";
 import { valuePtr } from "../../keyspace/entry";
-import { lpFirst, lpLast, lpNext, lpPrev } from "../listpack";
+import { lpFirst, lpLast, lpNext, lpPrev } from "../../structures/listpack";
 import { isSmall, zsetFind } from "./edit";
 import {
   elementMember,
@@ -20,7 +20,7 @@ import {
   smallLength,
   smallRank,
 } from "./small";
-import { BY_MEMBER, BY_SCORE, treeBefore, treeRank, treeSelect } from "./tree";
+import { BY_MEMBER, BY_SCORE, treeBefore, treeRank, treeSelect } from "../../structures/btree";
 
 /** The range that `zsetLexRange` found last. */
 let rangeStart: u32 = 0;

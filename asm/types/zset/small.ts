@@ -28,7 +28,7 @@ import {
   lpReplace,
   lpSeek,
   lpView,
-} from "../listpack";
+} from "../../structures/listpack";
 import { scoreText, scoreTextPtr } from "./score";
 
 /** Records of the undo log that a change takes. */

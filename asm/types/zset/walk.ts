@@ -7,7 +7,7 @@ import {
   lpPtr,
   lpSeek,
   lpView,
-} from "../listpack";
+} from "../../structures/listpack";
 import { elementMember, elementMemberLength, largeLength, largeRoot } from "./large";
 import { scoreAt } from "./small";
 import {
@@ -19,7 +19,7 @@ import {
   leafElement,
   nodeCount,
   treeSelect,
-} from "./tree";
+} from "../../structures/btree";
 
 /** The element the walk is at. */
 export let walkPtr: u32 = 0;

@@ -12,7 +12,7 @@
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { LINK_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
-import type { Flow, FlowEvents } from "../links/flow.ts";
+import type { Flow, FlowEvents } from "../bus/flow.ts";
 
 /** Flows of this kind carry commands. */
 export const COMMAND_FLOWS = "commands";

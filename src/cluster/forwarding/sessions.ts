@@ -1,6 +1,6 @@
 /** Sessions at all nodes: those that clients use, and others kept for the next ones. */
 
-import type { Links } from "../links/links.ts";
+import type { Links } from "../bus/links.ts";
 import { COMMAND_FLOWS, Session } from "./session.ts";
 
 /** So often sessions are ended that nobody has needed since. */

@@ -2,11 +2,11 @@
 
 /** The document of a cluster. */
 export const clusterKey = (cluster: string) => `${CLUSTER_PREFIX}${cluster}`;
-/** The record of a shard: its leader, and the copies in sync (src/cluster/shard/record.ts). */
+/** The record of a shard: its leader, and the copies in sync (src/cluster/election/record.ts). */
 export const shardKey = (shard: string) => `${SHARD_PREFIX}${shard}`;
-/** Slots of which a shard may have keys that are to go (src/server/cluster/moves/left_overs.ts). */
+/** Slots of which a shard may have keys that are to go (src/cluster/slot_migration/node/left_overs.ts). */
 export const leftOversKey = (shard: string) => `left-overs/${shard}`;
-/** Imports that a shard was asked for, by their ids (src/server/cluster/moves/stored_orders.ts). */
+/** Imports that a shard was asked for, by their ids (src/cluster/slot_migration/node/stored_orders.ts). */
 export const importsPrefix = (shard: string) => `imports/${shard}/`;
 /** Facts that a node publishes of itself. */
 export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;

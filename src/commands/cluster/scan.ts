@@ -4,7 +4,7 @@ import { SLOT_COUNT } from "../../core/mod.ts";
 import { slotTag } from "../../base/slot_tags.ts";
 import { readScanOptions, SCAN_IN_SLOT, SCAN_TYPE } from "../_scan_options.ts";
 import type { Call } from "../call.ts";
-import { filterOf, NO_TYPE, stepThrough } from "../keys/scan.ts";
+import { filterOf, NO_TYPE, stepThrough } from "../generic/scan.ts";
 import type { ClusterControl } from "../services.ts";
 import { type CommandSpec, integer, keyAt, pattern, string } from "../spec.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";

@@ -2,9 +2,9 @@
 
 import { splitArguments } from "../../config/mod.ts";
 import { untilNul } from "../../base/byte_string.ts";
-import type { ReplicaTraits } from "../../replication/mod.ts";
+import type { ReplicaTraits } from "../../replication/protocol/mod.ts";
 import type { Call } from "../call.ts";
-import { takeDocument } from "../foreign_data.ts";
+import { takeDocument } from "../../types/json/commands/foreign_data.ts";
 import * as errors from "../errors.ts";
 
 /** Longest address, with its terminator (NET_HOST_STR_LEN). */

@@ -1,6 +1,6 @@
 /** Handing the part of the master over to a replica. */
 
-import type { FailoverRequest } from "../../replication/mod.ts";
+import type { FailoverRequest } from "../../replication/protocol/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import type { ReplicationControl } from "../services.ts";

@@ -3,7 +3,7 @@
 import { INT64_MAX } from "../../base/int64.ts";
 import { readTimeoutMs } from "../_timeout.ts";
 import type { Reply } from "../../core/mod.ts";
-import type { ReplicaFigures } from "../../replication/mod.ts";
+import type { ReplicaFigures } from "../../replication/protocol/mod.ts";
 import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 import type { ReplicationControl } from "../services.ts";

@@ -1,6 +1,6 @@
 /** The logs of commands that took long, were large, or had large replies: Valkey's. */
 
-import type { CommandLog } from "../../observability/command_log.ts";
+import type { CommandLog } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../call.ts";
 import { replyHelp } from "../help.ts";
 import { type CommandSpec, integer, oneOf, token } from "../spec.ts";

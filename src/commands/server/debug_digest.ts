@@ -8,7 +8,7 @@
  */
 
 import { type Core, ENCODING_TABLE } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../json/mod.ts";
+import type { JsonDocuments } from "../../types/json/documents/mod.ts";
 import {
   OutOfMemory,
   TYPE_ARRAY,

@@ -13,7 +13,7 @@ import {
 import { parseMemory } from "../../config/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
-import { encodingName, referenceCount } from "../keys/object.ts";
+import { encodingName, referenceCount } from "../generic/object.ts";
 
 /** The entry of the key at an argument, past its time or not; else replies that there is none. */
 function findOrReply(call: Call, index: number): number {

@@ -9,7 +9,7 @@ import type {
   HotKeyOptions,
   HotKeySession,
   RunningTotals,
-} from "../../observability/hot_key_session.ts";
+} from "../../monitoring/stats/hot_key_session.ts";
 import type { Call } from "../call.ts";
 import { replyHelp } from "../help.ts";
 import {

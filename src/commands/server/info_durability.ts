@@ -1,6 +1,6 @@
 /** INFO: what is on the disk, and on its way there. */
 
-import type { AofFigures } from "../../storage/mod.ts";
+import type { AofFigures } from "../../persistence/mod.ts";
 import type { PersistenceFigures, Services } from "../services.ts";
 
 /** `# Persistence` */

@@ -3,7 +3,7 @@
 import type {
   LatencySample,
   LatencySeries,
-} from "../../observability/latency.ts";
+} from "../../monitoring/stats/latency.ts";
 
 const COLUMNS = 80;
 const ROWS = 4;

@@ -1,6 +1,6 @@
 /** The log of slow commands. */
 
-import type { CommandLogEntry } from "../../observability/command_log.ts";
+import type { CommandLogEntry } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../call.ts";
 import { replyHelp, replyUnknownSubcommand } from "../help.ts";
 import { type CommandSpec, integer, OPTIONAL } from "../spec.ts";

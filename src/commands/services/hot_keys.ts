@@ -2,8 +2,8 @@ import type {
   HotKeyOptions,
   HotKeySession,
   RunningTotals,
-} from "../../observability/hot_key_session.ts";
-import type { HotKeyWindows } from "../../observability/hot_key_windows.ts";
+} from "../../monitoring/stats/hot_key_session.ts";
+import type { HotKeyWindows } from "../../monitoring/stats/hot_key_windows.ts";
 
 /** Which keys are hot, by the rules of Redis and of Valkey. */
 export interface HotKeysControl {

@@ -1,6 +1,6 @@
 /** The process: its end, its figures, and switches for DEBUG. */
 
-import type { BufferPeaks } from "../../observability/buffer_peaks.ts";
+import type { BufferPeaks } from "../../monitoring/stats/buffer_peaks.ts";
 
 export type { ProcessFigures } from "../../base/platform.ts";
 

@@ -8,8 +8,8 @@ import type {
   PastHistory,
   ReplicaFigures,
   ReplicaTraits,
-} from "../../replication/mod.ts";
-import type { RdbForm } from "../../storage/mod.ts";
+} from "../../replication/protocol/mod.ts";
+import type { RdbForm } from "../../persistence/mod.ts";
 import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 

@@ -44,11 +44,11 @@ export const denoPlatform: Platform = {
       : new DenoHttpClient(trust),
   openNotifySocket,
   startTablesThread: (beginning) =>
-    startWorker(new URL("src/lsm_worker.ts", ROOT), beginning),
+    startWorker(new URL("src/bin/lsm_worker.ts", ROOT), beginning),
   startIoThread: (beginning) =>
-    startWorker(new URL("src/io_worker.ts", ROOT), beginning),
+    startWorker(new URL("src/bin/io_worker.ts", ROOT), beginning),
   startHeartbeatThread: (beginning) =>
-    startWorker(new URL("src/heartbeat_worker.ts", ROOT), beginning),
+    startWorker(new URL("src/bin/heartbeat_worker.ts", ROOT), beginning),
   makeYield,
   // The launcher knows, the runtime does not.
   openFilesMax: () =>

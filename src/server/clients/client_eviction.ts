@@ -17,8 +17,8 @@ import {
 import type { Client } from "../../commands/client.ts";
 import { clientInfoLine } from "../../commands/connection/client_info.ts";
 import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
-import type { ServerStats } from "../../observability/stats.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type { ServerStats } from "../../monitoring/stats/stats.ts";
 
 /** The class of a client by the bytes it needs; greater ones go first. */
 function sizeClass(bytes: number): number {

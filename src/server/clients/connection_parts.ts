@@ -4,7 +4,7 @@ import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
-import type { ServerStats } from "../../observability/stats.ts";
+import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Backlog } from "./backlog.ts";
 import type { ClientEviction } from "./client_eviction.ts";
 import type { Connection } from "./connection.ts";

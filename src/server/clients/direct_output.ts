@@ -1,6 +1,9 @@
 /** Bytes that go to a client as they are, behind its replies: a replica's data. */
 
-import type { ClientTraffic, ServerStats } from "../../observability/stats.ts";
+import type {
+  ClientTraffic,
+  ServerStats,
+} from "../../monitoring/stats/stats.ts";
 import type { Stream } from "../../base/interfaces.ts";
 
 /** See the top of the file. */

@@ -3,7 +3,7 @@
 import { toText } from "../../base/byte_string.ts";
 import type { Files, ListenTarget } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 import { readAuthorities, readPem, TlsFileError } from "./tls_files.ts";
 
 /** Texts that a socket needs for TLS. */

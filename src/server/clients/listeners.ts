@@ -10,7 +10,7 @@ import type {
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
 import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 import { hostsOf, tlsMaterial } from "./listen_targets.ts";
 import { type InternetTarget, SocketSet } from "./socket_set.ts";
 

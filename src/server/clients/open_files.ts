@@ -5,7 +5,7 @@
 
 import { HTTP_CONNECTIONS_MAX, REFUSED_MAX } from "../../base/limits.ts";
 import type { Config, ConfigValues } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 
 /** The runtime: its caches, event queues and threads. Deno 2.9 has 26 to 37. */
 const RUNTIME = 48;
@@ -17,7 +17,7 @@ const FILES = 16;
 const LEAVING = 16;
 /** The LSM store: its lock and manifest, tables being written and copied. */
 const STORE_FILES = 16;
-/** Tables that the thread for tables reads (src/storage/lsm/local_tables.ts). */
+/** Tables that the thread for tables reads (src/persistence/lsm/local_tables.ts). */
 const WORKER_TABLES = 32;
 /** Tables that look-ups keep open: a share of all, as opening one again is cheap. */
 const TABLES_SHARE = 1 / 8;

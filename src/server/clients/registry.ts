@@ -6,7 +6,7 @@ import { UNAUTHENTICATED_OUTPUT_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../commands/client.ts";
 import type { ClientRegistry } from "../../commands/services.ts";
 import type { OutputBufferLimit } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { Connection } from "./connection.ts";
 import type { ConnectionParts } from "./connection_parts.ts";

@@ -8,7 +8,7 @@ import type {
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
 import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 import { hostOf } from "./listen_targets.ts";
 
 /** Parts of the server that a set of sockets uses. */

@@ -7,7 +7,7 @@
 import type { HttpServers, Stream } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
 import { HttpPort } from "../../http/http_port.ts";
-import type { Log } from "../../observability/log.ts";
+import type { Log } from "../../monitoring/log/log.ts";
 import { pageRefusal, socketRefusal } from "./own_page.ts";
 
 /** Parts of the server that the console uses. */

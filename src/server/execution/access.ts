@@ -49,8 +49,8 @@ import type { AccessControl } from "../../commands/services.ts";
 import type { KeyFlag } from "../../commands/spec.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
-import type { Logs } from "../../observability/log.ts";
-import type { ServerStats } from "../../observability/stats.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Connection } from "../clients/connection.ts";
 
 /** Why a user may not run a command, without a code. */

@@ -6,7 +6,7 @@
 import type { Client } from "../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import type { Services } from "../../commands/services.ts";
-import type { Trace } from "../../observability/trace.ts";
+import type { Trace } from "../../monitoring/stats/trace.ts";
 import type { CommandSizes } from "./command_sizes.ts";
 import type { CpuTime } from "./cpu_time.ts";
 import type { HotKeys } from "./hot_keys.ts";

@@ -34,9 +34,9 @@ import {
   PARSER_TRUSTED as TRUSTED,
 } from "../../core/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
-import type { Logs } from "../../observability/log.ts";
-import type { ServerStats } from "../../observability/stats.ts";
-import type { LogRunner, RunFailure, RunStop } from "../../storage/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type { ServerStats } from "../../monitoring/stats/stats.ts";
+import type { LogRunner, RunFailure, RunStop } from "../../persistence/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import { userContext } from "./access.ts";
 import type { Dispatcher } from "./dispatch.ts";

@@ -8,7 +8,7 @@ import type { Core } from "../../core/mod.ts";
 import type {
   CommandLog,
   CommandLogs,
-} from "../../observability/command_log.ts";
+} from "../../monitoring/stats/command_log.ts";
 import { requestBytes } from "./request_bytes.ts";
 import type { ShownArguments } from "./shown_arguments.ts";
 

@@ -10,7 +10,7 @@ import { humanBytes } from "../../commands/server/_info_text.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { evictBytes, type Keyspace } from "../../keyspace/mod.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 import type { MemoryCheck } from "./memory_check.ts";
 
 /** The first attempt evicts at least this share of the heap: 1 MiB of 4 GiB. */

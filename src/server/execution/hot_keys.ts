@@ -19,9 +19,12 @@ import {
   type HotKeyOptions,
   HotKeySession,
   type RunningTotals,
-} from "../../observability/hot_key_session.ts";
-import { HotKeyWindows } from "../../observability/hot_key_windows.ts";
-import type { CommandStats, ServerStats } from "../../observability/stats.ts";
+} from "../../monitoring/stats/hot_key_session.ts";
+import { HotKeyWindows } from "../../monitoring/stats/hot_key_windows.ts";
+import type {
+  CommandStats,
+  ServerStats,
+} from "../../monitoring/stats/stats.ts";
 import { requestBytes } from "./request_bytes.ts";
 
 /** Commands that look at a key as an operator does. */

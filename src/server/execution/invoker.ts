@@ -10,7 +10,7 @@ import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { StoreUnreadable } from "../../storage/mod.ts";
+import { StoreUnreadable } from "../../persistence/mod.ts";
 import type { HeapPressure } from "./heap_pressure.ts";
 import { RUN_SCRIPTS } from "./refusals.ts";
 

@@ -16,7 +16,7 @@ import {
   LANE_SLOTS_SHIFT as SLOTS_SHIFT,
   LANE_WRITES as WRITES,
 } from "../../core/mod.ts";
-import type { CommandStats } from "../../observability/stats.ts";
+import type { CommandStats } from "../../monitoring/stats/stats.ts";
 
 /** Parts of the server whose state closes the lane for everybody. */
 export interface LaneParts {

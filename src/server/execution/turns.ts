@@ -14,7 +14,10 @@ import type { Client } from "../../commands/client.ts";
 import type { CommandTable } from "../../commands/entries.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
-import type { CommandStats, ServerStats } from "../../observability/stats.ts";
+import type {
+  CommandStats,
+  ServerStats,
+} from "../../monitoring/stats/stats.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Lane } from "./lane.ts";
 import type { Pause } from "./pause.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { Config } from "../../config/mod.ts";
-import type { Logs } from "../../observability/log.ts";
-import type { ServerStats } from "../../observability/stats.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type { ServerStats } from "../../monitoring/stats/stats.ts";
 
 /** Tells the log that `self` has an error for `peer`; returns the error as it was logged. */
 export function noteUnexpectedError(

@@ -13,7 +13,10 @@ import {
   LANE_SLOTS_SHIFT,
 } from "../../core/mod.ts";
 import type { Audience, Effects } from "../../effects/mod.ts";
-import type { CommandStats, ServerStats } from "../../observability/stats.ts";
+import type {
+  CommandStats,
+  ServerStats,
+} from "../../monitoring/stats/stats.ts";
 import type { InterruptAction, ScriptHost } from "../../scripting/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Access } from "../execution/access.ts";

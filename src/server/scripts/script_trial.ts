@@ -5,7 +5,10 @@
  */
 
 import type { Core } from "../../core/mod.ts";
-import type { CommandStats, ServerStats } from "../../observability/stats.ts";
+import type {
+  CommandStats,
+  ServerStats,
+} from "../../monitoring/stats/stats.ts";
 
 /** Dependencies of {@linkcode ScriptTrial}. */
 export interface ScriptTrialParts {

@@ -19,7 +19,7 @@ import type {
   ScriptControl,
   ScriptFigures,
 } from "../../commands/services.ts";
-import type { Logs } from "../../observability/log.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
 import {
   ALLOW_CROSS_SLOT,
   ALLOW_OOM,

@@ -1,5 +1,5 @@
 /**
- * A whole AiKv server on a simulated machine, put together as `src/serve.ts` does
+ * A whole AiKv server on a simulated machine, put together as `src/bin/serve.ts` does
  * it: it loads its data, listens, has a cron, and ends. Its process may be stopped
  * or killed, the machine may lose its power, and it may start again from its files.
  */
@@ -12,13 +12,13 @@ import { Config, startUp } from "../../../src/config/mod.ts";
 import { Core, LsmCore } from "../../../src/core/mod.ts";
 import { collectingLog } from "../log.ts";
 import { Listeners } from "../../../src/server/clients/listeners.ts";
-import { openCluster } from "../../../src/server/cluster/open_cluster.ts";
-import { LsmEngine } from "../../../src/server/durability/lsm_engine.ts";
+import { openCluster } from "../../../src/cluster/node/open_cluster.ts";
+import { LsmEngine } from "../../../src/persistence/node/lsm_engine.ts";
 import { ServerLifecycle } from "../../../src/server/lifecycle.ts";
 import { Server, type ServerParts } from "../../../src/server/server.ts";
 import { loadData } from "../../../src/server/start_data.ts";
 import { startService } from "../../../src/server/start_service.ts";
-import { LocalTables } from "../../../src/storage/lsm/mod.ts";
+import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import type { SeededRandom } from "../random.ts";
 import { SimulatedClient } from "./client.ts";

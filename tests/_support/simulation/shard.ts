@@ -3,17 +3,17 @@
 import type {
   Executable,
   ShardSettings,
-} from "../../../src/cluster/shard/events.ts";
-import type { ShardMessage } from "../../../src/cluster/shard/messages.ts";
+} from "../../../src/cluster/election/events.ts";
+import type { ShardMessage } from "../../../src/cluster/election/messages.ts";
 import {
   foundingState,
   parseRecord,
-} from "../../../src/cluster/shard/record.ts";
+} from "../../../src/cluster/election/record.ts";
 import {
   MemoryDatabase,
   MemoryStore,
-} from "../../../src/cluster/store/memory_store.ts";
-import { ShardRunner } from "../../../src/server/cluster/shard_runner.ts";
+} from "../../../src/cluster/metadata_store/memory_store.ts";
+import { ShardRunner } from "../../../src/cluster/node/shard_runner.ts";
 import type { SimulatedServer, World } from "./mod.ts";
 
 const FAILOVER_MS = 500;

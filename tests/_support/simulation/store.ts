@@ -3,9 +3,9 @@
 import {
   MemoryDatabase,
   MemoryStore,
-} from "../../../src/cluster/store/memory_store.ts";
-import type { OpenStore } from "../../../src/cluster/store/open_store.ts";
-import { StoreTable } from "../../../src/cluster/store/table.ts";
+} from "../../../src/cluster/metadata_store/memory_store.ts";
+import type { OpenStore } from "../../../src/cluster/metadata_store/open_store.ts";
+import { StoreTable } from "../../../src/cluster/metadata_store/table.ts";
 import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { Actor } from "./time.ts";
 

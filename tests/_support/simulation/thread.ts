@@ -5,7 +5,7 @@ import {
   type HeartbeatPlan,
   HeartbeatSender,
   type HeartbeatSenderParts,
-} from "../../../src/cluster/links/heartbeat_sender.ts";
+} from "../../../src/cluster/bus/heartbeat_sender.ts";
 import type { Actor, VirtualTime } from "./time.ts";
 
 /** Starts the thread as `own`, beside the executing thread `parent`. */

@@ -1,7 +1,7 @@
 /** The section Keysizes of INFO: facts are those of Redis 8.8. */
 
 import assert from "node:assert/strict";
-import { KeySizes } from "../../../src/observability/key_sizes.ts";
+import { KeySizes } from "../../../src/monitoring/stats/key_sizes.ts";
 import { type TestClient, TestServer } from "./server_harness.ts";
 
 async function sizes(client: TestClient): Promise<string[]> {

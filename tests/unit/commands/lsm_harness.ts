@@ -2,9 +2,9 @@
 
 import type { Files } from "../../../src/base/interfaces.ts";
 import { LsmCore } from "../../../src/core/mod.ts";
-import { LsmEngine } from "../../../src/server/durability/lsm_engine.ts";
-import { LocalTables } from "../../../src/storage/lsm/mod.ts";
-import { lsmModule } from "../storage/lsm/_store.ts";
+import { LsmEngine } from "../../../src/persistence/node/lsm_engine.ts";
+import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
+import { lsmModule } from "../persistence/lsm/_store.ts";
 import type { TestServer } from "./server_harness.ts";
 
 /** Puts the store in `lsm-dir` below the databases, which must be empty. */

@@ -14,9 +14,9 @@ function loadedFiles(): string[] {
     .filter((name) => `${name}`.endsWith(".ts"))
     .flatMap((name) => [...`${read(`src/${name}`)}`.matchAll(pattern)])
     .map(([, path]) => path);
-  const workers = readdirSync(`${repositoryRoot}src`)
+  const workers = readdirSync(`${repositoryRoot}src/bin`)
     .filter((name) => name.endsWith("_worker.ts"))
-    .map((name) => `src/${name}`);
+    .map((name) => `src/bin/${name}`);
   return [...new Set([...paths, ...workers])].flatMap((path) =>
     path.endsWith("/")
       ? readdirSync(`${repositoryRoot}${path}`).map((name) => path + name)

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { ReplicationBacklog } from "../../../src/replication/mod.ts";
+import { ReplicationBacklog } from "../../../src/replication/protocol/mod.ts";
 import fc from "../../_support/fast_check.ts";
 
 /** The byte that the stream has at an offset. */

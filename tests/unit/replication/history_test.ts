@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { History } from "../../../src/replication/mod.ts";
+import { History } from "../../../src/replication/protocol/mod.ts";
 
 const id = (digit: string) => digit.repeat(40);
 

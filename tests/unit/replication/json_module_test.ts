@@ -1,7 +1,7 @@
 /** What replicas are sent with `json-export-format redisjson`. */
 
 import { strict as assert } from "node:assert";
-import { moduleData, stringPart } from "../storage/rdb/_format.ts";
+import { moduleData, stringPart } from "../persistence/rdb/_format.ts";
 import { attach, commands, startMaster } from "./_replicas.ts";
 
 Deno.test("a Redis gets each change of a document as a value of RedisJSON", async () => {

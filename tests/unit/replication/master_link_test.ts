@@ -6,7 +6,7 @@ import {
   type Copy,
   MasterLink,
   ReconnectBackoff,
-} from "../../../src/replication/mod.ts";
+} from "../../../src/replication/protocol/mod.ts";
 import { MemoryNetwork } from "../commands/memory_network.ts";
 
 const ID = "a".repeat(40);

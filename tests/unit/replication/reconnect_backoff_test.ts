@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { ReconnectBackoff } from "../../../src/replication/mod.ts";
+import { ReconnectBackoff } from "../../../src/replication/protocol/mod.ts";
 
 const END = {
   isBroken: false,

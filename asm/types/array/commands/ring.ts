@@ -1,0 +1,92 @@
+/**
+ * ARRING: an array as a ring of the latest values. Where the ring gets another size
+ * than the array has, its values are laid out anew, the oldest first, so that the
+ * next ones follow them.
+ */
+import {
+  ENCODING_SLICED_ARRAY,
+  valuePtr,
+} from "../../../keyspace/entry";
+import { replaceValue } from "../../../keyspace/entry_value";
+import { touched } from "../../../keyspace/touched";
+import {
+  put64,
+  undoReserve,
+  undoResume,
+  undoSuspend,
+} from "../../../keyspace/undo";
+import { argLength, argPtr, frameArgc } from "../../../resp/frame";
+import {
+  arrayGet,
+  arrayLength,
+  arrayNew,
+  arrayPut,
+  arrayPutWord,
+} from "../array";
+import { ARRAY_CURSOR, NOWHERE } from "../layout";
+import { arrayFreeSome } from "../mod";
+import { wordCopy } from "../word";
+
+const RECORDS: u32 = 8;
+
+/** How many of the latest values stay if the ring gets a size; 0: all stay where they are. */
+function kept(array: u32, size: u64): u64 {
+  const length = arrayLength(array);
+  if (size < length) return size;
+  const cursor = load<u64>(array, ARRAY_CURSOR);
+  const hasWrapped = cursor != NOWHERE && cursor + 1 < length;
+  return size > length && hasWrapped ? length : 0;
+}
+
+/**
+ * An array of the latest `most` values up to the cursor, as far as there is no hole
+ * between them; 0 when out of memory.
+ */
+function layOut(array: u32, most: u64): u32 {
+  const length = arrayLength(array);
+  const cursor = load<u64>(array, ARRAY_CURSOR);
+  let index = cursor == NOWHERE ? length - 1 : cursor % length;
+  let count: u64 = 0;
+  while (count < most && arrayGet(array, index) != 0) {
+    count++;
+    index = index == 0 ? length - 1 : index - 1;
+  }
+  const fresh = arrayNew();
+  if (fresh == 0) return 0;
+  for (let to: u64 = 0; to < count; to++) {
+    index = index + 1 == length ? 0 : index + 1;
+    const word = wordCopy(arrayGet(array, index));
+    if (word == 0 || arrayPutWord(fresh, to, word) < 0) {
+      while (arrayFreeSome(ENCODING_SLICED_ARRAY, fresh, 1 << 30));
+      return 0;
+    }
+  }
+  store<u64>(fresh, count - 1, ARRAY_CURSOR);
+  return fresh;
+}
+
+/**
+ * Puts the arguments from 3 on into the entry's ring of a size, which must not be 0.
+ * False when out of memory: an undo log must be open. The cursor is at the last one then.
+ */
+export function arrayRing(db: u32, entry: u32, size: i64): bool {
+  const most = kept(valuePtr(entry), <u64>size);
+  if (most != 0) {
+    if (!undoReserve(RECORDS)) return false;
+    const wasOpen = undoSuspend();
+    const fresh = layOut(valuePtr(entry), most);
+    undoResume(wasOpen);
+    if (fresh == 0) return false;
+    replaceValue(entry, ENCODING_SLICED_ARRAY, fresh);
+  }
+  const array = valuePtr(entry);
+  let cursor = load<u64>(array, ARRAY_CURSOR);
+  for (let i: u32 = 3; i < frameArgc; i++) {
+    cursor = (cursor + 1) % <u64>size;
+    if (arrayPut(array, cursor, argPtr(i), argLength(i)) < 0) return false;
+  }
+  if (!undoReserve(1)) return false;
+  put64(array + ARRAY_CURSOR, cursor);
+  touched(db, entry, frameArgc - 3);
+  return true;
+}

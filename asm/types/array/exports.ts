@@ -1,0 +1,58 @@
+/** All of the ABI that is about arrays (asm/index.ts). */
+export { arrayLimits } from "./layout";
+export { arrayCheck } from "./check";
+export {
+  arrayBoundIsValid,
+  arrayCursorIsValid,
+  arrayIndexesAreValid,
+  arrayIndexIsValid,
+} from "./commands/indexes";
+export {
+  arrayCursorReply,
+  arrayGetManyReply,
+  arrayGetReply,
+  arrayLastReply,
+  arrayLengthReply,
+  arrayNextReply,
+  arrayRangeReply,
+  arrayScanReply,
+  arraySpan,
+} from "./commands/reply";
+export { arrayInfoReply, arrayValues } from "./commands/info";
+export {
+  arrayCreate,
+  arrayDeleteIndexes,
+  arrayDeleteRanges,
+  arrayInsert,
+  arrayInsertFits,
+  arraySeek,
+  arraySetArguments,
+  arraySetFits,
+  arraySetPairs,
+} from "./commands/write";
+export { arrayDigest } from "./commands/digest";
+export { arrayRing } from "./commands/ring";
+export {
+  arrayCountEqual,
+  arrayCountValues,
+  arrayOpBegin,
+  arrayOpBits,
+  arrayOpExponent,
+  arrayOpIsNegative,
+  arrayOpMantissa,
+  arrayOpRun,
+  arrayOpTake,
+  arrayOpTextLength,
+  arrayOpTextPtr,
+} from "./commands/op";
+export {
+  arrayGrepAdd,
+  arrayGrepBegin,
+  arrayGrepEnd,
+  arrayGrepFound,
+  arrayGrepReplied,
+  arrayGrepRun,
+  arrayGrepStart,
+  arrayGrepTextLength,
+  arrayGrepTextPtr,
+} from "./commands/grep";

@@ -1,0 +1,67 @@
+/** Arrays as commands: values, a slice at least at a time, and then the cursor. */
+import { writeU64 } from "../../base/number";
+import {
+  ARRAY_CURSOR,
+  indexOf,
+  NO_PLACE,
+  NOWHERE,
+  sliceCount,
+} from "./layout";
+import { placeFrom, sliceGet } from "./slice";
+import {
+  blockLength,
+  blockPtr,
+  wordIsBlock,
+  wordWrite,
+} from "./word";
+import { idFirst, idNext } from "../../structures/id_tree";
+import { bulk, bulkKey, bulkWord, command } from "../../rewrite/out";
+import { goOnAt, PIECE, place } from "../../rewrite/progress";
+
+/** Pairs of one command, as Redis's AOF_REWRITE_ITEMS_PER_CMD. */
+const PAIRS_MAX: u32 = 64;
+
+const TEXT: u32 = <u32>memory.data(40, 16);
+
+function bulkIndex(index: u64): void {
+  bulk(TEXT, writeU64(TEXT, index));
+}
+
+function writeSlice(entry: u32, array: u32, slice: u32): void {
+  let left = sliceCount(slice);
+  let inCommand: u32 = 0;
+  for (let at = placeFrom(slice, 0); at != NO_PLACE; inCommand--) {
+    if (inCommand == 0) {
+      inCommand = min<u32>(left, PAIRS_MAX);
+      left -= inCommand;
+      command(2 + 2 * inCommand);
+      bulkWord("ARMSET");
+      bulkKey(entry);
+    }
+    bulkIndex(indexOf(array, slice, at));
+    const word = sliceGet(slice, at);
+    if (wordIsBlock(word)) bulk(blockPtr(word), blockLength(word));
+    else bulk(TEXT, wordWrite(TEXT, word));
+    at = placeFrom(slice, at + 1);
+  }
+}
+
+/** Writes a piece of an array; true while there are more. */
+export function writeArray(entry: u32, array: u32): bool {
+  let slice = place == 0 ? idFirst(array) : place;
+  for (let count: u32 = 0; slice != 0 && count < PIECE;) {
+    writeSlice(entry, array, slice);
+    count += sliceCount(slice);
+    slice = idNext(array, slice);
+  }
+  goOnAt(0, slice);
+  if (slice != 0) return true;
+  const cursor = load<u64>(array, ARRAY_CURSOR);
+  if (cursor != NOWHERE) {
+    command(3);
+    bulkWord("ARSEEK");
+    bulkKey(entry);
+    bulkIndex(cursor + 1);
+  }
+  return false;
+}

@@ -1,0 +1,183 @@
+/** Kernels of the fast lane for lists. */
+import { memoryNearLimit } from "../../base/memory";
+import { parsedI64, parseI64 } from "../../base/number";
+import { touch } from "../../keyspace/clock";
+import { entryType, TYPE_LIST } from "../../keyspace/entry";
+import { isExpired } from "../../keyspace/expiry";
+import { countLookup, deleteKey, dropEntry } from "../../keyspace/keyspace";
+import { argLength, argPtr, frameArgc } from "../../resp/frame";
+import {
+  replyArray,
+  replyBulk,
+  replyInteger,
+  replyNull,
+} from "../../resp/reply";
+import {
+  listCreate,
+  listDrop,
+  listHeld,
+  listHeldLength,
+  listHold,
+  listLengthOf,
+  listPush,
+  listRelease,
+  listRemove,
+} from "./list";
+import {
+  areShort,
+  countInRange,
+  ELEMENTS_MAX,
+  find,
+  findOf,
+  findToRead,
+  hasMemory,
+  KEY_ABSENT,
+  KEY_OTHER,
+  laneDb,
+  peekOf,
+  propagate,
+  rangeStart,
+  readRange,
+  touchFound,
+  VALUE_BYTES_MAX,
+} from "../../commands/lane_common";
+import { argWord, WORD_LEFT, WORD_RIGHT } from "../../commands/lane_words";
+import { listReply } from "./commands/lists";
+
+/** LPUSH and RPUSH. */
+export function lanePush(atHead: bool): bool {
+  if (frameArgc < 3 || !hasMemory() || !areShort()) return false;
+  const entry = findOf(TYPE_LIST);
+  if (entry == KEY_OTHER) return false;
+  const count = frameArgc - 2;
+  let length = count;
+  if (entry == KEY_ABSENT) {
+    if (
+      listCreate(laneDb, argPtr(1), argLength(1), atHead, 2, count) == 0
+    ) return false;
+  } else {
+    length = listPush(laneDb, entry, atHead, 2, count);
+    if (length == 0) return false;
+  }
+  propagate();
+  replyInteger(<i64>length);
+  return true;
+}
+
+/** LPOP and RPOP of one element. */
+export function lanePop(atHead: bool): bool {
+  if (frameArgc != 2 || memoryNearLimit()) return false;
+  const entry = findOf(TYPE_LIST);
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) {
+    replyNull();
+    return true;
+  }
+  const length = listLengthOf(entry);
+  // Memory cannot run out here, nor below.
+  if (!listReply(entry, atHead ? 0 : length - 1, 1, false)) return false;
+  if (length == 1) deleteKey(laneDb, argPtr(1), argLength(1));
+  else listDrop(laneDb, entry, atHead, 1);
+  propagate();
+  return true;
+}
+
+export function laneLlen(): bool {
+  if (frameArgc != 2) return false;
+  const entry = findToRead(TYPE_LIST);
+  if (entry == KEY_OTHER) return false;
+  replyInteger(entry == KEY_ABSENT ? 0 : <i64>listLengthOf(entry));
+  return true;
+}
+
+export function laneLrange(): bool {
+  if (frameArgc != 4 || memoryNearLimit() || !readRange()) return false;
+  const entry = peekOf(TYPE_LIST);
+  if (entry == KEY_OTHER) return false;
+  const length: i64 = entry == KEY_ABSENT ? 0 : <i64>listLengthOf(entry);
+  const count = <u32>countInRange(length);
+  if (count > ELEMENTS_MAX) return false;
+  touchFound(entry);
+  countLookup(entry != KEY_ABSENT);
+  replyArray(count);
+  // Memory does not run out for what a compressed node needs.
+  if (count != 0) listReply(entry, rangeStart, count, false);
+  return true;
+}
+
+/** LREM in a list that is soon looked through. */
+export function laneLrem(): bool {
+  if (frameArgc != 4 || memoryNearLimit()) return false;
+  if (!parseI64(argPtr(2), argLength(2))) return false;
+  const count = parsedI64();
+  // It cannot be negated, which is an error.
+  if (count == i64.MIN_VALUE) return false;
+  const entry = peekOf(TYPE_LIST);
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) {
+    replyInteger(0);
+    return true;
+  }
+  const length = listLengthOf(entry);
+  if (length > ELEMENTS_MAX) return false;
+  touch(entry);
+  const limit = count == 0 ? length : <u32>min<i64>(abs<i64>(count), length);
+  const ptr = argPtr(3);
+  // Memory cannot run out here.
+  const removed = listRemove(laneDb, entry, count < 0, limit, ptr, argLength(3)) - 1;
+  if (removed != 0) propagate();
+  if (removed == length) dropEntry(laneDb, entry);
+  replyInteger(<i64>removed);
+  return true;
+}
+
+export function laneRpoplpush(): bool {
+  return frameArgc == 3 && move(false, true);
+}
+
+export function laneLmove(): bool {
+  if (frameArgc != 5) return false;
+  const from = argWord(3);
+  const to = argWord(4);
+  if (from != WORD_LEFT && from != WORD_RIGHT) return false;
+  if (to != WORD_LEFT && to != WORD_RIGHT) return false;
+  return move(from == WORD_LEFT, to == WORD_LEFT);
+}
+
+/** Moves the element at an end of a list to an end of another, or of the same. */
+function move(fromHead: bool, toHead: bool): bool {
+  if (!hasMemory() || !areShort()) return false;
+  const source = peekOf(TYPE_LIST);
+  if (source == KEY_OTHER) return false;
+  if (source == KEY_ABSENT) {
+    replyNull();
+    return true;
+  }
+  const target = find(2);
+  if (target != 0 && (entryType(target) != TYPE_LIST || isExpired(target))) {
+    return false;
+  }
+  if (!listHold(source, fromHead)) return false;
+  const isShort = listHeldLength() <= VALUE_BYTES_MAX;
+  if (isShort) moveHeld(source, target, fromHead, toHead);
+  listRelease();
+  return isShort;
+}
+
+/** Pushes the element held, and drops it where it was. Memory cannot run out here. */
+function moveHeld(
+  source: u32,
+  target: u32,
+  fromHead: bool,
+  toHead: bool,
+): void {
+  touch(source);
+  if (target != 0) {
+    touch(target);
+    listPush(laneDb, target, toHead, 0, 1);
+  } else listCreate(laneDb, argPtr(2), argLength(2), toHead, 0, 1);
+  listDrop(laneDb, source, fromHead, 1);
+  if (listLengthOf(source) == 0) dropEntry(laneDb, source);
+  propagate();
+  replyBulk(listHeld(), listHeldLength());
+}

@@ -1,0 +1,95 @@
+/** Kernels of the fast lane for sets. */
+import { memoryNearLimit } from "../../base/memory";
+import { TYPE_SET } from "../../keyspace/entry";
+import { deleteEntry } from "../../keyspace/keyspace";
+import { argLength, argPtr, frameArgc } from "../../resp/frame";
+import { replyBulk, replyInteger, replyNull } from "../../resp/reply";
+import { viewLength, viewPtr } from "./member";
+import { recordRemoval, setRandom } from "./random";
+import {
+  setAddArguments,
+  setCard,
+  setHas,
+  setRemove,
+  setRemoveArguments,
+} from "./set";
+import {
+  areShort,
+  findToRead,
+  hasMemory,
+  KEY_ABSENT,
+  KEY_OTHER,
+  laneDb,
+  peekLive,
+  propagate,
+  touchFound,
+} from "../../commands/lane_common";
+
+/** `peekLive` of a set, which marks the access. */
+function findToChange(): u32 {
+  const entry = peekLive(TYPE_SET);
+  if (entry != KEY_OTHER) touchFound(entry);
+  return entry;
+}
+
+/** SADD of one member. */
+export function laneSadd(): bool {
+  if (frameArgc != 3 || !hasMemory() || !areShort()) return false;
+  const entry = findToChange();
+  if (entry == KEY_OTHER) return false;
+  const added = setAddArguments(laneDb, entry, argPtr(1), argLength(1), 2);
+  if (added < 0) return false;
+  if (added != 0) propagate();
+  replyInteger(added);
+  return true;
+}
+
+export function laneSrem(): bool {
+  if (frameArgc < 3 || memoryNearLimit()) return false;
+  const entry = findToChange();
+  if (entry == KEY_OTHER) return false;
+  // Memory cannot run out here.
+  const removed = entry == KEY_ABSENT
+    ? 0
+    : setRemoveArguments(laneDb, entry, 2);
+  if (removed != 0) {
+    propagate();
+    if (setCard(entry) == 0) deleteEntry(laneDb, entry);
+  }
+  replyInteger(removed);
+  return true;
+}
+
+export function laneScard(): bool {
+  if (frameArgc != 2) return false;
+  const entry = findToRead(TYPE_SET);
+  if (entry == KEY_OTHER) return false;
+  replyInteger(entry == KEY_ABSENT ? 0 : <i64>setCard(entry));
+  return true;
+}
+
+export function laneSismember(): bool {
+  if (frameArgc != 3) return false;
+  const entry = findToRead(TYPE_SET);
+  if (entry == KEY_OTHER) return false;
+  const has = entry != KEY_ABSENT && setHas(entry, argPtr(2), argLength(2));
+  replyInteger(has ? 1 : 0);
+  return true;
+}
+
+/** SPOP of one member. */
+export function laneSpop(): bool {
+  if (frameArgc != 2 || memoryNearLimit()) return false;
+  const entry = findToChange();
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) {
+    replyNull();
+    return true;
+  }
+  setRandom(entry);
+  replyBulk(viewPtr, viewLength);
+  recordRemoval(laneDb, entry);
+  setRemove(laneDb, entry, viewPtr, viewLength);
+  if (setCard(entry) == 0) deleteEntry(laneDb, entry);
+  return true;
+}

@@ -1,0 +1,83 @@
+/** Everything about streams that the host calls. */
+export {
+  streamBoundParse,
+  streamIdClearStart,
+  streamIdIsBelowStart,
+  streamIdIsMax,
+  streamIdIsZero,
+  streamIdParse,
+  streamIdParseLax,
+  streamIdParseNew,
+  streamIdReply,
+  streamIdText,
+} from "./commands/ids";
+export {
+  streamHasAfter,
+  streamIdBeforeLast,
+  streamIdLast,
+  streamRangeAfter,
+  streamRangeAll,
+  streamRangeReply,
+} from "./commands/reply";
+export {
+  streamAdd,
+  streamCount,
+  streamCreate,
+  streamDeleteIds,
+  streamIdFirst,
+  streamIdsValid,
+  streamSetId,
+  streamTouched,
+  streamTrimTo,
+} from "./commands/write";
+export {
+  streamHasId,
+  streamIidIs,
+  streamIidLength,
+  streamIidOfFields,
+  streamIidPtr,
+  streamProducerFigures,
+  streamProducerFind,
+  streamProducerNote,
+  streamProducerRepeats,
+  streamProducersSet,
+} from "./commands/producers";
+export { streamProducerLimits } from "./producers";
+export { effectsGiveBack, streamGiveBack, streamHasNamelessConsumer } from "./commands/nack";
+export { effectDepartures } from "./commands/effects";
+export { departuresBegin } from "./departures";
+export { streamDeleteReferenced } from "./commands/references";
+export {
+  streamAck,
+  streamConsumerCreate,
+  streamConsumerFind,
+  streamConsumerIsNew,
+  streamConsumerRemove,
+  streamGroupCreate,
+  streamGroupFind,
+  streamGroupHasNew,
+  streamGroupIdleIn,
+  streamGroupRead,
+  streamGroupVisit,
+  streamGroupRemove,
+  streamGroupSetId,
+  streamReadAtMost,
+} from "./commands/groups";
+export {
+  streamAutoClaim,
+  streamClaim,
+  streamClaimantIsNew,
+  streamPendingRange,
+  streamPendingSummary,
+} from "./commands/claim";
+export {
+  streamDigestLength,
+  streamDigestNext,
+  streamDigestPtr,
+  streamDigestStart,
+  streamInfo,
+  streamInfoConsumers,
+  streamInfoFull,
+  streamInfoGroups,
+} from "./commands/info";
+export { streamLimits, streamTrimLimit } from "./node";

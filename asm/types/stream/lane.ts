@@ -1,0 +1,131 @@
+/** Kernels of the fast lane for streams. */
+import { memoryNearLimit } from "../../base/memory";
+import { parsedI64, parseI64 } from "../../base/number";
+import { TYPE_STREAM, valuePtr } from "../../keyspace/entry";
+import {
+  effectArgument,
+  effectBegin,
+  effectEnd,
+  effectsRecording,
+} from "../../keyspace/effects_log";
+import { touched } from "../../keyspace/touched";
+import { argLength, argPtr, frameArgc } from "../../resp/frame";
+import { replyInteger } from "../../resp/reply";
+import { trimLimit } from "./node";
+import { REFERENCES_KEEP } from "./references";
+import { lengthOf } from "./stream";
+import { streamTrim, trimmed } from "./trim";
+import {
+  areShort,
+  effectNumber,
+  findOf,
+  hasMemory,
+  KEY_ABSENT,
+  KEY_OTHER,
+  laneDb,
+  peekOf,
+  touchFound,
+} from "../../commands/lane_common";
+import { argWord, isSign, WORD_MAXLEN } from "../../commands/lane_words";
+import { streamIdReply, streamIdText } from "./commands/ids";
+import { ID_AUTOMATIC, streamAdd } from "./commands/write";
+
+const ID_TEXT: u32 = <u32>memory.data(48);
+const EQUALS: u32 = <u32>memory.data<u8>([0x3d]);
+
+/** Length that arguments 2 to 4 give as `MAXLEN ~ length`; 0 if they do not, or it is that. */
+function readMaxlen(): i64 {
+  if (frameArgc < 5 || argWord(2) != WORD_MAXLEN || !isSign(3, 0x7e)) return 0;
+  return parseI64(argPtr(4), argLength(4)) ? max<i64>(parsedI64(), 0) : 0;
+}
+
+/** Removes old nodes as long as so many entries stay. Memory cannot run out here. */
+function trim(stream: u32, lengthMax: i64): void {
+  streamTrim(
+    stream,
+    true,
+    <u64>lengthMax,
+    0,
+    0,
+    true,
+    trimLimit(),
+    REFERENCES_KEEP,
+  );
+}
+
+/** XADD with an ID of the server's choice, without options or with `MAXLEN ~`. */
+export function laneXadd(): bool {
+  if (frameArgc < 5) return false;
+  const lengthMax = readMaxlen();
+  const idIndex: u32 = lengthMax != 0 ? 5 : 2;
+  if (idIndex >= frameArgc || !isSign(idIndex, 0x2a)) return false;
+  const fields = (frameArgc - idIndex - 1) >> 1;
+  if (fields == 0 || (frameArgc - idIndex & 1) == 0) return false;
+  if (!hasMemory() || !areShort()) return false;
+  const old = peekOf(TYPE_STREAM);
+  if (old == KEY_OTHER) return false;
+  const key = argPtr(1);
+  const added = streamAdd(
+    laneDb,
+    key,
+    argLength(1),
+    old,
+    idIndex + 1,
+    fields,
+    ID_AUTOMATIC,
+  );
+  if (added != 1) return false;
+  touchFound(old);
+  // A new stream has no node to spare.
+  if (lengthMax != 0 && old != KEY_ABSENT) trim(valuePtr(old), lengthMax);
+  if (effectsRecording()) {
+    recordXadd(idIndex, old == KEY_ABSENT ? 1 : lengthOf(valuePtr(old)));
+  }
+  streamIdReply();
+  return true;
+}
+
+/**
+ * The effect of XADD names the ID that was chosen, and the length instead of one that
+ * is approximate.
+ */
+function recordXadd(idIndex: u32, length: u64): void {
+  effectBegin(laneDb, frameArgc);
+  for (let i: u32 = 0; i < frameArgc; i++) {
+    if (i == idIndex) effectArgument(ID_TEXT, streamIdText(ID_TEXT));
+    else if (idIndex == 5 && i == 3) effectArgument(EQUALS, 1);
+    else if (idIndex == 5 && i == 4) effectNumber(length);
+    else effectArgument(argPtr(i), argLength(i));
+  }
+  effectEnd();
+}
+
+/** XTRIM with `MAXLEN ~`. */
+export function laneXtrim(): bool {
+  if (frameArgc != 5 || memoryNearLimit()) return false;
+  const lengthMax = readMaxlen();
+  if (lengthMax == 0) return false;
+  const entry = findOf(TYPE_STREAM);
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) {
+    replyInteger(0);
+    return true;
+  }
+  const stream = valuePtr(entry);
+  trim(stream, lengthMax);
+  if (trimmed != 0) {
+    touched(laneDb, entry, <u32>trimmed);
+    if (effectsRecording()) recordXtrim(lengthOf(stream));
+  }
+  replyInteger(<i64>trimmed);
+  return true;
+}
+
+/** The effect of XTRIM names the length that is left. */
+function recordXtrim(length: u64): void {
+  effectBegin(laneDb, frameArgc);
+  for (let i: u32 = 0; i < 3; i++) effectArgument(argPtr(i), argLength(i));
+  effectArgument(EQUALS, 1);
+  effectNumber(length);
+  effectEnd();
+}

@@ -1,0 +1,425 @@
+/** Streams from RDB: the forms of Redis 5, 7.0, 7.2, 8.6 and 8.8. */
+import { alloc, free } from "../../base/memory";
+import { FEATURE_STREAM_8_8, featureNote } from "../../keyspace/features";
+import { lpCount, lpGet, lpInt, lpNext, lpFirst } from "../../structures/listpack";
+import {
+  consumerFind,
+  consumerNew,
+  groupFind,
+  listAt,
+  listCount,
+  groupNew,
+  pendingConsumer,
+} from "./groups";
+import { deliveryAdd } from "./deliveries";
+import {
+  idAdd,
+  idFind,
+  idFirst,
+  idNext,
+} from "../../structures/id_tree";
+import {
+  CONSUMER_ACTIVE,
+  CONSUMER_PENDING,
+  CONSUMER_SEEN,
+  ENTRY_DELETED,
+  ENTRY_SAME_FIELDS,
+  GROUP_CONSUMERS,
+  GROUP_PENDING,
+  GROUP_TURN,
+  GROUP_UNOWNED,
+  idCompare,
+  NODE_BYTES,
+  NODE_LISTPACK,
+  PENDING_BYTES,
+  PENDING_CONSUMER,
+  PENDING_DELIVERIES,
+  PENDING_TIME,
+  PENDING_TURN,
+  STREAM_ADDED,
+  STREAM_DELETED,
+  STREAM_GROUPS,
+  STREAM_LAST,
+  STREAM_LENGTH,
+} from "./layout";
+import { nodeCountDeleted, SLACK_BYTES } from "./node";
+import { streamFreeSome } from "./mod";
+import { entriesUpTo, findFirst, streamNew } from "./stream";
+import {
+  read64,
+  read64Big,
+  readCount,
+  readLength,
+  readString,
+  textLength,
+  textPtr,
+} from "../../rdb/input";
+import { RDB_STREAM, RDB_STREAM_3, RDB_STREAM_4, RDB_STREAM_5 } from "../../rdb/layout";
+import { readProducers } from "./rdb_producers";
+import { refuse, takeListpack } from "../../rdb/packs";
+import {
+  problem,
+  PROBLEM_CONSUMER_ASSIGNED,
+  PROBLEM_CONSUMER_DUPLICATE,
+  PROBLEM_CONSUMER_UNKNOWN_ENTRY,
+  PROBLEM_GROUP_DUPLICATE,
+  PROBLEM_MEMORY,
+  PROBLEM_PENDING_DUPLICATE,
+  PROBLEM_PENDING_UNASSIGNED,
+  PROBLEM_STREAM_EMPTY,
+  PROBLEM_STREAM_KEY,
+  PROBLEM_STREAM_LENGTH,
+  PROBLEM_STREAM_LISTPACK,
+  PROBLEM_STREAM_REPEATED,
+  problemNote,
+} from "../../rdb/problem";
+
+const ID_BYTES: u32 = 16;
+const FREE_ALL: u32 = 0xffffffff;
+
+/** The ID of the last live entry of the listpacks read so far, and whether there is one. */
+let lastMs: u64 = 0;
+let lastSeq: u64 = 0;
+let hasLast: bool = false;
+
+// ------------------------------------------------------------------ listpacks
+
+/** Place in the listpack under examination, 0 behind its end. */
+let place: u32 = 0;
+let pack: u32 = 0;
+let isSound: bool = false;
+
+/** Reads the integer at the place and goes on; clears `isSound` if there is none. */
+function takeInteger(): i64 {
+  if (place == 0 || !lpGet(place)) {
+    isSound = false;
+    return 0;
+  }
+  const value = lpInt;
+  place = lpNext(pack, place);
+  return value;
+}
+
+/** Passes over elements; clears `isSound` if there are not that many. */
+function pass(elements: i64): void {
+  for (let i: i64 = 0; i < elements; i++) {
+    if (place == 0) {
+      isSound = false;
+      return;
+    }
+    place = lpNext(pack, place);
+  }
+}
+
+/** Whether a number of fields may be true. */
+// @ts-ignore: decorator
+@inline
+function mayBeFields(fields: i64): bool {
+  return fields >= 0 && fields <= 0xffffffff;
+}
+
+/**
+ * Examines one entry. Its ID must be above those of the live entries before it: XSETID
+ * can set a stream back below a deleted one.
+ */
+function examineEntry(ms: u64, seq: u64, masterFields: i64): void {
+  const start = place;
+  const flags = takeInteger();
+  const entryMs = ms + <u64>takeInteger();
+  const entrySeq = seq + <u64>takeInteger();
+  let fields = masterFields;
+  let elements: i64 = 3;
+  if (flags & <i64>ENTRY_SAME_FIELDS) {
+    pass(fields);
+    elements += fields;
+  } else {
+    fields = takeInteger();
+    if (!mayBeFields(fields)) isSound = false;
+    if (isSound) pass(fields << 1);
+    elements += 1 + (fields << 1);
+  }
+  if (takeInteger() != elements) isSound = false;
+  // Flags are changed in place: they must be a byte.
+  if (<u32>load<u8>(start) > 127) isSound = false;
+  if (
+    hasLast && (entryMs < lastMs || entryMs == lastMs && entrySeq <= lastSeq)
+  ) isSound = false;
+  if (flags & <i64>ENTRY_DELETED) {
+    deletedSeen++;
+    return;
+  }
+  lastMs = entryMs;
+  lastSeq = entrySeq;
+  hasLast = true;
+  liveSeen++;
+}
+
+let liveSeen: i64 = 0;
+let deletedSeen: i64 = 0;
+/** Entries that are not deleted, as the listpack says. */
+let liveStated: i64 = 0;
+/** The stated figures of a stream were wrong, and have been counted anew. */
+let isRecounted: bool = false;
+
+/** Whether a stream was counted anew since the last call. */
+export function takeRecounted(): bool {
+  const was = isRecounted;
+  isRecounted = false;
+  return was;
+}
+
+/** Whether a sound listpack is a stream's, its master entry of this ID. */
+function isStreamPack(lp: u32, ms: u64, seq: u64): bool {
+  pack = lp;
+  place = lpFirst(lp);
+  isSound = true;
+  liveSeen = 0;
+  deletedSeen = 0;
+  const live = takeInteger();
+  const deleted = takeInteger();
+  const fields = takeInteger();
+  if (live < 0 || deleted < 0 || !mayBeFields(fields)) return false;
+  pass(fields);
+  if (takeInteger() != 0) return false;
+  while (isSound && place != 0) examineEntry(ms, seq, fields);
+  liveStated = live;
+  return isSound && liveSeen + deletedSeen == live + deleted;
+}
+
+/** Reads one listpack into the stream. */
+function readPack(stream: u32): void {
+  if (!readString()) return;
+  if (textLength != ID_BYTES) return problemNote(PROBLEM_STREAM_KEY);
+  const ms = bswap<u64>(load<u64>(textPtr));
+  const seq = bswap<u64>(load<u64>(textPtr, 8));
+  if (!readString()) return;
+  const lp = takeListpack(PROBLEM_STREAM_LISTPACK);
+  if (lp == 0) return;
+  if (lpCount(lp) == 0) {
+    refuse(lp, PROBLEM_STREAM_EMPTY);
+    return;
+  }
+  if (!isStreamPack(lp, ms, seq)) {
+    refuse(lp, PROBLEM_STREAM_LISTPACK);
+    return;
+  }
+  // Its entries count from its ID: if those are in order, so are the IDs.
+  if (idFind(stream, ms, seq) != 0) {
+    refuse(lp, PROBLEM_STREAM_REPEATED);
+    return;
+  }
+  const node = addPack(stream, lp, ms, seq);
+  if (node != 0 && liveSeen != liveStated) {
+    // There is room: deleting entries changes the counters, too.
+    nodeCountDeleted(node, liveStated - liveSeen);
+    isRecounted = true;
+  }
+  store<u64>(
+    stream,
+    load<u64>(stream, STREAM_LENGTH) + <u64>liveSeen,
+    STREAM_LENGTH,
+  );
+}
+
+/** Puts a listpack into the stream, with the room that a node's has; the node, 0 if that cannot be. */
+function addPack(stream: u32, lp: u32, ms: u64, seq: u64): u32 {
+  const bytes = load<u32>(lp);
+  const roomy = alloc(bytes + SLACK_BYTES);
+  const node = roomy == 0 ? 0 : alloc(NODE_BYTES);
+  if (node == 0) {
+    free(roomy);
+    return refuse(lp, PROBLEM_MEMORY);
+  }
+  memory.copy(roomy, lp, bytes);
+  free(lp);
+  store<u64>(node, ms);
+  store<u64>(node, seq, 8);
+  store<u64>(node, <u64>roomy, NODE_LISTPACK);
+  if (idAdd(stream, node)) return node;
+  free(node);
+  return refuse(roomy, PROBLEM_MEMORY);
+}
+
+// --------------------------------------------------------------------- groups
+
+/** Reads all entries pending for a group, whichever consumer has them. */
+function readPending(group: u32): void {
+  const count = readLength();
+  for (let i: u64 = 0; i < count && problem == 0; i++) {
+    const ms = read64Big();
+    const seq = read64Big();
+    const timeMs = read64();
+    const deliveries = readLength();
+    if (problem != 0) return;
+    if (idFind(group + GROUP_PENDING, ms, seq) != 0) {
+      return problemNote(PROBLEM_PENDING_DUPLICATE);
+    }
+    const pending = alloc(PENDING_BYTES);
+    if (pending == 0) return problemNote(PROBLEM_MEMORY);
+    store<u64>(pending, ms);
+    store<u64>(pending, seq, 8);
+    store<u64>(pending, timeMs, PENDING_TIME);
+    store<u64>(pending, deliveries, PENDING_DELIVERIES);
+    store<u64>(pending, 0, PENDING_CONSUMER);
+    if (!idAdd(group + GROUP_PENDING, pending)) {
+      free(pending);
+      return problemNote(PROBLEM_MEMORY);
+    }
+  }
+}
+
+/** Reads a consumer and what is pending for it. */
+function readConsumer(group: u32, type: u32): void {
+  if (!readString()) return;
+  if (consumerFind(group, textPtr, textLength) != 0) {
+    return problemNote(PROBLEM_CONSUMER_DUPLICATE);
+  }
+  const consumer = consumerNew(group, textPtr, textLength, 0);
+  if (consumer == 0) return problemNote(PROBLEM_MEMORY);
+  const seenMs = <i64>read64();
+  // Older forms do not tell when it last got something: not later than that.
+  const activeMs = type >= RDB_STREAM_3 ? <i64>read64() : seenMs;
+  store<i64>(consumer, seenMs, CONSUMER_SEEN);
+  store<i64>(consumer, activeMs, CONSUMER_ACTIVE);
+  const count = readLength();
+  for (let i: u64 = 0; i < count && problem == 0; i++) {
+    const ms = read64Big();
+    const seq = read64Big();
+    if (problem != 0) return;
+    const pending = idFind(group + GROUP_PENDING, ms, seq);
+    if (pending == 0) return problemNote(PROBLEM_CONSUMER_UNKNOWN_ENTRY);
+    if (pendingConsumer(pending) != 0) {
+      return problemNote(PROBLEM_CONSUMER_ASSIGNED);
+    }
+    if (!idAdd(consumer + CONSUMER_PENDING, pending)) {
+      return problemNote(PROBLEM_MEMORY);
+    }
+    store<u32>(pending, consumer, PENDING_CONSUMER);
+  }
+}
+
+/** Reads which entries XNACK has given back, the first to be claimed first. */
+function readGivenBack(group: u32): void {
+  const count = readLength();
+  if (count == 0 || problem != 0) return;
+  store<u32>(group, 1, GROUP_TURN);
+  for (let i: u64 = 0; i < count && problem == 0; i++) {
+    const ms = read64Big();
+    const seq = read64Big();
+    if (problem != 0) return;
+    const pending = idFind(group + GROUP_PENDING, ms, seq);
+    if (pending == 0) return problemNote(PROBLEM_CONSUMER_UNKNOWN_ENTRY);
+    if (load<u64>(pending, PENDING_CONSUMER) != 0) {
+      return problemNote(PROBLEM_CONSUMER_ASSIGNED);
+    }
+    store<i64>(pending, 0, PENDING_TIME);
+    if (!deliveryAdd(group, pending)) return problemNote(PROBLEM_MEMORY);
+  }
+  store<u32>(group, <u32>count, GROUP_UNOWNED);
+  if (count != 0) featureNote(FEATURE_STREAM_8_8);
+}
+
+function readGroup(stream: u32, type: u32): void {
+  if (!readString()) return;
+  if (groupFind(stream, textPtr, textLength) != 0) {
+    return problemNote(PROBLEM_GROUP_DUPLICATE);
+  }
+  const name = textPtr;
+  const length = textLength;
+  const ms = readLength();
+  const seq = readLength();
+  const entriesRead = type == RDB_STREAM
+    ? entriesUpTo(stream, ms, seq)
+    : <i64>readLength();
+  if (problem != 0) return;
+  const group = groupNew(stream, name, length, ms, seq, entriesRead);
+  if (group == 0) return problemNote(PROBLEM_MEMORY);
+  readPending(group);
+  const consumers = readLength();
+  for (let i: u64 = 0; i < consumers && problem == 0; i++) {
+    readConsumer(group, type);
+  }
+  if (type >= RDB_STREAM_5) readGivenBack(group);
+  if (problem != 0) return;
+  const tree = group + GROUP_PENDING;
+  for (let one = idFirst(tree); one != 0; one = idNext(tree, one)) {
+    // Those that were given back have had their turn.
+    if (load<u32>(one, PENDING_TURN) != 0) continue;
+    if (pendingConsumer(one) == 0) {
+      return problemNote(PROBLEM_PENDING_UNASSIGNED);
+    }
+    if (!deliveryAdd(group, one)) return problemNote(PROBLEM_MEMORY);
+  }
+}
+
+// --------------------------------------------------------------------- stream
+
+function readIdLengths(id: u32): void {
+  store<u64>(id, readLength());
+  store<u64>(id, readLength(), 8);
+}
+
+/**
+ * Files of Redis 5's time have streams that are not as long as they say, which
+ * Redis loads: what the entries tell is true.
+ */
+function recount(stream: u32, stated: u64): void {
+  const length = load<u64>(stream, STREAM_LENGTH);
+  if (stated != length) isRecounted = true;
+  if (load<u64>(stream, STREAM_ADDED) < length) {
+    store<u64>(stream, length, STREAM_ADDED);
+    isRecounted = true;
+  }
+  if (hasLast && idCompare(stream + STREAM_LAST, lastMs, lastSeq) < 0) {
+    store<u64>(stream, lastMs, STREAM_LAST);
+    store<u64>(stream, lastSeq, STREAM_LAST + 8);
+    isRecounted = true;
+  }
+}
+
+/** Reads the figures of a stream: all but its entries and groups. */
+function readFigures(stream: u32, type: u32): void {
+  const length = readLength();
+  readIdLengths(stream + STREAM_LAST);
+  if (type == RDB_STREAM) {
+    store<u64>(stream, load<u64>(stream, STREAM_LENGTH), STREAM_ADDED);
+  } else {
+    // The ID of the first entry, which is looked up instead.
+    readLength();
+    readLength();
+    readIdLengths(stream + STREAM_DELETED);
+    store<u64>(stream, readLength(), STREAM_ADDED);
+  }
+  if (problem != 0) return;
+  if (length != 0 && !hasLast) return problemNote(PROBLEM_STREAM_LENGTH);
+  recount(stream, length);
+  findFirst(stream);
+}
+
+/** Reads what `encodeActiveTimes` has written behind the stream. */
+export function readActiveTimes(stream: u32): void {
+  const groups = load<u32>(stream, STREAM_GROUPS);
+  for (let i: u32 = 0; i < listCount(groups); i++) {
+    const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
+    for (let j: u32 = 0; j < listCount(consumers); j++) {
+      store<u64>(listAt(consumers, j), read64(), CONSUMER_ACTIVE);
+    }
+  }
+}
+
+/** A stream; 0 if there is a problem. No undo log may be open. */
+export function decodeStream(type: u32): u32 {
+  const stream = streamNew();
+  if (stream == 0) return refuse(0, PROBLEM_MEMORY);
+  hasLast = false;
+  isRecounted = false;
+  const packs = readCount();
+  for (let i: u32 = 0; i < packs && problem == 0; i++) readPack(stream);
+  if (problem == 0) readFigures(stream, type);
+  const groups = problem == 0 ? readLength() : 0;
+  for (let i: u64 = 0; i < groups && problem == 0; i++) readGroup(stream, type);
+  if (problem == 0 && type >= RDB_STREAM_4) readProducers(stream);
+  if (problem == 0) return stream;
+  streamFreeSome(0, stream, FREE_ALL);
+  return 0;
+}

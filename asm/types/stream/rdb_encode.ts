@@ -1,0 +1,163 @@
+/**
+ * Streams as RDB: in the form of Redis 7.0 (STREAM_LISTPACKS_2), or, if they have
+ * what Redis has added since, in that of 8.8 (STREAM_LISTPACKS_5). To an older reader
+ * entries that XNACK has given back are pending for a consumer without a name.
+ */
+import {
+  listAt,
+  listCount,
+  nameLength,
+  namePtr,
+} from "./groups";
+import { givenBackFirst, givenBackNext } from "./deliveries";
+import {
+  idCount,
+  idFirst,
+  idNext,
+  thingMs,
+  thingSeq,
+} from "../../structures/id_tree";
+import {
+  CONSUMER_ACTIVE,
+  CONSUMER_PENDING,
+  CONSUMER_SEEN,
+  GROUP_CONSUMERS,
+  GROUP_LAST,
+  GROUP_PENDING,
+  GROUP_READ,
+  GROUP_UNOWNED,
+  PENDING_DELIVERIES,
+  PENDING_TIME,
+  STREAM_ADDED,
+  STREAM_DELETED,
+  STREAM_FIRST,
+  STREAM_GROUPS,
+  STREAM_LAST,
+  STREAM_LENGTH,
+} from "./layout";
+import { nodeListpack } from "./node";
+import { lpBytes } from "../../structures/listpack";
+import { producersOf } from "./producers";
+import { RDB_STREAM_2, RDB_STREAM_5 } from "../../rdb/layout";
+import { put64Bits, putByte, putId, putLength, putString } from "../../rdb/out";
+import { encodeProducers } from "./rdb_producers";
+
+/** Bytes of an ID as a string. */
+const ID_BYTES: u32 = 16;
+
+function putIdLengths(id: u32): void {
+  putLength(load<u64>(id));
+  putLength(load<u64>(id, 8));
+}
+
+/** The type that a stream is written as. */
+export function streamForm(stream: u32): u32 {
+  if (producersOf(stream) != 0) return RDB_STREAM_5;
+  const groups = load<u32>(stream, STREAM_GROUPS);
+  for (let i: u32 = 0; i < listCount(groups); i++) {
+    if (load<u32>(listAt(groups, i), GROUP_UNOWNED) != 0) return RDB_STREAM_5;
+  }
+  return RDB_STREAM_2;
+}
+
+/** Writes a stream as a type, RDB_STREAM_2, RDB_STREAM_3 or RDB_STREAM_5. */
+export function encodeStream(stream: u32, type: u32): void {
+  putLength(idCount(stream));
+  let node = idFirst(stream);
+  while (node != 0) {
+    putByte(ID_BYTES);
+    putId(thingMs(node), thingSeq(node));
+    const lp = nodeListpack(node);
+    putString(lp, lpBytes(lp));
+    node = idNext(stream, node);
+  }
+  putLength(load<u64>(stream, STREAM_LENGTH));
+  putIdLengths(stream + STREAM_LAST);
+  putIdLengths(stream + STREAM_FIRST);
+  putIdLengths(stream + STREAM_DELETED);
+  putLength(load<u64>(stream, STREAM_ADDED));
+  const groups = load<u32>(stream, STREAM_GROUPS);
+  putLength(listCount(groups));
+  for (let i: u32 = 0; i < listCount(groups); i++) {
+    encodeGroup(listAt(groups, i), type);
+  }
+  if (type == RDB_STREAM_5) encodeProducers(stream);
+}
+
+function encodeGroup(group: u32, type: u32): void {
+  putString(namePtr(group), nameLength(group));
+  putIdLengths(group + GROUP_LAST);
+  putLength(load<u64>(group, GROUP_READ));
+  const tree = group + GROUP_PENDING;
+  putLength(idCount(tree));
+  let pending = idFirst(tree);
+  while (pending != 0) {
+    putId(thingMs(pending), thingSeq(pending));
+    put64Bits(load<u64>(pending, PENDING_TIME));
+    putLength(load<u64>(pending, PENDING_DELIVERIES));
+    pending = idNext(tree, pending);
+  }
+  const consumers = load<u32>(group, GROUP_CONSUMERS);
+  const count = listCount(consumers);
+  const unowned = load<u32>(group, GROUP_UNOWNED);
+  if (type == RDB_STREAM_5) {
+    putLength(count);
+    for (let i: u32 = 0; i < count; i++) encodeConsumer(listAt(consumers, i), type, 0);
+    putLength(unowned);
+    encodeGivenBack(group);
+    return;
+  }
+  // Without a name it comes first.
+  const hasNameless = count != 0 && nameLength(listAt(consumers, 0)) == 0;
+  if (unowned != 0 && !hasNameless) {
+    putLength(count + 1);
+    putString(0, 0);
+    put64Bits(0);
+    if (type != RDB_STREAM_2) put64Bits(0);
+    putLength(unowned);
+    encodeGivenBack(group);
+  } else putLength(count);
+  for (let i: u32 = 0; i < count; i++) {
+    const its: u32 = i == 0 && hasNameless ? unowned : 0;
+    encodeConsumer(listAt(consumers, i), type, its);
+    if (its != 0) encodeGivenBack(group);
+  }
+}
+
+/** IDs of pending entries that have no consumer. */
+function encodeGivenBack(group: u32): void {
+  for (let one = givenBackFirst(group); one != 0; one = givenBackNext(group, one)) {
+    putId(thingMs(one), thingSeq(one));
+  }
+}
+
+/** Writes a consumer, which `more` IDs follow that it has not itself. */
+function encodeConsumer(consumer: u32, type: u32, more: u32): void {
+  putString(namePtr(consumer), nameLength(consumer));
+  put64Bits(load<u64>(consumer, CONSUMER_SEEN));
+  if (type != RDB_STREAM_2) put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
+  const tree = consumer + CONSUMER_PENDING;
+  putLength(idCount(tree) + more);
+  let pending = idFirst(tree);
+  while (pending != 0) {
+    putId(thingMs(pending), thingSeq(pending));
+    pending = idNext(tree, pending);
+  }
+}
+
+/**
+ * When each consumer was given something last, which the form above has no place
+ * for; behind that, how many bytes it takes. `readActiveTimes` reads it.
+ */
+export function encodeActiveTimes(stream: u32): void {
+  const groups = load<u32>(stream, STREAM_GROUPS);
+  let times: u32 = 0;
+  for (let i: u32 = 0; i < listCount(groups); i++) {
+    const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
+    for (let j: u32 = 0; j < listCount(consumers); j++) {
+      put64Bits(load<u64>(listAt(consumers, j), CONSUMER_ACTIVE));
+      times++;
+    }
+  }
+  put64Bits(times << 3);
+}

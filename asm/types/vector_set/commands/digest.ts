@@ -1,0 +1,50 @@
+/** Vector sets in the fingerprints of DEBUG DIGEST: elements have no order, links do not count. */
+import { writeU64 } from "../../../base/number";
+import { digestClear, digestMix, digestXorDigest } from "../../../base/sha1";
+import { valuePtr } from "../../../keyspace/entry";
+import {
+  dimension,
+  ELEMENT_ATTRIBUTES,
+  nodeAt,
+  nodeElement,
+  plainBytes,
+  quantisation,
+  setCount,
+  use,
+  vectorAt,
+} from "../layout";
+import { elementName, elementNameLength } from "../names";
+
+const TEXT: u32 = <u32>memory.data(24, 16);
+/** Digests of an element and of the whole set. */
+const ELEMENT: u32 = 2;
+const SET: u32 = 3;
+
+function mixNumber(value: u32): void {
+  digestMix(ELEMENT, TEXT, writeU64(TEXT, value));
+}
+
+/** Adds an entry's vector set to a digest. */
+export function vectorSetDigest(digest: u32, entry: u32): void {
+  const set = valuePtr(entry);
+  const count = setCount(set);
+  use(set);
+  digestClear(SET);
+  digestClear(ELEMENT);
+  mixNumber(count);
+  mixNumber(dimension);
+  digestXorDigest(SET, ELEMENT);
+  for (let i: u32 = 0; i < count; i++) {
+    const node = nodeAt(i);
+    const element = nodeElement(node);
+    digestClear(ELEMENT);
+    digestMix(ELEMENT, node + vectorAt, plainBytes(dimension, quantisation));
+    digestMix(ELEMENT, elementName(element), elementNameLength(element));
+    const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
+    if (attributes != 0) {
+      digestMix(ELEMENT, attributes + 4, load<u32>(attributes));
+    }
+    digestXorDigest(SET, ELEMENT);
+  }
+  digestXorDigest(digest, SET);
+}

@@ -1,0 +1,294 @@
+/** Replies of commands that read vector sets, and their figures. */
+import { valuePtr } from "../../../keyspace/entry";
+import { random32 } from "../../../keyspace/random";
+import { argLength, argPtr } from "../../../resp/frame";
+import { outputFlags, outputSelected } from "../../../resp/output";
+import {
+  replyArray,
+  replyBulk,
+  replyDouble,
+  replyMap,
+  replyNull,
+  replySimple,
+} from "../../../resp/reply";
+import {
+  dimension,
+  ELEMENT_ATTRIBUTES,
+  isMarked,
+  linkAt,
+  linksOf,
+  markNode,
+  marksClear,
+  nodeAt,
+  nodeElement,
+  nodeLevel,
+  NODE_LENGTH,
+  NODE_RANGE,
+  plainBytes,
+  quantisation,
+  setCount,
+  SET_ATTRIBUTES,
+  SET_DIMENSION,
+  SET_ENTRY,
+  SET_INPUT,
+  SET_M,
+  SET_NAMES,
+  SET_QUANTISATION,
+  SET_UID,
+  use,
+  vectorAt,
+  VECTOR_F32,
+  VECTOR_Q8,
+} from "../layout";
+import {
+  elementName,
+  elementNameLength,
+  namesBefore,
+} from "../names";
+import { componentAt, distanceBetween } from "../vector";
+import { setFind } from "../vector_set";
+import {
+  foundIndex,
+  foundLeaf,
+  leafAfter,
+  leafElement,
+  nodeCount,
+  treeSelect,
+} from "../../../structures/btree";
+
+const F32: u32 = <u32>memory.data<u8>([0x66, 0x33, 0x32]);
+const INT8: u32 = <u32>memory.data<u8>([0x69, 0x6e, 0x74, 0x38]);
+const BIN: u32 = <u32>memory.data<u8>([0x62, 0x69, 0x6e]);
+
+const OPEN: u32 = 0x28;
+const MINUS: u32 = 0x2d;
+const PLUS: u32 = 0x2b;
+
+// -------------------------------------------------------------------- figures
+
+/** Elements. */
+export function vectorSetCount(entry: u32): u32 {
+  return setCount(valuePtr(entry));
+}
+
+/** Components of the vectors that are kept. */
+export function vectorSetDimension(entry: u32): u32 {
+  return load<u32>(valuePtr(entry), SET_DIMENSION);
+}
+
+/** Components of vectors before they are projected; 0 if they are not. */
+export function vectorSetInputDimension(entry: u32): u32 {
+  return load<u32>(valuePtr(entry), SET_INPUT);
+}
+
+export function vectorSetQuantisation(entry: u32): u32 {
+  return load<u32>(valuePtr(entry), SET_QUANTISATION);
+}
+
+export function vectorSetM(entry: u32): u32 {
+  return load<u32>(valuePtr(entry), SET_M);
+}
+
+/** The highest layer. */
+export function vectorSetLevel(entry: u32): u32 {
+  use(valuePtr(entry));
+  return nodeLevel(nodeAt(load<u32>(valuePtr(entry), SET_ENTRY)));
+}
+
+/** Elements with attributes. */
+export function vectorSetAttributesCount(entry: u32): u32 {
+  return load<u32>(valuePtr(entry), SET_ATTRIBUTES);
+}
+
+export function vectorSetUid(entry: u32): u32 {
+  return load<u32>(valuePtr(entry), SET_UID);
+}
+
+/** The greatest ID of a node: here they are numbered without gaps, from 1 on. */
+export function vectorSetLastId(entry: u32): u32 {
+  return setCount(valuePtr(entry));
+}
+
+// --------------------------------------------------------------------- replies
+
+/** The element whose name is an argument, of the set that is used then; 0 if there is none. */
+function elementAt(entry: u32, argument: u32): u32 {
+  const set = valuePtr(entry);
+  use(set);
+  return setFind(set, argPtr(argument), argLength(argument));
+}
+
+export function vectorSetHas(entry: u32, argument: u32): bool {
+  return elementAt(entry, argument) != 0;
+}
+
+// @ts-ignore: decorator
+@inline
+export function replyName(element: u32): void {
+  replyBulk(elementName(element), elementNameLength(element));
+}
+
+/** Replies the attributes of an element, or null. */
+export function replyAttributes(element: u32): void {
+  const block = element == 0 ? 0 : load<u32>(element, ELEMENT_ATTRIBUTES);
+  if (block == 0) replyNull();
+  else replyBulk(block + 4, load<u32>(block));
+}
+
+/** VGETATTR */
+export function vectorSetAttributesReply(entry: u32, argument: u32): void {
+  replyAttributes(elementAt(entry, argument));
+}
+
+/** VEMB: the vector as it was given, as far as it is known; or, if `raw`, as it is kept. */
+export function vectorSetVectorReply(
+  entry: u32,
+  argument: u32,
+  raw: bool,
+): void {
+  const element = elementAt(entry, argument);
+  if (element == 0) replyNull();
+  else if (raw) replyRaw(nodeAt(load<u32>(element)));
+  else {
+    const node = nodeAt(load<u32>(element));
+    replyArray(dimension);
+    for (let i: u32 = 0; i < dimension; i++) {
+      replyDouble(<f64>componentAt(node, i));
+    }
+  }
+}
+
+function replyRaw(node: u32): void {
+  const isQ8 = quantisation == VECTOR_Q8;
+  replyArray(isQ8 ? 4 : 3);
+  if (isQ8) replySimple(INT8, 4);
+  else replySimple(quantisation == VECTOR_F32 ? F32 : BIN, 3);
+  replyBulk(node + vectorAt, plainBytes(dimension, quantisation));
+  replyDouble(<f64>load<f32>(node, NODE_LENGTH));
+  if (isQ8) replyDouble(<f64>load<f32>(node, NODE_RANGE));
+}
+
+/** Score of a distance: 1 for the same direction, 0 for the opposite one. */
+// @ts-ignore: decorator
+@inline
+export function scoreOf(distance: f32): f64 {
+  return 1 - <f64>distance / 2;
+}
+
+/** VLINKS: the names of the nodes to which an element's is linked, the highest layer first. */
+export function vectorSetLinksReply(
+  entry: u32,
+  argument: u32,
+  withScores: bool,
+): void {
+  const element = elementAt(entry, argument);
+  if (element == 0) return replyNull();
+  const number = load<u32>(element);
+  const node = nodeAt(number);
+  replyArray(nodeLevel(node) + 1);
+  for (let layer = nodeLevel(node) + 1; layer-- > 0;) {
+    const links = linksOf(node, layer);
+    const count = load<u32>(links);
+    if (withScores) replyMap(count);
+    else replyArray(count);
+    for (let i: u32 = 0; i < count; i++) {
+      const other = linkAt(links, i);
+      replyName(nodeElement(nodeAt(other)));
+      if (withScores) {
+        replyDouble(<f64><f32>scoreOf(distanceBetween(number, other)));
+      }
+    }
+  }
+}
+
+/** VRANDMEMBER without a count. */
+export function vectorSetRandomReply(entry: u32): void {
+  const set = valuePtr(entry);
+  use(set);
+  replyName(nodeElement(nodeAt(random32() % setCount(set))));
+}
+
+/** Draws between two looks at whether the reply still has room. */
+const DRAWS_AT_ONCE: u32 = 1024;
+
+/** VRANDMEMBER with a count: different elements, or any as often as one says if it is negative. */
+export function vectorSetRandomManyReply(entry: u32, wanted: f64): void {
+  const set = valuePtr(entry);
+  const count = setCount(set);
+  if (wanted < 0) {
+    const repeated = <u32>-wanted;
+    replyArray(repeated);
+    for (let i: u32 = 0; i < repeated; i++) {
+      if (
+        i % DRAWS_AT_ONCE == 0 && outputSelected() != 0 &&
+        outputFlags(outputSelected()) != 0
+      ) return;
+      vectorSetRandomReply(entry);
+    }
+    return;
+  }
+  use(set);
+  let left = wanted < <f64>count ? <u32>wanted : count;
+  replyArray(left);
+  if (left > count >> 2) return replySample(count, left);
+  marksClear();
+  while (left != 0) {
+    const number = random32() % count;
+    if (isMarked(number)) continue;
+    markNode(number);
+    replyName(nodeElement(nodeAt(number)));
+    left--;
+  }
+}
+
+/** Replies so many of all nodes, each as likely as the others. */
+function replySample(count: u32, wanted: u32): void {
+  let left = wanted;
+  for (let number: u32 = 0; left != 0; number++) {
+    if (random32() % (count - number) >= left) continue;
+    replyName(nodeElement(nodeAt(number)));
+    left--;
+  }
+}
+
+/**
+ * VRANGE: names between two bounds, which are arguments that the command has checked,
+ * and at most `limit` if that is not negative.
+ */
+export function vectorSetRangeReply(
+  entry: u32,
+  start: u32,
+  end: u32,
+  limit: f64,
+): void {
+  const root = load<u32>(valuePtr(entry), SET_NAMES);
+  const total = setCount(valuePtr(entry));
+  // Both bounds become counts of the names before them, so that no name need be compared.
+  const from = boundAt(root, start, total, true);
+  const to = boundAt(root, end, total, false);
+  let count = to > from ? to - from : 0;
+  if (limit >= 0 && limit < <f64>count) count = <u32>limit;
+  replyArray(count);
+  if (count == 0) return;
+  treeSelect(root, from);
+  let leaf = foundLeaf;
+  let index = foundIndex;
+  for (; count != 0; count--) {
+    if (index == nodeCount(leaf)) {
+      leaf = leafAfter(leaf);
+      index = 0;
+    }
+    replyName(leafElement(leaf, index++));
+  }
+}
+
+/** How many names are before the range, or before its end. */
+function boundAt(root: u32, argument: u32, total: u32, isStart: bool): u32 {
+  const ptr = argPtr(argument);
+  const length = argLength(argument);
+  const first = <u32>load<u8>(ptr);
+  if (first == MINUS) return 0;
+  if (first == PLUS) return total;
+  const isOpen = first == OPEN;
+  return namesBefore(root, ptr + 1, length - 1, isStart == isOpen);
+}

@@ -1,0 +1,42 @@
+/** All of the ABI that is about vector sets (asm/index.ts). */
+export { vectorSetCheck } from "./check";
+export {
+  vectorDimension,
+  vectorOfElement,
+  vectorParse,
+  vectorProject,
+} from "./commands/given";
+export {
+  vectorSetAdd,
+  vectorSetCreate,
+  vectorSetPutAttributes,
+  vectorSetRemove,
+} from "./commands/write";
+export {
+  vectorSetAttributesCount,
+  vectorSetAttributesReply,
+  vectorSetCount,
+  vectorSetDimension,
+  vectorSetHas,
+  vectorSetInputDimension,
+  vectorSetLastId,
+  vectorSetLevel,
+  vectorSetLinksReply,
+  vectorSetM,
+  vectorSetQuantisation,
+  vectorSetRandomManyReply,
+  vectorSetRandomReply,
+  vectorSetRangeReply,
+  vectorSetUid,
+  vectorSetVectorReply,
+} from "./commands/reply";
+export {
+  vectorSearchAccept,
+  vectorSearchBegin,
+  vectorSearchEnd,
+  vectorSearchReply,
+  vectorSearchRun,
+  vectorSearchTextLength,
+  vectorSearchTextPtr,
+} from "./commands/search";
+export { vectorSetDigest } from "./commands/digest";

@@ -1,0 +1,122 @@
+/**
+ * Vector sets as RDB: the value of a module, as Redis 8 writes it
+ * (docs/internals/formats/rdb.md), but for what its nodes know of their longest links, which it
+ * works out itself.
+ */
+import {
+  dimension,
+  ELEMENT_ATTRIBUTES,
+  linkAt,
+  linksOf,
+  linksRoom,
+  nodeAt,
+  nodeElement,
+  nodeLevel,
+  NODE_LENGTH,
+  NODE_RANGE,
+  plainBytes,
+  quantisation,
+  setCount,
+  SET_ATTRIBUTES,
+  SET_INPUT,
+  SET_M,
+  SET_MATRIX,
+  use,
+  vectorAt,
+} from "./layout";
+import { elementName, elementNameLength } from "./names";
+import { matrixValue } from "./vector";
+import {
+  MODULE_END,
+  MODULE_STRING,
+  MODULE_UNSIGNED,
+  MODULE_VECTOR_SET,
+  VECTORS_HAVE_ATTRIBUTES,
+  VECTORS_HAVE_MATRIX,
+} from "../../rdb/layout";
+import { putLength, putRaw, putString } from "../../rdb/out";
+
+function putUnsigned(value: u64): void {
+  putLength(MODULE_UNSIGNED);
+  putLength(value);
+}
+
+/** Vectors are not worth compressing. */
+function putBytes(ptr: u32, length: u32): void {
+  putLength(MODULE_STRING);
+  putLength(length);
+  putRaw(ptr, length);
+}
+
+function putText(ptr: u32, length: u32): void {
+  putLength(MODULE_STRING);
+  putString(ptr, length);
+}
+
+const VALUE: u32 = <u32>memory.data(4, 4);
+
+/** The matrix of the projection, row by row. */
+function putMatrix(set: u32, input: u32): void {
+  const matrix = load<u32>(set, SET_MATRIX);
+  putUnsigned(input);
+  if (matrix != 0) return putBytes(matrix, input * dimension << 2);
+  putLength(MODULE_STRING);
+  putLength(input * dimension << 2);
+  for (let row: u32 = 0; row < dimension; row++) {
+    for (let column: u32 = 0; column < input; column++) {
+      store<f32>(VALUE, matrixValue(input, row, column));
+      putRaw(VALUE, 4);
+    }
+  }
+}
+
+/** ID, layers with their links, and what the vector was before it was brought to form. */
+function putNode(node: u32, number: u32): void {
+  const level = nodeLevel(node);
+  let count: u32 = 3 + 2 * (level + 1);
+  for (let layer: u32 = 0; layer <= level; layer++) {
+    count += load<u32>(linksOf(node, layer));
+  }
+  putUnsigned(count);
+  putUnsigned(number + 1);
+  putUnsigned(level);
+  for (let layer: u32 = 0; layer <= level; layer++) {
+    const links = linksOf(node, layer);
+    const linked = load<u32>(links);
+    putUnsigned(linked);
+    putUnsigned(linksRoom(layer));
+    for (let i: u32 = 0; i < linked; i++) putUnsigned(linkAt(links, i) + 1);
+  }
+  putUnsigned(
+    <u64>load<u32>(node, NODE_RANGE) << 32 | <u64>load<u32>(node, NODE_LENGTH),
+  );
+}
+
+export function encodeVectorSet(set: u32): void {
+  use(set);
+  const count = setCount(set);
+  const input = load<u32>(set, SET_INPUT);
+  const hasAttributes = load<u32>(set, SET_ATTRIBUTES) != 0;
+  putLength(MODULE_VECTOR_SET);
+  putUnsigned(dimension);
+  putUnsigned(count);
+  putUnsigned(quantisation | load<u32>(set, SET_M) << 8);
+  putUnsigned(
+    (input != 0 ? VECTORS_HAVE_MATRIX : 0) |
+      (hasAttributes ? VECTORS_HAVE_ATTRIBUTES : 0),
+  );
+  if (input != 0) putMatrix(set, input);
+  for (let i: u32 = 0; i < count; i++) {
+    const node = nodeAt(i);
+    const element = nodeElement(node);
+    putText(elementName(element), elementNameLength(element));
+    if (hasAttributes) {
+      const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
+      if (attributes == 0) putText(0, 0);
+      else putText(attributes + 4, load<u32>(attributes));
+    }
+    putBytes(node + vectorAt, plainBytes(dimension, quantisation));
+    putNode(node, i);
+  }
+  putLength(MODULE_END);
+}

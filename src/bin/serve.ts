@@ -1,0 +1,461 @@
+/**
+ * The composition root: reads arguments and configuration, puts the parts
+ * together, serves until told to stop.
+ *
+ * @module
+ */
+
+import { DATABASES_MAX } from "../base/limits.ts";
+import { DefinitionChecker } from "../acl/mod.ts";
+import { fromText, lowerCase } from "../base/byte_string.ts";
+import { EXIT_ENVIRONMENT } from "../base/exit_code.ts";
+import { fileErrorText } from "../base/file_error.ts";
+import type { HttpTrust, Network } from "../base/interfaces.ts";
+import type { Platform } from "../base/platform.ts";
+import { AIKV_VERSION } from "../base/version.ts";
+import { CommandTable } from "../commands/entries.ts";
+import { COMMAND_TABLE, COMMANDS } from "../commands/table.ts";
+import {
+  absolutePath,
+  Config,
+  type Directives,
+  startUp,
+} from "../config/mod.ts";
+import { Core } from "../core/mod.ts";
+import { MetricsPort } from "../monitoring/prometheus/mod.ts";
+import { Log } from "../monitoring/log/log.ts";
+import { userContext } from "../server/execution/access.ts";
+import { ServerLifecycle } from "../server/lifecycle.ts";
+import { hostsOf } from "../server/clients/listen_targets.ts";
+import { EarlyClients } from "../server/clients/early_clients.ts";
+import { Listeners } from "../server/clients/listeners.ts";
+import { ConsoleServer } from "../server/console/console_server.ts";
+import {
+  ensureMemoryLimit,
+  LsmEngine,
+} from "../persistence/node/lsm_engine.ts";
+import { importAtStart } from "../persistence/node/lsm_import.ts";
+import {
+  clientSocketsMax,
+  handshakesMax,
+  limitClients,
+  openTablesMax,
+} from "../server/clients/open_files.ts";
+import { Server } from "../server/server.ts";
+import { loadData } from "../server/start_data.ts";
+import { startService } from "../server/start_service.ts";
+import { Supervision } from "../server/supervision.ts";
+import { RemoteTables, removeAbandoned } from "../persistence/mod.ts";
+
+const encoder = new TextEncoder();
+
+/** The first that there is of a server: its configuration, and a log. */
+interface Beginning {
+  readonly config: Config;
+  readonly log: Log;
+  readonly directives: Directives;
+  /** The log tells masters from replicas as soon as there is a server. */
+  noteServer(server: Server): void;
+}
+
+/** Reads command line and configuration; ends the process if told to. */
+function configure(platform: Platform, args: readonly string[]): Beginning {
+  const { files, clock, random, process } = platform;
+  let log: Log | undefined = undefined;
+  let server: Server | undefined = undefined;
+  const config: Config = new Config({
+    files,
+    log: (level, message) => log?.log(level, message),
+    temporarySuffix: () =>
+      random.fraction().toString(36).slice(2, 8).padEnd(6, "0"),
+  });
+  log = new Log({
+    settings: config.values,
+    files,
+    clock,
+    pid: process.id,
+    role: () => server?.replication.master === undefined ? "M" : "S",
+    writeStandardOutput: (bytes) => platform.writeStandardOutput(bytes),
+  });
+  // `deno task start` has a console, unless the configuration says something else.
+  const consolePort = platform.environment("AIKV_CONSOLE_PORT");
+  if (consolePort !== undefined) config.assign("console-port", [consolePort]);
+  const checker = new DefinitionChecker(userContext(COMMAND_TABLE, config));
+  const startup = startUp(config, args, {
+    commandExists: (name) => COMMAND_TABLE.names.has(lowerCase(name)),
+    checkUser: (args) => checker.check(args),
+    readStandardInput: () => platform.readStandardInput(),
+  });
+  if (startup.action === "exit") {
+    platform.writeStandardOutput(encoder.encode(startup.stdout));
+    platform.writeStandardError(encoder.encode(startup.stderr));
+    platform.exit(startup.exitCode);
+  }
+  log.notice("oO0OoO0OoO0Oo AiKv is starting oO0OoO0OoO0Oo");
+  log.notice(
+    `AiKv version=${AIKV_VERSION}, pid=${process.id}, just started`,
+  );
+  if (startup.isConfigured) log.notice("Configuration loaded");
+  else {
+    log.warning(
+      "Warning: no config file specified, using the default config. In order to specify a config file use aikv-server /path/to/redis.conf",
+    );
+  }
+  for (const { reason } of config.ineffective()) log.warning(reason);
+  return {
+    config,
+    log,
+    directives: startup.directives,
+    noteServer: (made) => server = made,
+  };
+}
+
+/** The facts Redis prints beside its logo; tools look for ` PID: `. */
+function showLogo(config: Config, log: Log, pid: number): void {
+  for (
+    const line of [
+      "   _   _  _  _",
+      "  /_\\ (_)| |/ /__ __",
+      ` / _ \\| || ' < \\ V /   AiKv ${AIKV_VERSION}`,
+      `/_/ \\_\\_||_|\\_\\ \\_/    Port: ${config.values.port}`,
+      `                      PID: ${pid}`,
+    ]
+  ) log.notice(line);
+}
+
+/** A server that asks for no password is at the mercy of all who can reach it. */
+function warnIfOpen({ access, config, log }: Server): void {
+  const { protectedMode, bind } = config.values;
+  if (protectedMode || access.users.requireAuthentication) return;
+  const isEverywhere = hostsOf(bind).some((host) =>
+    host === "0.0.0.0" || host === "::"
+  );
+  log.warning(
+    isEverywhere
+      ? "WARNING: Redis does not require authentication and is not protected by network restrictions. It accepts connections from any address on any network interface."
+      : "WARNING: Redis does not require authentication. It accepts connections from any address on the configured network interface.",
+  );
+}
+
+/** One line per connection type. Tools wait for the words before `on`, which are Redis's. */
+function logReady(config: Config, log: Log, listeners: Listeners): void {
+  for (const [type, addresses] of Object.entries(listeners.addresses)) {
+    if (addresses.length === 0) continue;
+    log.notice(
+      `Ready to accept connections ${type} on ${addresses.join(", ")}`,
+      { port: config.values.port, file: fromText(config.file ?? "") },
+    );
+  }
+}
+
+function writePidFile(
+  { files, process }: Platform,
+  config: Config,
+  log: Log,
+): void {
+  const { pidfile } = config.values;
+  if (!pidfile) return;
+  try {
+    const file = files.open(pidfile, { mode: "truncate" });
+    file.write(encoder.encode(`${process.id}\n`));
+    file.close();
+  } catch (error) {
+    log.warning(`Failed to write PID file: ${fileErrorText(error)}`);
+  }
+}
+
+/** Puts the LSM store below the key space; ends the process if it cannot. */
+async function openStore(platform: Platform, server: Server): Promise<void> {
+  const { files, clock, random } = platform;
+  const { config, log } = server;
+  ensureMemoryLimit(config, log);
+  const wasm = platform.readProgramFile("wasm/aikv_lsm.wasm");
+  const module = await WebAssembly.compile(wasm);
+  const seed = new Uint8Array(8);
+  random.fill(seed);
+  try {
+    await LsmEngine.open(server, {
+      files,
+      clock,
+      module,
+      tables: async (directory) =>
+        new RemoteTables(
+          await platform.startTablesThread({
+            module,
+            // The thread need not have the server's current directory.
+            directory: absolutePath(directory, files.currentDirectory()),
+          }),
+        ),
+    }, {
+      seed: toHex(seed),
+      tablesMax: openTablesMax(platform.openFilesMax()),
+    });
+  } catch (error) {
+    log.warning(`The LSM store cannot be opened: ${fileErrorText(error)}`);
+    platform.exit(EXIT_ENVIRONMENT);
+  }
+}
+
+/** Makes the server a node of its cluster; ends the process if it cannot. */
+async function joinCluster(
+  platform: Platform,
+  server: Server,
+  lifecycle: ServerLifecycle,
+): Promise<void> {
+  // Most servers are no nodes, and need not load all that.
+  const { configuredStore, openCluster } = await import(
+    "../cluster/node/open_cluster.ts"
+  );
+  const world = {
+    files: platform.files,
+    random: platform.random,
+    homePath: platform.process.homePath,
+    openHttp: (trust: HttpTrust) => platform.openHttpClient(trust),
+  };
+  const cluster = await openCluster(
+    server,
+    () => configuredStore(server.config, world),
+  );
+  if (cluster === undefined) platform.exit(EXIT_ENVIRONMENT);
+  cluster.neighbours.heartbeats.open((plan) =>
+    platform.startHeartbeatThread(plan)
+  );
+  server.cluster = cluster;
+  server.updateLane();
+  lifecycle.onExit(cluster);
+}
+
+/** The sockets of clients: the platform's, or those of threads (`io-threads`). */
+async function networkForClients(
+  platform: Platform,
+  server: Server,
+): Promise<Network> {
+  const { config, log, clock, replies } = server;
+  const count = config.values.ioThreads;
+  const start = platform.startIoThread;
+  const filesMax = platform.openFilesMax();
+  platform.network.limitHandshakes(() =>
+    handshakesMax(filesMax, config.values, server.clients.count)
+  );
+  if (count === 1) return platform.network;
+  if (start === undefined) {
+    log.clients.warning(
+      "io-threads has no effect: threads cannot share a port on this platform.",
+    );
+    config.assign("io-threads", ["1"]);
+    return platform.network;
+  }
+  // Most servers need none of it.
+  const { IoThreads } = await import("../io_threads/mod.ts");
+  const threads = await IoThreads.start({
+    count,
+    socketsMax: clientSocketsMax(filesMax, config.values),
+    clock,
+    network: platform.network,
+    start,
+    afterWaitingEvents: server.afterWaitingEvents,
+    warn: (message) => log.clients.warning(message),
+  });
+  threads.onBatch = replies.send;
+  config.onChange("tcp-keepalive", () => {
+    threads.keepAlive(config.values.tcpKeepalive > 0);
+    return null;
+  });
+  return threads;
+}
+
+/** Listens on the ports for clients and on those of HTTP; ends the process if it cannot. */
+async function openPorts(
+  platform: Platform,
+  network: Network,
+  server: Server,
+  lifecycle: ServerLifecycle,
+  early: EarlyClients,
+): Promise<Listeners> {
+  const { config, log } = server;
+  const listeners = new Listeners({
+    config,
+    log,
+    files: platform.files,
+    network,
+    onStream: (stream) => early.add(stream),
+    onPorts: () => server.cluster?.notePorts(),
+  });
+  if (!await listeners.open()) platform.exit(EXIT_ENVIRONMENT);
+  if (listeners.count === 0) {
+    log.server.warning("Configured to not listen anywhere, exiting.");
+    platform.exit(EXIT_ENVIRONMENT);
+  }
+  listeners.follow();
+  const metrics = new MetricsPort(server, platform.http);
+  if (!await metrics.open()) platform.exit(EXIT_ENVIRONMENT);
+  metrics.follow();
+  lifecycle.onExit(metrics);
+  return listeners;
+}
+
+/** Loads the data that there are; ends the process if it cannot. */
+async function takeData(platform: Platform, server: Server): Promise<void> {
+  removeAbandoned(platform.files);
+  if (server.engine !== undefined) {
+    const isTaken = await importAtStart(server, server.engine);
+    if (!isTaken) platform.exit(EXIT_ENVIRONMENT);
+  } else warnOfIgnoredSnapshot(platform, server);
+  if (!await loadData(server)) platform.exit(EXIT_ENVIRONMENT);
+}
+
+/** As in Redis, `appendonly yes` starts empty even if only a snapshot has the data. */
+function warnOfIgnoredSnapshot({ files }: Platform, server: Server): void {
+  const { appendonly, appenddirname, appendfilename, dbfilename } =
+    server.config.values;
+  const exists = (path: string) => files.stat(path) !== null;
+  if (!appendonly || exists(appenddirname) || exists(appendfilename)) return;
+  if (!exists(dbfilename)) return;
+  server.log.warning(
+    `Starting empty: appendonly is yes, so ${dbfilename} is not loaded, and the next save overwrites it. To keep its data, run SHUTDOWN NOSAVE, delete ${appenddirname}, start with appendonly no, and run CONFIG SET appendonly yes.`,
+  );
+}
+
+function hearSignals(
+  platform: Platform,
+  lifecycle: ServerLifecycle,
+  log: Log,
+): void {
+  for (const signal of ["SIGTERM", "SIGINT"] as const) {
+    platform.onSignal(signal, () => lifecycle.takeSignal(signal));
+  }
+  platform.onSignal("SIGHUP", () => log.reopen());
+}
+
+function toHex(bytes: Uint8Array): string {
+  return [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** Whether somebody has registered providers of OpenTelemetry: Deno does with `OTEL_DENO`. */
+function hasTelemetry(): boolean {
+  return Symbol.for("opentelemetry.js.api.1") in globalThis;
+}
+
+async function sendTelemetry(server: Server): Promise<void> {
+  // Most servers need none of it.
+  const { startTelemetry } = await import("../monitoring/otel/mod.ts");
+  startTelemetry(server);
+}
+
+/** Serves the page for browsers, if the configuration says where. */
+async function serveConsole(
+  platform: Platform,
+  server: Server,
+  lifecycle: ServerLifecycle,
+): Promise<void> {
+  const consoleServer = new ConsoleServer({
+    config: server.config,
+    log: server.log,
+    http: platform.http,
+    readFile: (name) => platform.readProgramFile(`console/dist/${name}`),
+    onStream: (stream) => server.clients.accept(stream),
+  });
+  lifecycle.onExit(consoleServer);
+  await consoleServer.start();
+}
+
+/**
+ * Starts a server with the arguments of its command line; resolves when it is ready.
+ * It goes on until it is told to stop, and then ends the program, as it does when it
+ * cannot start.
+ */
+export async function serve(
+  platform: Platform,
+  args: readonly string[],
+): Promise<Server> {
+  const { clock, files, random, process } = platform;
+  const { config, log, directives, noteServer } = configure(platform, args);
+  const { renames, users } = directives;
+  const supervision = new Supervision({
+    config,
+    log,
+    variables: {
+      notifySocket: platform.environment("NOTIFY_SOCKET"),
+      watchdogMicroseconds: platform.environment("WATCHDOG_USEC"),
+    },
+    connect: (address) => platform.openNotifySocket(address),
+  });
+  const lifecycle = new ServerLifecycle({
+    config,
+    log,
+    random,
+    files,
+    clock,
+    startedMs: clock.nowMs(),
+    processId: process.id,
+    executable: platform.environment("AIKV_EXECUTABLE") ?? "aikv-server",
+    supervisor: supervision.manager,
+    exit: (code) => platform.exit(code),
+  });
+  platform.onUncaught((error) => lifecycle.crash("uncaught exception", error));
+  if (!limitClients(config, log, platform.openFilesMax())) {
+    platform.exit(EXIT_ENVIRONMENT);
+  }
+  if (config.values.databases > DATABASES_MAX) {
+    lifecycle.fatal(`databases must be at most ${DATABASES_MAX}.`);
+  }
+  const wasm = platform.readProgramFile("wasm/aikv.wasm");
+  const seed = new Uint8Array(24);
+  random.fill(seed);
+  const core = await Core.start(
+    await WebAssembly.compile(wasm),
+    config.values.databases,
+    seed,
+    config.values.clusterEnabled,
+  );
+  const server = new Server({
+    core,
+    config,
+    table: renames.length === 0
+      ? COMMAND_TABLE
+      : new CommandTable(COMMANDS, renames),
+    log,
+    clock,
+    random,
+    files,
+    network: platform.network,
+    process,
+    lifecycle,
+    afterWaitingEvents: await platform.makeYield(),
+  });
+  noteServer(server);
+  const problems = server.access.loadAtStart(users);
+  if (problems !== undefined) {
+    for (const problem of problems) log.warning(problem);
+    platform.exit(EXIT_ENVIRONMENT);
+  }
+  if (config.values.storageEngine === "lsm") await openStore(platform, server);
+  if (config.values.clusterEnabled) {
+    await joinCluster(platform, server, lifecycle);
+  }
+  const network = await networkForClients(platform, server);
+  hearSignals(platform, lifecycle, log);
+  const early = new EarlyClients((stream) => server.clients.accept(stream));
+  const listeners = await openPorts(
+    platform,
+    network,
+    server,
+    lifecycle,
+    early,
+  );
+  // By then loading has begun.
+  server.afterWaitingEvents(() => early.admit());
+  // Clients that wait for the process id in the log may connect then, as to Redis.
+  if (config.values.alwaysShowLogo) showLogo(config, log, process.id);
+  log.notice("Server initialized");
+  warnIfOpen(server);
+  await takeData(platform, server);
+  if (hasTelemetry()) await sendTelemetry(server);
+  startService(server, lifecycle, listeners);
+  lifecycle.onExit(supervision);
+  await serveConsole(platform, server, lifecycle);
+  writePidFile(platform, config, log);
+  logReady(config, log, listeners);
+  supervision.noteReady(server.replication.master !== undefined);
+  return server;
+}

@@ -1,6 +1,0 @@
-/** The entry point of `aikv-check` on Deno. */
-
-import { denoToolPlatform } from "./platform/deno/tools.ts";
-import { runCheck } from "./run_check.ts";
-
-await runCheck(denoToolPlatform, Deno.args);

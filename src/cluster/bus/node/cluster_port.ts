@@ -1,0 +1,186 @@
+/**
+ * The cluster's port: the sockets on which other nodes are heard, and the way to
+ * theirs. Over TLS with `tls-cluster`, by the certificates that clients see, too.
+ */
+
+import { busPortOf } from "../../../base/address.ts";
+import { ConnectError } from "../../../base/connect_error.ts";
+import type {
+  Clock,
+  ConnectTarget,
+  Files,
+  Network,
+  Random,
+  Stream,
+} from "../../../base/interfaces.ts";
+import type { Identity } from "../greeting.ts";
+import { Links } from "../links.ts";
+import type { Config } from "../../../config/mod.ts";
+import type { Logs } from "../../../monitoring/log/log.ts";
+import {
+  hostsOf,
+  tlsMaterial,
+} from "../../../server/clients/listen_targets.ts";
+import {
+  type InternetTarget,
+  SocketSet,
+} from "../../../server/clients/socket_set.ts";
+import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";
+
+/** Parts of the server that the cluster's port uses. */
+export interface ClusterPortParts {
+  readonly config: Config;
+  readonly log: Logs;
+  readonly files: Files;
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Options that say where and how it listens. */
+const FOLLOWED_OPTIONS = [
+  "bind",
+  "tls-cluster",
+  "tls-cert-file",
+  "tls-key-file",
+  "tls-ca-cert-file",
+  "tls-ca-cert-dir",
+  "tls-auth-clients",
+] as const;
+
+/** Address of a node's cluster port. */
+export interface NodeAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Facts that the links begin with. */
+export interface ClusterPortSettings {
+  readonly self: Identity;
+  secret(): Uint8Array;
+  /** Where a node is; undefined if that is not known. */
+  addressOf(node: string): NodeAddress | undefined;
+  /** A link on which nothing is heard for so long is lost. */
+  timeoutMs(): number;
+  /** Called when a node can be sent messages, and when it cannot any more. */
+  onChange?(node: string): void;
+}
+
+/** See the top of the file. */
+export class ClusterPort {
+  readonly links: Links;
+  /** Number of the port, which stays if the one for clients is changed. */
+  readonly port: number;
+  readonly #parts: ClusterPortParts;
+  readonly #sockets: SocketSet;
+  /** Refused certificates of other nodes that the log has named. */
+  readonly #reported = new Set<string>();
+
+  constructor(parts: ClusterPortParts, settings: ClusterPortSettings) {
+    this.#parts = parts;
+    this.port = busPortOf(parts.config.values);
+    this.links = new Links({
+      ...settings,
+      random: parts.random,
+      clock: parts.clock,
+      log: parts.log.cluster,
+      connect: (node, timeoutMs) => {
+        const address = settings.addressOf(node);
+        if (address !== undefined) return this.connect(address, timeoutMs);
+        return Promise.reject(
+          new ConnectError("the node's address is unknown"),
+        );
+      },
+    });
+    this.#sockets = new SocketSet(parts, {
+      onStream: (stream) => this.links.admit(stream),
+      keepAlive: () => true,
+      onFailure: (error) =>
+        parts.log.cluster.warning(
+          `Stopped listening on the cluster bus port: ${error.message}`,
+        ),
+      onRefused: (reason, address) =>
+        parts.log.cluster.warning(
+          `Rejected a cluster bus connection from ${address}: ${reason}`,
+        ),
+    });
+  }
+
+  /** Links are retried every second, so each problem is logged once. */
+  #reportCertificate(problem: string): void {
+    if (!problem.includes("certificate") || this.#reported.has(problem)) return;
+    this.#reported.add(problem);
+    this.#parts.log.cluster.warning(
+      `Cannot establish a TLS connection to the node at ${problem}`,
+    );
+  }
+
+  /** How to connect to a node's cluster port. Throws `TlsFileError`. */
+  targetOf({ host, port }: NodeAddress): ConnectTarget {
+    const { config: { values }, files } = this.#parts;
+    return values.tlsCluster
+      ? tlsTarget(files, values, host, port)
+      : { kind: "tcp", host, port };
+  }
+
+  /** Connects to a node's cluster port. Rejects with `ConnectError`. */
+  connect(address: NodeAddress, timeoutMs: number): Promise<Stream> {
+    try {
+      const target = this.targetOf(address);
+      return this.#parts.network.connect(target, timeoutMs).catch((error) => {
+        const { host, port } = address;
+        this.#reportCertificate(`${host}:${port}: ${error.message}`);
+        throw error;
+      });
+    } catch (error) {
+      if (!(error instanceof TlsFileError)) throw error;
+      return Promise.reject(new ConnectError(error.message));
+    }
+  }
+
+  /** Listens; false if that cannot be, and the log says why. */
+  async open(): Promise<boolean> {
+    if (!this.#reopen()) {
+      this.#parts.log.cluster.warning(
+        `Failed listening on port ${this.port} (cluster), aborting.`,
+      );
+      await this.close();
+      return false;
+    }
+    this.#parts.config.onChange(
+      FOLLOWED_OPTIONS,
+      () =>
+        this.#reopen()
+          ? null
+          : "Unable to listen on the cluster bus port. Check server logs.",
+    );
+    await this.#sockets.whenListening();
+    return true;
+  }
+
+  #reopen(): boolean {
+    const targets = this.#targets();
+    if (targets === undefined || !this.#sockets.reopen(targets)) return false;
+    this.#parts.config.settle(this.#sockets.whenListening());
+    return true;
+  }
+
+  /** Undefined if the files for TLS are not there, and the log says which. */
+  #targets(): InternetTarget[] | undefined {
+    const { values } = this.#parts.config;
+    const common = { port: this.port, backlog: values.tcpBacklog };
+    const hosts = hostsOf(values.bind);
+    if (!values.tlsCluster) {
+      return hosts.map((host) => ({ kind: "tcp", host, ...common }));
+    }
+    const material = tlsMaterial(this.#parts);
+    return material &&
+      hosts.map((host) => ({ kind: "tls", host, ...common, ...material }));
+  }
+
+  /** Resolves when nobody can connect to it any more. */
+  async close(): Promise<void> {
+    this.links.close();
+    await this.#sockets.close();
+  }
+}

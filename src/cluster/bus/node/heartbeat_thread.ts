@@ -1,0 +1,168 @@
+/**
+ * The executing thread's side of the heartbeat thread
+ * (src/cluster/bus/heartbeat_sender.ts): starts it when the shard has other nodes,
+ * keeps its plan up to date, and answers its probes.
+ */
+
+import { FileError } from "../../../base/file_error.ts";
+import type { WorkerLine } from "../../../base/platform.ts";
+import { type HeartbeatPlan, MUTE, PROBE } from "../heartbeat_sender.ts";
+import type { Config } from "../../../config/mod.ts";
+import type { Logs } from "../../../monitoring/log/log.ts";
+import { TlsFileError } from "../../../server/clients/tls_files.ts";
+import type {
+  ClusterPort,
+  ClusterPortSettings,
+  NodeAddress,
+} from "./cluster_port.ts";
+
+/** Starts the thread with its first plan; resolves when it runs. */
+export type StartHeartbeatThread = (plan: HeartbeatPlan) => Promise<WorkerLine>;
+
+/** Dependencies of {@linkcode HeartbeatThread}. */
+export interface HeartbeatThreadParts {
+  readonly config: Config;
+  readonly log: Logs;
+  readonly port: Pick<ClusterPort, "targetOf">;
+  readonly settings: Pick<ClusterPortSettings, "self" | "secret" | "timeoutMs">;
+}
+
+/** Options that the plan follows from. */
+const FOLLOWED_OPTIONS = [
+  "cluster-busy-timeout",
+  "cluster-failover-timeout",
+  "cluster-node-timeout",
+  "tls-cluster",
+  "tls-cert-file",
+  "tls-key-file",
+  "tls-client-cert-file",
+  "tls-client-key-file",
+  "tls-ca-cert-file",
+  "tls-ca-cert-dir",
+  "tls-verify-hostname",
+] as const;
+
+/**
+ * Probes in the time T. A stall is reported after two at most, and a replica is
+ * removed 0.3 T after it stalls at the earliest.
+ */
+const PROBES = 10;
+/** T is the master's option, which may be shorter than this node's. */
+const INTERVAL_MS_MAX = 50;
+/** Pause before a thread that has failed is started again. */
+const RESTART_MS = 10_000;
+
+/** The heartbeat thread of this node. */
+export class HeartbeatThread {
+  readonly #parts: HeartbeatThreadParts;
+  /** Undefined before `open`, and after `close`. */
+  #start: StartHeartbeatThread | undefined = undefined;
+  #peers: ReadonlyMap<string, NodeAddress> = new Map();
+  #line: WorkerLine | undefined = undefined;
+  /** The thread is starting, or waits to be started again. */
+  #isPending = false;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  constructor(parts: HeartbeatThreadParts) {
+    this.#parts = parts;
+  }
+
+  /** Lets the thread run whenever it is needed. */
+  open(start: StartHeartbeatThread): void {
+    this.#start = start;
+    this.#parts.config.onChange(FOLLOWED_OPTIONS, () => {
+      this.#update();
+      return null;
+    });
+    this.#update();
+  }
+
+  /** Sets the other nodes of the shard. */
+  follow(peers: ReadonlyMap<string, NodeAddress>): void {
+    if (JSON.stringify([...peers]) === JSON.stringify([...this.#peers])) return;
+    this.#peers = peers;
+    this.#update();
+  }
+
+  /** A new link to a node has been made, perhaps with another secret or certificate. */
+  noteLinked(node: string): void {
+    if (this.#peers.has(node)) this.#update();
+  }
+
+  /** No heartbeats are sent for a stall that begins in this turn. */
+  mute(): void {
+    this.#line?.send(MUTE);
+  }
+
+  close(): void {
+    this.#start = undefined;
+    clearTimeout(this.#timer);
+    this.#line?.close();
+  }
+
+  #update(): void {
+    const start = this.#start;
+    if (start === undefined || this.#isPending) return;
+    const plan = this.#plan();
+    if (plan === undefined) return;
+    if (this.#line !== undefined) this.#line.send(plan);
+    else if (plan.targets.size > 0) {
+      this.#isPending = true;
+      start(plan).then(
+        (line) => this.#attach(line),
+        (error) => this.#fail(error.message),
+      );
+    }
+  }
+
+  #attach(line: WorkerLine): void {
+    if (this.#start === undefined) return line.close();
+    this.#parts.log.cluster.notice("Heartbeat thread started");
+    this.#line = line;
+    this.#isPending = false;
+    line.listen(() => line.send(PROBE), (reason) => this.#fail(reason));
+    // The first probe may have come before anybody listened.
+    line.send(PROBE);
+    this.#update();
+  }
+
+  #fail(reason: string): void {
+    if (this.#start === undefined) return;
+    this.#parts.log.cluster.warning(
+      `The heartbeat thread has failed, so a long command can cause a failover until it is restarted: ${reason}`,
+    );
+    this.#line?.close();
+    this.#line = undefined;
+    this.#isPending = true;
+    this.#timer = setTimeout(() => {
+      this.#isPending = false;
+      this.#update();
+    }, RESTART_MS);
+  }
+
+  /** Undefined if the secret or a certificate cannot be read: then no link can be made at all. */
+  #plan(): HeartbeatPlan | undefined {
+    const { config: { values }, port, settings } = this.#parts;
+    const limitMs = values.clusterBusyTimeout;
+    const peers = limitMs === 0 ? [] : [...this.#peers];
+    if (peers.length === 0 && this.#line === undefined) return undefined;
+    try {
+      return {
+        self: { ...settings.self },
+        secret: settings.secret(),
+        targets: new Map(peers.map(([node, at]) => [node, port.targetOf(at)])),
+        intervalMs: Math.min(
+          values.clusterFailoverTimeout / PROBES,
+          INTERVAL_MS_MAX,
+        ),
+        limitMs,
+        linkTimeoutMs: settings.timeoutMs(),
+      };
+    } catch (error) {
+      if (error instanceof FileError || error instanceof TlsFileError) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,268 @@
+/**
+ * Deeds of a node that does not lead: it follows the leader, looks for one, or stands
+ * for election.
+ */
+
+import { Candidacy } from "./failover.ts";
+import { Canvass } from "./canvass.ts";
+import type {
+  FailoverMode,
+  GiveUpReason,
+  Obstacle,
+  ShardNote,
+} from "./events.ts";
+import { Following } from "./following.ts";
+import type { Here, LeaderName, Offer } from "./messages.ts";
+import { isListed, type ListedCopy, type ShardRecord } from "./record.ts";
+import type { RecordCheck } from "./record_check.ts";
+import type { MemberState } from "./state.ts";
+import type { StoreDialogue } from "./store_dialogue.ts";
+
+/** This replica is to lead, as an operator or its leader wants. */
+interface Wish {
+  readonly mode: FailoverMode;
+  /** The present one: a later leader is left alone. */
+  readonly epoch: number;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** When the leader was last asked to hand over. */
+  askedMs: number;
+}
+
+/**
+ * An operator's takeover of a record in doubt skips so many epochs, so that it is newer
+ * than whatever absent nodes know (R26).
+ */
+const EPOCHS_SKIPPED = 1_000_000;
+
+/** See the top of the file. */
+export class ReplicaRole {
+  readonly following: Following;
+  readonly canvass: Canvass;
+  readonly candidacy: Candidacy;
+  readonly #state: MemberState;
+  readonly #store: StoreDialogue;
+  readonly #check: RecordCheck;
+  #wish: Wish | undefined = undefined;
+
+  /**
+   * @param newCopy gives a number that no other copy has
+   * @param here the answer to others' questions
+   */
+  constructor(
+    state: MemberState,
+    store: StoreDialogue,
+    check: RecordCheck,
+    newCopy: () => string,
+    here: () => Here,
+  ) {
+    this.#state = state;
+    this.#store = store;
+    this.#check = check;
+    const following = new Following(state, store, newCopy);
+    const canvass = new Canvass(state, store);
+    this.following = following;
+    this.canvass = canvass;
+    this.candidacy = new Candidacy({ state, store, following, canvass, here });
+  }
+
+  /** It leads now. */
+  end(): void {
+    this.following.stop();
+    this.canvass.end();
+    this.candidacy.end();
+    this.#wish = undefined;
+  }
+
+  /** To be called after each event. */
+  proceed(): void {
+    const { following, canvass } = this;
+    const { record } = this.#store;
+    const mode = this.#pressWish();
+    const leader = this.#latestLeader(record);
+    if (
+      leader !== undefined && mode === undefined && !this.#mayHaveWon(leader)
+    ) {
+      following.pursue(leader);
+    }
+    // Heartbeats may still be on their way from a leader that has ended.
+    const isOver = record !== undefined && this.candidacy.hasEnded(record) &&
+      record.epoch === following.leader?.epoch;
+    if (following.isSettled && !isOver) {
+      if (canvass.sinceMs !== undefined) this.#note({ kind: "leader-heard" });
+      canvass.end();
+      this.candidacy.end();
+      return;
+    }
+    if (canvass.sinceMs === undefined) {
+      const silentMs = this.#state.nowMs - following.heardMs;
+      this.#note({ kind: "leader-lost", silentMs });
+    }
+    canvass.ask();
+    if (record === undefined) return;
+    if (this.#check.isInDoubt) { // R26, R27
+      if (mode === "takeover") this.#overrule(record);
+    } else if (this.#store.request === undefined) {
+      this.#considerLeading(record, mode);
+    }
+  }
+
+  /** Whether an election that this node asked for may have replaced a leader (R27c). */
+  #mayHaveWon({ epoch }: LeaderName): boolean {
+    const { hasAsked, known } = this.#store;
+    return hasAsked && epoch <= known!.epoch && this.#check.isInDoubt;
+  }
+
+  /** Why it does not stand while no leader is heard, if that is going to last. */
+  get obstacle(): Obstacle | undefined {
+    if (this.canvass.sinceMs === undefined) return undefined;
+    const { record, failoverMs } = this.#store;
+    if (record === undefined || this.#store.isSilent(failoverMs)) {
+      return { kind: "store" };
+    }
+    if (!this.#check.isInDoubt) return this.candidacy.obstacle(record);
+    const { best } = this.candidacy;
+    return { kind: "unconfirmed", nodes: this.#check.missing, best };
+  }
+
+  /** A busy leader counts as heard, unless an operator wants it replaced regardless. */
+  noteBusy(node: string, limitMs: number): void {
+    const isForced = (this.#wish?.mode ?? "hand-over") !== "hand-over";
+    if (isForced || node !== this.#store.record?.leader?.node) return;
+    this.following.noteBusy(limitMs);
+  }
+
+  #note(note: ShardNote): void {
+    this.#state.act({ kind: "note", note });
+  }
+
+  /** The leader of the highest epoch that is known, if it is another node. */
+  #latestLeader(record: ShardRecord | undefined): LeaderName | undefined {
+    const { rumoured } = this.canvass;
+    const isNews = (rumoured?.epoch ?? -1) > (record?.epoch ?? -1);
+    if (isNews) this.#store.read();
+    const latest = isNews
+      ? rumoured
+      : record?.leader && { node: record.leader.node, epoch: record.epoch };
+    return latest?.node === this.#state.settings.node ? undefined : latest;
+  }
+
+  // -------------------------------------------------------------------- to lead
+
+  #considerLeading(record: ShardRecord, mode: FailoverMode | undefined): void {
+    const { settings, held } = this.#state;
+    const { candidacy } = this;
+    if (isListed(record.inSync, held.copy)) {
+      if (!candidacy.mayStand(record, mode)) return;
+      return this.#stand(record, record.inSync); // R18
+    }
+    const own = [{ node: settings.node, copy: held.copy }];
+    if (candidacy.mayTakeOver(record)) return this.#stand(record, own);
+    if (mode !== "takeover") return;
+    const hasBetter = candidacy.hasBetter(record);
+    if (hasBetter === undefined) return;
+    if (!hasBetter) return this.#stand(record, own); // R22
+    this.#giveUpWish("copies-in-sync");
+  }
+
+  /** The operator has decided not to wait for the nodes that may know a newer record. */
+  #overrule(record: ShardRecord): void {
+    const { settings: { node }, held: { copy } } = this.#state;
+    const { candidacy } = this;
+    if (!candidacy.isReadyToOverrule(record)) return;
+    if (candidacy.best !== undefined) return this.#giveUpWish("newer-copy");
+    const epoch = this.#check.highestEpoch + EPOCHS_SKIPPED;
+    this.#wish = undefined;
+    this.#check.confirm();
+    this.#store.settle();
+    this.#stand(record, [{ node, copy }], epoch);
+  }
+
+  #stand(
+    record: ShardRecord,
+    inSync: readonly ListedCopy[],
+    epoch = record.epoch + 1,
+  ): void {
+    const { settings: { node }, held, run } = this.#state;
+    const { failoverMs } = record;
+    this.following.stop();
+    // From now on it follows only leaders of this epoch or later ones (R17).
+    held.acceptedEpoch = Math.max(held.acceptedEpoch, record.epoch);
+    this.#state.save(); // R3
+    this.candidacy.end();
+    this.#note({ kind: "stands", epoch });
+    const leader = { node, run };
+    this.#store.ask({ epoch, leader, inSync, failoverMs });
+  }
+
+  // --------------------------------------------------------------------- wishes
+
+  /** The latest epoch that is known. */
+  get #epoch(): number {
+    return this.#store.known?.epoch ?? 0;
+  }
+
+  /** The leader would like this replica to lead, or any. */
+  takeOffer({ epoch, timeoutMs, isLeaving }: Offer): void {
+    const { priority, hasDiskError } = this.#state.settings;
+    const isWilling = isLeaving || (priority !== 0 && !hasDiskError);
+    // Another replica may have been faster.
+    const isLate = epoch < this.#epoch;
+    if (isWilling && !isLate && this.#wish === undefined) {
+      this.#begin("hand-over", timeoutMs, epoch);
+    }
+  }
+
+  /** An operator would like this replica to lead. */
+  wishFor(mode: FailoverMode, timeoutMs: number): void {
+    if (mode === "hand-over" && this.#state.settings.hasDiskError) {
+      this.#giveUpWish("disk-error");
+    } else this.#begin(mode, timeoutMs, this.#epoch);
+  }
+
+  /** @param epoch that of the leader whose place it is to take */
+  #begin(mode: FailoverMode, timeoutMs: number, epoch: number): void {
+    const { nowMs } = this.#state;
+    const untilMs = nowMs + timeoutMs;
+    this.#wish = { mode, epoch, sinceMs: nowMs, untilMs, askedMs: -Infinity };
+  }
+
+  #giveUpWish(reason: GiveUpReason): void {
+    this.#wish = undefined;
+    this.#note({ kind: "failover-given-up", reason });
+  }
+
+  /**
+   * Asks the leader to hand over. Returns how to go on without it, once it has had
+   * the time to do so.
+   */
+  #pressWish(): FailoverMode | undefined {
+    const wish = this.#wish;
+    if (wish === undefined) return undefined;
+    const isLed = this.#epoch > wish.epoch;
+    if (isLed || this.#state.isPast(wish.untilMs)) {
+      this.#giveUpWish(isLed ? "another-leads" : "timeout");
+      return undefined;
+    }
+    const { leader } = this.following;
+    if (leader !== undefined) this.#askLeader(leader, wish);
+    if (wish.mode === "hand-over") return undefined;
+    if (leader !== undefined) {
+      const waitedMs = wish.sinceMs + this.#store.failoverMs;
+      if (!this.#state.isPast(waitedMs)) return undefined;
+      // Nothing more is promised to it.
+      this.following.stop();
+    }
+    return wish.mode;
+  }
+
+  #askLeader({ node }: LeaderName, wish: Wish): void {
+    const { pauseMs, heardMs } = this.#store;
+    // An heir that does not hear that it leads would be none.
+    if (heardMs < wish.sinceMs) return this.#store.read();
+    if (!this.#state.isPast(wish.askedMs + pauseMs)) return;
+    wish.askedMs = this.#state.nowMs;
+    const timeoutMs = wish.untilMs - wish.askedMs;
+    this.#state.send(node, { kind: "hand-over", timeoutMs });
+  }
+}

@@ -1,0 +1,183 @@
+/** Commands of one client that other nodes run, and the way of their replies to it. */
+
+import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
+import type { Errands } from "../errands.ts";
+import { Pipeline, type PipelineParts, type Taker } from "../pipeline.ts";
+import type { TransactionPlan } from "../plan.ts";
+import type { Client, ForwardedCommands } from "../../../commands/client.ts";
+import type { Core } from "../../../core/mod.ts";
+
+/** More bytes of replies do not wait for others. */
+const GATHERED_BYTES_MAX = 16 * 1024;
+/** Bytes of a reply that go through the core's scratch area at once. */
+const PIECE_BYTES = 64 * 1024;
+
+/** Dependencies of {@linkcode ClientCommands}. */
+export interface ClientCommandsParts
+  extends Omit<PipelineParts, "whenRoom" | "onIdle" | "onLost"> {
+  readonly core: Core;
+  /** An error is counted that this node has found out itself. */
+  countError(text: string): void;
+}
+
+/** See the top of the file. */
+export class ClientCommands implements ForwardedCommands {
+  readonly client: Client;
+  readonly pipeline: Pipeline;
+  /** Where the keys are that are watched or queued, while any are. */
+  transaction: TransactionPlan | undefined = undefined;
+  /** Parts of a command that is under way. */
+  errands: Errands | undefined = undefined;
+  readonly #parts: ClientCommandsParts;
+  /** The client's next commands wait until these have their replies. */
+  #isHeld = false;
+  /** Written behind these replies. */
+  #reply: (() => void) | undefined = undefined;
+  /** A reply has begun. */
+  #isReplying = false;
+
+  constructor(parts: ClientCommandsParts, client: Client) {
+    this.#parts = parts;
+    this.client = client;
+    this.pipeline = new Pipeline({
+      ...parts,
+      whenRoom: () => this.#whenRoom(),
+      onIdle: () => this.goOn(),
+      onLost: () => client.port.close(),
+    });
+  }
+
+  get isBusy(): boolean {
+    return this.errands !== undefined || this.pipeline.isBusy;
+  }
+
+  get gathersReplies(): boolean {
+    return this.pipeline.isBusy && !this.pipeline.isDelayed &&
+      !this.client.isBlocked &&
+      this.client.port.outputBytes() <= GATHERED_BYTES_MAX;
+  }
+
+  /** Holds the client up until all replies are there, and writes one behind them, if given. */
+  hold(reply?: () => void): void {
+    this.client.isPaused = true;
+    this.#isHeld = true;
+    this.#reply = reply;
+  }
+
+  /** The client goes on with its next commands, if it was held up for these. */
+  goOn(): void {
+    const { client } = this;
+    if (!this.#isHeld || this.isBusy || client.isClosed) return;
+    this.#isHeld = false;
+    const reply = this.#reply;
+    queueMicrotask(() => {
+      client.isPaused = false;
+      if (client.isClosed) return;
+      if (reply !== undefined) {
+        client.port.selectOutput();
+        reply();
+      }
+      client.port.resume();
+      this.#sendUnless(this.gathersReplies);
+    });
+  }
+
+  /** Ends a wait that has held the client up. */
+  endWait(): void {
+    const { client } = this;
+    client.blocked = undefined;
+    queueMicrotask(() => client.port.resume());
+  }
+
+  endTransaction(): void {
+    if (this.transaction === undefined) return;
+    this.transaction = undefined;
+    this.pipeline.unwatch();
+  }
+
+  /** The client is gone. */
+  close(): void {
+    this.pipeline.close();
+    this.errands?.close();
+  }
+
+  // ------------------------------------------------------------------ replies
+
+  /**
+   * Takes the reply of a command.
+   * @param isHeard the client wants to hear it (CLIENT REPLY)
+   * @param onReply is told how it begins, when it is complete
+   */
+  taker(isHeard: boolean, onReply?: (first: Uint8Array) => void): Taker {
+    let first: Uint8Array | undefined = undefined;
+    return {
+      take: (bytes, isComplete) => {
+        if (onReply !== undefined) first ??= bytes.slice(0, 3);
+        if (isHeard) this.write(bytes, isComplete);
+        if (isComplete) onReply?.(first!);
+      },
+      refuse: (text) => {
+        this.#parts.countError(text);
+        if (isHeard) this.writeError(text);
+        this.client.port.flush();
+        onReply?.(new Uint8Array(3));
+      },
+    };
+  }
+
+  /** Adds a part of a reply to the client's output. */
+  write(bytes: Uint8Array, isComplete: boolean): void {
+    const { client, client: { port } } = this;
+    const { core, core: { x } } = this.#parts;
+    if (client.isClosed) return;
+    // Messages wait for the end of the reply.
+    if (!this.#isReplying) port.beginReply();
+    port.selectOutput();
+    for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
+      const piece = bytes.subarray(start, start + PIECE_BYTES);
+      x.outputAppend(core.putBytes(piece), piece.length);
+    }
+    this.#isReplying = !isComplete;
+    if (isComplete) port.endReply();
+  }
+
+  writeError(text: string): void {
+    const { core, core: { x } } = this.#parts;
+    if (this.client.isClosed) return;
+    this.client.port.selectOutput();
+    x.replyError(core.putText(text), text.length);
+  }
+
+  /** The reply of a transaction that was not run because of a watched key. */
+  writeUnwatched(): void {
+    if (this.client.isClosed) return;
+    this.client.port.selectOutput();
+    this.#parts.core.x.replyNullArray();
+    this.client.port.flush();
+  }
+
+  /** Sends the replies that are there, unless others are about to follow. */
+  #sendUnless(isMoreToCome: boolean): void {
+    const { client, client: { port } } = this;
+    if (!isMoreToCome && !client.isClosed) port.flush();
+  }
+
+  /** Sends what has come, and tells when the client has taken enough of it. */
+  #whenRoom(): Promise<void> | undefined {
+    const { client, client: { port } } = this;
+    if (client.isClosed) return undefined;
+    // A client that was held up goes on now, and sends them then.
+    const goesOn = this.#isHeld && !this.isBusy;
+    this.#sendUnless(goesOn || this.gathersReplies);
+    return port.outputBytes() > OUTPUT_STALL_BYTES
+      ? this.#drained()
+      : undefined;
+  }
+
+  async #drained(): Promise<void> {
+    const { client, client: { port } } = this;
+    while (!client.isClosed && port.outputBytes() > OUTPUT_STALL_BYTES) {
+      await port.direct.whenSent();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+/** The command in the current frame, for plans and for other nodes. */
+
+import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import type { Request } from "../plan.ts";
+import { elementsOf } from "../reply_scanner.ts";
+import {
+  ARRAY,
+  BULK,
+  writeHeader,
+  writeLineEnd,
+} from "../../bus/frame_writer.ts";
+import type { CommandEntry } from "../../../commands/entries.ts";
+import { FrameArguments } from "../../../commands/frame_arguments.ts";
+import { getKeys } from "../../../commands/key_positions.ts";
+import type { Core } from "../../../core/mod.ts";
+
+/** See the top of the file. Valid as long as the frame is. */
+export class FrameRequest implements Request {
+  readonly name: string;
+  readonly length: number;
+  readonly #core: Core;
+  readonly #entry: CommandEntry;
+
+  constructor(core: Core, entry: CommandEntry) {
+    this.#core = core;
+    this.#entry = entry;
+    this.name = entry.fullName;
+    this.length = core.x.frameCount();
+  }
+
+  keys(): readonly number[] {
+    const args = new FrameArguments(this.#core, 0);
+    return getKeys(this.#entry.spec, args).map(({ index }) => index);
+  }
+
+  slot(index: number): number {
+    const { x } = this.#core;
+    return x.keySlot(x.argPtr(index), x.argLength(index));
+  }
+
+  text(index: number): string {
+    const { x } = this.#core;
+    return this.#core.text(x.argPtr(index), x.argLength(index));
+  }
+}
+
+/** A command that has been copied, as RESP. */
+export class SavedRequest implements Request {
+  readonly name: string;
+  /** Its arguments, the name included. */
+  readonly command: readonly Uint8Array[];
+  readonly #core: Core;
+  readonly #entry: CommandEntry;
+
+  constructor(core: Core, entry: CommandEntry, bytes: Uint8Array) {
+    this.#core = core;
+    this.#entry = entry;
+    this.name = entry.fullName;
+    this.command = elementsOf(bytes)!.map(bulkOf);
+  }
+
+  get length(): number {
+    return this.command.length;
+  }
+
+  keys(): readonly number[] {
+    const args = this.command.map(fromBytes);
+    return getKeys(this.#entry.spec, args).map(({ index }) => index);
+  }
+
+  slot(index: number): number {
+    const key = this.command[index];
+    return this.#core.x.keySlot(this.#core.putBytes(key), key.length);
+  }
+
+  text(index: number): string {
+    return fromBytes(this.command[index]);
+  }
+}
+
+const CR = 0x0d;
+const LINE_END_BYTES = 2;
+
+/** The bytes in a bulk string. */
+function bulkOf(element: Uint8Array): Uint8Array {
+  const start = element.indexOf(CR) + LINE_END_BYTES;
+  return element.subarray(start, element.length - LINE_END_BYTES);
+}
+
+/** Copies of the arguments in the current frame; undefined if the machine has no room for them. */
+export function frameArguments(core: Core): Uint8Array[] | undefined {
+  const { x } = core;
+  return orUndefined(() =>
+    Array.from(
+      { length: x.frameCount() },
+      (_, index) => core.bytes(x.argPtr(index), x.argLength(index)),
+    )
+  );
+}
+
+/** Longest header of an argument: `$`, its length, two ends of lines. */
+const HEADER_BYTES_MAX = 15;
+/** Copying fewer bytes one by one is quicker than making a view of them. */
+const LOOP_BYTES_MAX = 96;
+
+/** The command in the current frame as RESP; undefined if the machine has no room for it. */
+export function frameBytes({ x, u8 }: Core): Uint8Array | undefined {
+  const count = x.frameCount();
+  let bytesMax = HEADER_BYTES_MAX;
+  for (let i = 0; i < count; i++) {
+    bytesMax += HEADER_BYTES_MAX + (x.argLength(i) >>> 0);
+  }
+  const bytes = orUndefined(() => new Uint8Array(bytesMax));
+  if (bytes === undefined) return undefined;
+  let at = writeHeader(bytes, 0, ARRAY, count);
+  for (let i = 0; i < count; i++) {
+    const length = x.argLength(i) >>> 0;
+    const start = x.argPtr(i) >>> 0;
+    at = writeHeader(bytes, at, BULK, length);
+    if (length > LOOP_BYTES_MAX) {
+      bytes.set(u8.subarray(start, start + length), at);
+    } else for (let j = 0; j < length; j++) bytes[at + j] = u8[start + j];
+    at = writeLineEnd(bytes, at + length);
+  }
+  return bytes.subarray(0, at);
+}
+
+/** The result, unless the machine has no room for it. */
+function orUndefined<Result>(make: () => Result): Result | undefined {
+  try {
+    return make();
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** A command without arguments as RESP. */
+export function wordBytes(word: string): Uint8Array {
+  return toBytes(`*1\r\n$${word.length}\r\n${word}\r\n`);
+}

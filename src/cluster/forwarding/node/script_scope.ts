@@ -1,0 +1,46 @@
+/**
+ * A script runs in one shard. To a client for which the cluster is one server, its
+ * KEYS or FLUSHDB would silently cover a part of the key space, so they are refused.
+ */
+
+import type { ClusterView } from "../../topology/view.ts";
+import type { CommandEntry } from "../../../commands/entries.ts";
+import type { Core } from "../../../core/mod.ts";
+import { FrameRequest } from "./frame_request.ts";
+
+/** Commands whose subject is the whole key space. */
+const WHOLE_KEYSPACE: ReadonlySet<string> = new Set(
+  ["dbsize", "flushall", "flushdb", "keys", "randomkey", "scan"],
+);
+
+/** Why a script may not call the keyless command in the current frame, as an error text. */
+export function scriptScopeRefusal(
+  core: Core,
+  view: ClusterView,
+  entry: CommandEntry,
+): string | undefined {
+  const { fullName } = entry;
+  if (!WHOLE_KEYSPACE.has(fullName)) return undefined;
+  const { myShard, shards } = view;
+  if (shards.every((shard) => shard === myShard || shard.slotCount === 0)) {
+    return undefined;
+  }
+  const slot = slotOfPattern(core, entry);
+  return slot >= 0 && view.ownerOf(slot) === myShard
+    ? undefined
+    : `ERR '${fullName}' runs on all shards and cannot be called from a script`;
+}
+
+/** The one slot that the pattern of KEYS or SCAN can match; negative if there is none. */
+function slotOfPattern(core: Core, entry: CommandEntry): number {
+  const request = new FrameRequest(core, entry);
+  let pattern = request.name === "keys" ? 1 : 0;
+  // The options of SCAN are pairs, and the last MATCH counts.
+  for (let i = 2; request.name === "scan" && i + 1 < request.length; i += 2) {
+    if (request.text(i).toLowerCase() === "match") pattern = i + 1;
+  }
+  const { x } = core;
+  return pattern === 0
+    ? -1
+    : x.patternSlot(x.argPtr(pattern), x.argLength(pattern));
+}

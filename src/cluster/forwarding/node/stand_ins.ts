@@ -1,0 +1,117 @@
+/**
+ * Clients of other nodes, for whom commands are run here. Each is a client like any
+ * other, whose socket is a flow: so everything holds for it that holds for others,
+ * from transactions to memory.
+ */
+
+import type { UserContext } from "../../../acl/mod.ts";
+import { COMMAND_FLOWS, type Persona, type WaitRest } from "../session.ts";
+import type { Flow, FlowEvents } from "../../bus/flow.ts";
+import type { Links } from "../../bus/links.ts";
+import type { Client } from "../../../commands/client.ts";
+import type { Clock, Stream } from "../../../base/interfaces.ts";
+import type { Core } from "../../../core/mod.ts";
+import { FlowStream } from "./flow_stream.ts";
+import { frameBytes } from "./frame_request.ts";
+import { PersonaReader } from "./personas.ts";
+
+/** A client of whom nothing has been said yet: it may do nothing. */
+const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
+
+/** Parts of the server that clients of other nodes use. */
+export interface StandInParts {
+  readonly clock: Clock;
+  readonly core: Core;
+  readonly config: { readonly values: { readonly databases: number } };
+  readonly access: { readonly users: { readonly context: UserContext } };
+  readonly clients: {
+    takeStandIn(stream: Stream, introduce: (client: Client) => void): boolean;
+  };
+  afterWaitingEvents(callback: () => void): void;
+}
+
+const LOADING = "LOADING Redis is loading the dataset in memory";
+
+/**
+ * Takes the commands that other nodes send.
+ * @param isReady whether there are all data; until then they are refused
+ */
+export function receiveStandIns(
+  parts: StandInParts,
+  links: Links,
+  isReady: () => boolean,
+): void {
+  const reader = new PersonaReader(
+    parts.access.users.context,
+    parts.config.values.databases,
+  );
+  links.accept(
+    COMMAND_FLOWS,
+    (flow, _words, { address }) =>
+      isReady()
+        ? accept(parts, reader, flow, address)
+        : refuse(flow, address, LOADING),
+  );
+}
+
+function refuse(flow: Flow, address: string, reason: string): FlowEvents {
+  const stream = new FlowStream(flow, address);
+  stream.refusal = reason;
+  stream.close();
+  return stream;
+}
+
+function accept(
+  parts: StandInParts,
+  reader: PersonaReader,
+  flow: Flow,
+  address: string,
+): FlowEvents {
+  const stream = new FlowStream(flow, address);
+  // In case that it does not come into being.
+  stream.refusal = "CLUSTERDOWN Out of memory for a forwarded client";
+  const isTaken = parts.clients.takeStandIn(stream, (client) => {
+    reader.apply(client, NOBODY);
+    client.origin = {
+      refuse: (reason) => {
+        stream.refusal = reason;
+        stream.rest = restOf(parts, client);
+        client.port.closeAfterReply();
+      },
+    };
+    stream.onNote = ([kind, ...words]) => {
+      if (kind === "unblock") unblock(parts, client, words[0]);
+      else if (kind !== "as" || !reader.apply(client, words)) {
+        stream.refusal =
+          "ERR The node that serves the keys does not recognize the forwarded client";
+        stream.close();
+      }
+    };
+  });
+  if (isTaken) stream.refusal = undefined;
+  return stream;
+}
+
+/** How the command in the current frame goes on elsewhere, if it has waited for keys. */
+function restOf(
+  { clock, core }: StandInParts,
+  { waitsUntilMs }: Client,
+): WaitRest | undefined {
+  if (waitsUntilMs === undefined) return undefined;
+  const leftMs = Math.max(0, waitsUntilMs - clock.nowMs());
+  return {
+    leftMs: leftMs === Infinity ? undefined : leftMs,
+    command: frameBytes(core),
+  };
+}
+
+/** The command that is to wait no longer may have come just now, and not be run yet. */
+function unblock(
+  { afterWaitingEvents }: StandInParts,
+  client: Client,
+  how: string,
+): void {
+  const reason = how === "timeout" ? "timeout" : "error";
+  if (client.blocked !== undefined) client.blocked.unblock(reason);
+  else afterWaitingEvents(() => client.blocked?.unblock(reason));
+}

@@ -1,0 +1,138 @@
+/**
+ * Transactions whose keys are in another shard. Their commands are queued here, where
+ * they are checked, and sent whole by EXEC; keys are watched where they are.
+ */
+
+import { concatenated } from "../../../base/byte_string.ts";
+import type { ClusterMap } from "../cluster_map.ts";
+import { TransactionPlan } from "../plan.ts";
+import type { Client } from "../../../commands/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Core } from "../../../core/mod.ts";
+import { ELSEWHERE } from "../../../server/execution/refusals.ts";
+import type { ClientCommands } from "./client_commands.ts";
+import { frameBytes, FrameRequest, wordBytes } from "./frame_request.ts";
+import { invalidatorOf, type RemoteReadParts } from "./remote_reads.ts";
+
+/** Parts of the server that transactions use. */
+export interface TransactionParts extends RemoteReadParts {
+  readonly dispatcher: {
+    discardTransaction(client: Client): void;
+    /** Another node runs the command in the current frame; whether its reply is wanted. */
+    noteForwarded(client: Client, entry: CommandEntry): boolean;
+  };
+}
+
+const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
+const ARRAY = 0x2a;
+const MINUS = 0x2d;
+
+/** In the place of a command for which there is no memory: it makes EXEC fail. */
+const UNKNOWN = wordBytes("OUT-OF-MEMORY");
+
+/** Whether another node runs the client's transaction, or remembers its watched keys. */
+function runsElsewhere(
+  { transaction }: ClientCommands,
+  map: ClusterMap,
+): boolean {
+  const slot = transaction?.slot;
+  return slot !== undefined && map.ownerOf(slot) !== map.own;
+}
+
+/** Why the command in the current frame is not queued, or only for another node. */
+export function queueRefusal(
+  core: Core,
+  state: ClientCommands,
+  entry: CommandEntry,
+  map: ClusterMap,
+): string | undefined {
+  state.transaction ??= new TransactionPlan();
+  const problem = state.transaction.add(new FrameRequest(core, entry), map);
+  if (problem !== undefined) return problem;
+  return runsElsewhere(state, map) ? ELSEWHERE : undefined;
+}
+
+/**
+ * Whether EXEC is for another node.
+ * @param isRefused this node has not all of its keys, although it has their slots
+ */
+export function execRefusal(
+  state: ClientCommands,
+  map: ClusterMap,
+  isRefused: boolean,
+): string | undefined {
+  const { client, pipeline } = state;
+  if (client.multiFailed) return undefined;
+  const isElsewhere = isRefused || runsElsewhere(state, map);
+  // Keys that are watched somewhere else than the transaction runs by now may have
+  // changed without anybody noticing.
+  const isUnwatched = isElsewhere
+    ? client.watched.length > 0
+    : pipeline.isWatching;
+  if (isUnwatched) client.isDirtyCas = true;
+  return isElsewhere ? ELSEWHERE : undefined;
+}
+
+/** Ends a transaction for another node that is not run, because of a watched key. */
+export function dropTransaction(
+  { dispatcher }: TransactionParts,
+  state: ClientCommands,
+  entry: CommandEntry,
+): void {
+  const isHeard = dispatcher.noteForwarded(state.client, entry);
+  dispatcher.discardTransaction(state.client);
+  if (isHeard) state.writeUnwatched();
+}
+
+/** Sends what is queued to the node that runs it, and ends the transaction here. */
+export function runTransaction(
+  parts: TransactionParts,
+  state: ClientCommands,
+  entry: CommandEntry,
+): void {
+  const { client, pipeline } = state;
+  const { slot, others } = state.transaction!;
+  // Keys that are watched elsewhere still count there.
+  state.transaction = undefined;
+  const isRepeatable = (client.queueFlags & CHANGES) === 0;
+  const isHeard = parts.dispatcher.noteForwarded(client, entry);
+  const commands = queuedCommands(parts, client);
+  const invalidate = invalidatorOf(parts, client, entry);
+  const db = client.queueDb;
+  parts.dispatcher.discardTransaction(client);
+  pipeline.add({
+    bytes: concatenated(commands),
+    target: slot!,
+    others,
+    replyCount: commands.length,
+    isRepeatable,
+    watch: "ends",
+    onUnwatched: () => {
+      if (isHeard) state.writeUnwatched();
+    },
+    changesClient: db !== undefined,
+    taker: state.taker(isHeard, ([kind, sign]) => {
+      const isRun = kind === ARRAY && sign !== MINUS;
+      if (isRun && db !== undefined) client.db = db;
+      invalidate?.();
+    }),
+  });
+  // Its next commands depend on the database that it has selected.
+  if (db !== undefined && pipeline.isBusy) state.hold();
+}
+
+/** From MULTI to EXEC, as RESP. */
+function queuedCommands(
+  { core, core: { x } }: TransactionParts,
+  client: Client,
+): Uint8Array[] {
+  const commands = [wordBytes("MULTI")];
+  const hasFrame = x.framePush() !== 0;
+  for (const { frame } of client.queue) {
+    const isThere = hasFrame && x.frameLoad(frame) !== 0;
+    commands.push(isThere ? frameBytes(core) ?? UNKNOWN : UNKNOWN);
+  }
+  if (hasFrame) x.framePop();
+  commands.push(wordBytes("EXEC"));
+  return commands;
+}

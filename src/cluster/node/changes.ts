@@ -1,0 +1,392 @@
+/** Changes of the cluster that clients ask this node for, made by compare-and-swap. */
+
+import type { Random } from "../../base/interfaces.ts";
+import { randomId } from "../../base/random_id.ts";
+import { StoreError } from "../metadata_store/store.ts";
+import {
+  change,
+  type ClusterRequest,
+  type DocumentRequest,
+  type Standing,
+  withClaims,
+} from "../topology/changes.ts";
+import {
+  type ClusterDocument,
+  documentText,
+  type Epochs,
+  mergedText,
+  parseDocument,
+  shardOf,
+} from "../topology/document.ts";
+import { migrationTarget, successor } from "../topology/generations.ts";
+import { joined, withoutNode } from "../topology/members.ts";
+import { factsText, parseFacts } from "../topology/node_facts.ts";
+import {
+  aliveKey,
+  CLUSTER_PREFIX,
+  clusterKey,
+  nodeKey,
+} from "../topology/store_keys.ts";
+import type { Identity } from "./identity.ts";
+import type { Membership, StoredDocument } from "./membership.ts";
+import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";
+import type { StoreMirror, Swap } from "./store_mirror.ts";
+
+/** An answer to a client: a simple string, or an error text. */
+export type Answer = { readonly reply: string } | { readonly error: string };
+
+/** Parts of a node that changes use. */
+export interface ChangeParts {
+  readonly identity: Identity;
+  readonly membership: Membership;
+  readonly mirror: StoreMirror;
+  readonly journal: SlotJournal;
+  readonly random: Random;
+  readonly health: { readonly storeState: string };
+  /** Whether this node leads its shard. */
+  leads(): boolean;
+  /** Facts that changes depend on, besides the document. */
+  standing(): Standing;
+  /** Has the node look at what others have changed. */
+  catchUp(): void;
+  /** Those that this node shows. */
+  epochs(): Epochs;
+  /**
+   * Resolves to true when the node is in the shard that the document has it in, or to
+   * false after a while.
+   */
+  settled(): Promise<boolean>;
+  /**
+   * Commands for these slots wait until the function that is returned is called: it
+   * is not certain whether the shard has them still.
+   */
+  hold(slots: readonly number[]): () => void;
+}
+
+/** A node that others have been told of by an address. */
+export interface Acquaintance {
+  readonly node: string;
+  readonly ip: string;
+}
+
+const OK: Answer = { reply: "OK" };
+const NOT_STORED: Answer = {
+  error:
+    "ERR The cluster configuration is currently missing from the cluster store",
+};
+
+const HAS_KEYS: Answer = {
+  error: "ERR CLUSTER RESET can't be called with master nodes containing keys",
+};
+
+const STILL_NEEDED: Answer = {
+  error:
+    "ERR This node has left the cluster, but other nodes still need its data: try again after one of them has taken over",
+};
+
+const UNWRITABLE: Answer = {
+  error: "ERR The cluster store is not accepting writes. Check server logs.",
+};
+
+const NOT_LEADING: Answer = {
+  error: "TRYAGAIN This node is not currently the master of its shard",
+};
+
+const UNCONFIRMED: Answer = {
+  error:
+    "ERR The cluster store did not confirm the change; it may have been applied or may still be applied",
+};
+
+/** A client waits so long for the store to confirm a change. */
+const CONFIRM_MS_MAX = 30_000;
+
+/** See the top of the file. */
+export class ClusterChanges {
+  readonly #parts: ChangeParts;
+
+  constructor(parts: ChangeParts) {
+    this.#parts = parts;
+  }
+
+  /** Does what a client asks for, one after another, up to a reset in one transaction. */
+  async apply(requests: readonly ClusterRequest[]): Promise<readonly Answer[]> {
+    const answers: Answer[] = [];
+    try {
+      let changes: DocumentRequest[] = [];
+      for (const request of requests) {
+        if (request.kind === "reset") {
+          answers.push(...await this.#apply(changes));
+          answers.push(await this.#reset(request.isHard));
+          changes = [];
+        } else changes.push(request);
+      }
+      answers.push(...await this.#apply(changes));
+      return answers;
+    } catch (error) {
+      const answer = outOfReach(error);
+      return requests.map((_, index) => answers[index] ?? answer);
+    }
+  }
+
+  #apply(requests: readonly DocumentRequest[]): Promise<readonly Answer[]> {
+    return inTime(this.#change(requests), requests.map(() => UNCONFIRMED));
+  }
+
+  get #isUnwritable(): boolean {
+    return this.#parts.health.storeState === "unwritable";
+  }
+
+  /** Rejects with `StoreError` if the store is still away: the journal would wait for it. */
+  async #checkStore(): Promise<void> {
+    const { health, mirror } = this.#parts;
+    if (health.storeState === "unreachable") await mirror.refresh();
+  }
+
+  async #change(
+    requests: readonly DocumentRequest[],
+  ): Promise<readonly Answer[]> {
+    const { journal, membership, mirror } = this.#parts;
+    // Answers of the requests whose slots have left through the journal.
+    let journaled: readonly Answer[] = [];
+    for (let isFresh = false;;) {
+      await membership.moving;
+      this.#parts.catchUp();
+      if (!journal.isSettled) {
+        if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
+        await this.#checkStore();
+        await journal.settled();
+        continue;
+      }
+      const { stored } = membership;
+      const { document, answers: found } = this.#evaluate(
+        stored?.document,
+        requests,
+      );
+      const answers = found.map((answer, index) =>
+        requests[index].kind === "delete slots" && journaled[index] || answer
+      );
+      if (!isFresh && answers.some((answer) => "error" in answer)) {
+        // It may be possible by now.
+        await mirror.refresh();
+      } else if (document === stored?.document || document === undefined) {
+        return answers;
+      } else if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
+      else {
+        const outcome = await this.#swap(stored!, document);
+        if (outcome === "done") return answers;
+        if (outcome === "not leading") return requests.map(() => NOT_LEADING);
+        if (outcome === "journaled") journaled = answers;
+      }
+      isFresh = true;
+    }
+  }
+
+  #evaluate(
+    document: ClusterDocument | undefined,
+    requests: readonly DocumentRequest[],
+  ): { document: ClusterDocument | undefined; answers: readonly Answer[] } {
+    const standing = this.#parts.standing();
+    const answers = withClaims(requests).map((request): Answer => {
+      if (document === undefined) return NOT_STORED;
+      const result = change(document, request, standing);
+      if (typeof result === "string") return { error: result };
+      document = result.document;
+      return { reply: result.reply };
+    });
+    return { document, answers };
+  }
+
+  /**
+   * Replaces the document, unless somebody was faster. Slots that the shard gives away go
+   * through its journal instead (S10), and the rest of the change remains to be made.
+   */
+  async #swap(
+    { key, revision, document: before }: StoredDocument,
+    after: ClusterDocument,
+  ): Promise<"done" | "refused" | "journaled" | "not leading"> {
+    const { hold, identity: { ids }, journal, leads, mirror } = this.#parts;
+    const mine = shardOf(before, ids.node);
+    const lost = before.owners.flatMap((owner, slot) =>
+      owner === mine?.id && after.owners[slot] !== owner ? [slot] : []
+    );
+    // Keys that cannot leave must not come into a slot just before it is opened.
+    const opened = [...shardOf(after, ids.node)?.migrating.keys() ?? []]
+      .filter((slot) =>
+        after.owners[slot] === mine?.id &&
+        migrationTarget(before, slot) === undefined
+      );
+    // Only a leader knows that the journal has not given the slot away.
+    if (opened.length > 0 && !leads()) {
+      await this.#parts.settled();
+      return leads() ? "refused" : "not leading";
+    }
+    const release = hold([...lost, ...opened]);
+    try {
+      if (lost.length > 0 && journal.isInUse) {
+        await this.#checkStore();
+        await journal.giveAway(before, after, lost);
+        return "journaled";
+      }
+      const value = changedText(before, after);
+      if (!await mirror.swap([{ key, revision, value }])) return "refused";
+      await journal.settled();
+      return "done";
+    } finally {
+      release();
+    }
+  }
+
+  // --------------------------------------------------------------- clusters
+
+  /**
+   * CLUSTER MEET: joins the cluster of another node. Both publish the address by which
+   * they have met, unless they have one.
+   */
+  meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
+    return inTime(this.#meet(me, other), UNCONFIRMED);
+  }
+
+  async #meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
+    const { membership, mirror } = this.#parts;
+    try {
+      for (;;) {
+        await mirror.refresh();
+        await membership.moving;
+        const mine = membership.stored;
+        const theirs = this.#clusterOf(other.node);
+        if (mine === undefined) return NOT_STORED;
+        if (theirs === undefined) return anotherStore(other);
+        const joint = mine.key === theirs.key ? [] : join(mine, theirs);
+        if (typeof joint === "string") return { error: joint };
+        const addresses = [me, other].flatMap((one) => this.#addressOf(one));
+        const swaps = [...joint, ...addresses];
+        if (swaps.length > 0 && this.#isUnwritable) return UNWRITABLE;
+        if (swaps.length === 0 || await mirror.swap(swaps)) return OK;
+      }
+    } catch (error) {
+      return outOfReach(error);
+    }
+  }
+
+  #clusterOf(node: string): StoredDocument | undefined {
+    const { mirror } = this.#parts;
+    for (const [cluster, value] of mirror.under(CLUSTER_PREFIX)) {
+      const stored = parseDocument(value);
+      if (stored.kind !== "document") continue;
+      const { document } = stored;
+      if (shardOf(document, node) === undefined) continue;
+      const key = clusterKey(cluster);
+      return { key, revision: mirror.revisionOf(key), document };
+    }
+    return undefined;
+  }
+
+  /** Publishes the address of a node that has none. */
+  #addressOf({ node, ip }: Acquaintance): readonly Swap[] {
+    const { mirror } = this.#parts;
+    const key = nodeKey(node);
+    const entry = mirror.get(key);
+    const facts = parseFacts(entry?.value ?? "");
+    if (entry === undefined || facts.ip !== "") return [];
+    const value = factsText({ ...facts, ip });
+    return [{ key, revision: entry.revision, value }];
+  }
+
+  /** Leaves the cluster; hard: as another node. */
+  async #reset(isHard: boolean): Promise<Answer> {
+    // A replica that was forgotten a moment ago still has its master's keys.
+    await this.#parts.settled();
+    const { identity: { ids: { node } }, membership, random } = this.#parts;
+    if (!isHard) return await this.#leaveAs(node);
+    const { stored } = membership;
+    const shard = stored && shardOf(stored.document, node);
+    if (shard !== undefined && shard.nodes.length > 1) {
+      const left = await this.#leaveAs(node);
+      if ("error" in left) return left;
+    }
+    // The others know it by its name, and could not go on without its copy.
+    return await this.#parts.settled()
+      ? await this.#leaveAs(randomId(random))
+      : STILL_NEEDED;
+  }
+
+  async #leaveAs(node: string): Promise<Answer> {
+    const { identity: { ids }, membership, mirror } = this.#parts;
+    const isSame = node === ids.node;
+    for (;;) {
+      await mirror.refresh();
+      await membership.moving;
+      const { stored } = membership;
+      if (stored === undefined) return NOT_STORED;
+      const { isMaster, hasKeys } = this.#parts.standing();
+      if (isMaster(ids.node) && hasKeys()) return HAS_KEYS;
+      if (this.#isUnwritable) return UNWRITABLE;
+      const { key, revision, document } = stored;
+      const rest = withoutNode(document, ids.node);
+      const value = rest.shards.size === 0 ? null : changedText(document, rest);
+      const former = isSame ? [] : [nodeKey(ids.node), aliveKey(ids.node)];
+      const swaps = [
+        { key, revision, value },
+        ...former.map((key) => ({
+          key,
+          revision: mirror.revisionOf(key),
+          value: null,
+        })),
+      ];
+      const epochs = isSame ? this.#parts.epochs() : undefined;
+      if (!await membership.leave({ node }, swaps, epochs)) continue;
+      await this.#parts.settled();
+      return OK;
+    }
+  }
+}
+
+/** The result of a change, or `late` if it takes too long; the change goes on then. */
+function inTime<Result>(
+  change: Promise<Result>,
+  late: Result,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => resolve(late), CONFIRM_MS_MAX);
+    change.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** The document as the store is to have it next. */
+export function changedText(
+  before: ClusterDocument,
+  after: ClusterDocument = before,
+): string {
+  return documentText(successor(before, after));
+}
+
+/** The larger cluster goes on, and takes the other one in. */
+function join(
+  one: StoredDocument,
+  other: StoredDocument,
+): readonly Swap[] | string {
+  const isLarger = one.document.shards.size > other.document.shards.size;
+  const [host, guest] = isLarger ? [one, other] : [other, one];
+  const document = joined(host.document, guest.document);
+  if (typeof document === "string") return document;
+  const into = host.key.slice(CLUSTER_PREFIX.length);
+  return [
+    { ...host, value: changedText(document) },
+    { ...guest, value: mergedText(into) },
+  ];
+}
+
+function anotherStore({ node }: Acquaintance): Answer {
+  return {
+    error:
+      `ERR Node ${node} uses a different cluster-store: all nodes of a cluster must use the same one`,
+  };
+}
+
+/** The answer where the store cannot be asked; throws what else went wrong. */
+function outOfReach(error: unknown): Answer {
+  if (!(error instanceof StoreError)) throw error;
+  return {
+    error: `ERR The cluster store is unreachable: ${error.message}`,
+  };
+}

@@ -1,0 +1,168 @@
+/**
+ * A failover as the log tells it: the master is missed, the others are asked, a replica
+ * is elected, it serves; each with the time since the master was last heard.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type {
+  GiveUpReason,
+  Obstacle,
+  RemovalReason,
+  ShardNote,
+} from "../election/events.ts";
+
+const REMOVALS: Readonly<Record<RemovalReason, string>> = {
+  disconnected: "its connection was lost",
+  silent:
+    "no acknowledgement for half of cluster-failover-timeout, or for its cluster-busy-timeout if it was busy",
+  stuck: "it is responding, but its replication offset is not advancing",
+  left: "it has left the shard",
+};
+
+const ADVICE: Readonly<Partial<Record<GiveUpReason, string>>> = {
+  "copies-in-sync":
+    " (an in-sync node is reachable; send the command to that node)",
+  "newer-copy":
+    " (a node with newer data is reachable; send the command to that node)",
+  "disk-error": " (this node cannot write to its disk)",
+};
+
+/** See the top of the file. */
+export class FailoverStory {
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #log: { notice(text: string): void; warning(text: string): void };
+  readonly #onEnd: (milliseconds: number) => void;
+  /** It has followed a master, whom it can miss. */
+  #hasFollowed = false;
+  /** When the master that is missed gave its last sign. */
+  #missedMs: number | undefined = undefined;
+  /** When this node took the place of a master that it followed; -Infinity if it did not. */
+  takenOverMs = -Infinity;
+
+  /** @param onEnd told how long clients had no master, since its last sign */
+  constructor(
+    clock: Pick<Clock, "monotonicMs">,
+    log: { notice(text: string): void; warning(text: string): void },
+    onEnd: (milliseconds: number) => void = () => {},
+  ) {
+    this.#onEnd = onEnd;
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  note(note: ShardNote): void {
+    switch (note.kind) {
+      case "leader-lost":
+        // A node that has just started misses nobody.
+        if (!this.#hasFollowed) return;
+        this.#missedMs ??= this.#clock.monotonicMs() - note.silentMs;
+        return this.#tell("Master unreachable; starting a pre-vote");
+      case "leader-heard":
+        this.#missedMs = undefined;
+        return;
+      case "backs-off":
+        return this.#log.notice(
+          `Delaying the election by ${note.delayMs} ms: masters that this node replaced recently were still alive`,
+        );
+      case "stands":
+        return this.#tell(`Starting an election for epoch ${note.epoch}`);
+      case "awaits":
+        return this.#log.notice(
+          `All in-sync copies are lost. Waiting for nodes that may have newer data: ${
+            note.nodes.join(", ")
+          }`,
+        );
+      case "failover-given-up":
+        return this.#log.notice(
+          `Failover aborted: ${note.reason}${ADVICE[note.reason] ?? ""}`,
+        );
+      case "removes":
+        return this.#log.warning(
+          `Removing node ${note.node} from the in-sync set: ${
+            REMOVALS[note.reason]
+          }`,
+        );
+      case "in-sync": {
+        const changes = [
+          ...note.left.map((node) => `node ${node} left`),
+          ...note.joined.map((node) => `node ${node} joined`),
+        ];
+        return this.#log.notice(
+          `In-sync set changed: ${
+            changes.join(", ")
+          }; nodes in sync: ${note.count}`,
+        );
+      }
+      case "outage":
+        return this.#log.warning(
+          `The shard is down as seen from this node: ${
+            obstacleText(note.obstacle)
+          }`,
+        );
+    }
+  }
+
+  /** This node follows a master. */
+  noteFollowing(): void {
+    this.#hasFollowed = true;
+    this.#missedMs = undefined;
+  }
+
+  /**
+   * This node leads.
+   * @param lost nodes whose copies were in sync, and are gone
+   */
+  noteElected(epoch: number, lost: readonly string[]): void {
+    if (lost.length > 0) {
+      this.#log.warning(
+        `The shard's copies on these nodes are lost, including any writes that only they had: ${
+          lost.join(", ")
+        }`,
+      );
+    }
+    if (this.#hasFollowed) this.takenOverMs = this.#clock.monotonicMs();
+    this.#tell(`This node is the master of its shard in epoch ${epoch}`);
+  }
+
+  /** Clients may write again. */
+  noteServing(): void {
+    if (this.#missedMs === undefined) return;
+    this.#tell("Failover complete; serving clients");
+    this.#onEnd(this.#clock.monotonicMs() - this.#missedMs);
+    this.#missedMs = undefined;
+  }
+
+  #tell(text: string): void {
+    const sinceMs = this.#missedMs;
+    const time = sinceMs === undefined
+      ? ""
+      : ` (${
+        Math.round(this.#clock.monotonicMs() - sinceMs)
+      } ms since the last contact with the previous master)`;
+    this.#log.notice(`${text}${time}`);
+  }
+}
+
+/** The reason, and what the operator can do about it. */
+function obstacleText(obstacle: Obstacle): string {
+  const force =
+    "To make it the master anyway, run CLUSTER FAILOVER FORCE on this node";
+  switch (obstacle.kind) {
+    case "store":
+      return "the cluster store is unreachable or has no record of the shard. Elections and changes to the in-sync set are blocked until it recovers";
+    case "too-few":
+      return `only ${obstacle.count} of the ${obstacle.needed} nodes required by cluster-min-in-sync are reachable. Start another node, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on the running nodes`;
+    case "priority":
+      return `this node is not eligible for election (cluster-replica-no-failover, or replica-priority 0). ${force}`;
+    case "disk-error":
+      return `this node is not eligible for election, because it cannot write to its disk. ${force}`;
+  }
+  const nodes = obstacle.nodes.join(", ") || "another node";
+  const reason = obstacle.kind === "unconfirmed"
+    ? `the store's record may be out of date, and the nodes that could confirm it are unreachable: ${nodes}`
+    : `this node is not in sync, and the in-sync nodes are unreachable: ${nodes}`;
+  const place = obstacle.best === undefined
+    ? "this node"
+    : `node ${obstacle.best}`;
+  return `${reason}. Start them. If they are permanently lost, run CLUSTER FAILOVER TAKEOVER on ${place}, which discards any writes that only they have`;
+}

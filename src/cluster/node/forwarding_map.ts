@@ -1,0 +1,27 @@
+/** A view of the cluster as forwarding needs it: which node runs the commands of which slot. */
+
+import { ClusterMap, type MappedShard } from "../forwarding/cluster_map.ts";
+import { NOBODY } from "../forwarding/plan.ts";
+import { SLOT_COUNT } from "../topology/slots.ts";
+import type { ClusterView } from "../topology/view.ts";
+
+/** See the top of the file. */
+export function forwardingMap(view: ClusterView): ClusterMap {
+  const shards = view.shards.map(({ id, master, replicas }): MappedShard => ({
+    id,
+    leader: master.id,
+    nodes: [master, ...replicas].map((node) => node.id),
+  }));
+  const owners = view.fillBySlot(
+    new Int16Array(SLOT_COUNT),
+    (owner) => owner === undefined ? NOBODY : view.shards.indexOf(owner),
+  );
+  const gone = [...view.nodes.values()]
+    .filter(({ health }) => health === "failed").map(({ id }) => id);
+  return new ClusterMap({
+    self: view.me,
+    shards,
+    owners,
+    gone: new Set(gone),
+  });
+}

@@ -1,0 +1,39 @@
+/** Finding out which node is at an address, for CLUSTER MEET. */
+
+import { hostOf } from "../../base/address.ts";
+import type { Links } from "../bus/links.ts";
+import type { MeetingPlace } from "../../commands/services.ts";
+import type { ClusterPort } from "../bus/node/cluster_port.ts";
+import type { Acquaintance } from "./changes.ts";
+
+const CONNECT_MS = 5000;
+/** Somebody waits for the reply, and would have to ask again: longer than between nodes. */
+const ANSWER_MS = 15_000;
+/** Question whose answer does not matter: whoever gives one has said who it is. */
+const WHO = "who";
+
+/** Has strangers find out which node this is. */
+export function answerStrangers(links: Links): void {
+  links.answer(WHO, () => "");
+}
+
+/**
+ * Asks who is there. Resolves to that node, and to the address that this one has
+ * towards it; or to an error text.
+ */
+export async function lookUp(
+  port: ClusterPort,
+  { host, busPort }: MeetingPlace,
+): Promise<{ other: Acquaintance; ownIp: string } | string> {
+  try {
+    const stream = await port.connect({ host, port: busPort }, CONNECT_MS);
+    const { from } = await port.links.askStranger(stream, WHO, "", ANSWER_MS);
+    return {
+      other: { node: from.node, ip: host },
+      ownIp: hostOf(stream.localAddress),
+    };
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : error;
+    return `ERR Cannot reach the node at ${host} on cluster bus port ${busPort}: ${reason}`;
+  }
+}

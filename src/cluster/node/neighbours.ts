@@ -1,0 +1,156 @@
+/** The other nodes of the cluster: links to them, and the messages of PUBLISH that they get. */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { Links } from "../bus/links.ts";
+import type { Link } from "../bus/link.ts";
+import type { LinkFacts } from "../topology/replies.ts";
+import type { ClusterView } from "../topology/view.ts";
+import type { MeetingPlace } from "../../commands/services.ts";
+import { type BusyNodesParts, hearBusyNodes } from "../bus/node/busy_nodes.ts";
+import {
+  ClusterPort,
+  type ClusterPortParts,
+  type ClusterPortSettings,
+  type NodeAddress,
+} from "../bus/node/cluster_port.ts";
+import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
+import type { Identity } from "./identity.ts";
+import { answerStrangers, lookUp } from "./meeting.ts";
+import { Publishing, type PublishingParts } from "./publishing.ts";
+
+/** A node is given at least so long to show a sign of life. */
+const TIMEOUT_MS_MIN = 1000;
+
+/** Nodes that have left are remembered, up to so many. */
+const FORMER_MAX = 100;
+
+/** Dependencies of {@linkcode Neighbours}. */
+export interface NeighboursParts
+  extends ClusterPortParts, BusyNodesParts, Omit<PublishingParts, "links"> {
+  readonly clock: Clock;
+  readonly lifecycle: { readonly runId: string };
+  readonly identity: Identity;
+  /** That of the cluster; throws `FileError` where it cannot be read. */
+  readonly secret: () => Uint8Array;
+  /** Called when there is a link to a node, and when it is lost. */
+  readonly onChange: (node: string) => void;
+}
+
+/** See the top of the file. */
+export class Neighbours {
+  /** Tells the other nodes of the shard when this one is busy. */
+  readonly heartbeats: HeartbeatThread;
+  readonly #port: ClusterPort;
+  readonly #publishing: Publishing;
+  /** Name by which the others know this node. */
+  #me: string;
+  /**
+   * Nodes that are in the view, or were: those that leave have to be reached until
+   * nobody needs their copies.
+   */
+  readonly #addresses = new Map<string, NodeAddress>();
+
+  constructor(parts: NeighboursParts) {
+    const { config, identity, lifecycle } = parts;
+    this.#me = identity.ids.node;
+    const settings: ClusterPortSettings = {
+      self: {
+        get node() {
+          return identity.ids.node;
+        },
+        run: lifecycle.runId,
+      },
+      secret: parts.secret,
+      addressOf: (node) => this.#addresses.get(node),
+      timeoutMs: () =>
+        Math.max(config.values.clusterNodeTimeout, TIMEOUT_MS_MIN),
+      onChange: (node) => {
+        if (this.links.isLinked(node)) this.heartbeats.noteLinked(node);
+        parts.onChange(node);
+      },
+    };
+    const port = this.#port = new ClusterPort(parts, settings);
+    this.heartbeats = new HeartbeatThread({ ...parts, port, settings });
+    hearBusyNodes(this.links, parts);
+    answerStrangers(this.links);
+    this.#publishing = new Publishing({ ...parts, links: this.links });
+  }
+
+  get links(): Links {
+    return this.#port.links;
+  }
+
+  /** Number of the cluster's port. */
+  get port(): number {
+    return this.#port.port;
+  }
+
+  /** Finds out who is at an address, for CLUSTER MEET; resolves to an error text if it cannot. */
+  lookUp(place: MeetingPlace): ReturnType<typeof lookUp> {
+    return lookUp(this.#port, place);
+  }
+
+  /** Lets others in; false if the port cannot be had, and the log says why. */
+  open(): Promise<boolean> {
+    return this.#port.open();
+  }
+
+  close(): Promise<void> {
+    this.heartbeats.close();
+    return this.#port.close();
+  }
+
+  /** Keeps links to the nodes of a view, this one among them. */
+  follow(view: ClusterView): void {
+    const { me, myShard, nodes } = view;
+    const addresses = this.#addresses;
+    for (const [node, { facts: { ip, busPort } }] of nodes) {
+      addresses.delete(node);
+      if (ip && busPort) addresses.set(node, { host: ip, port: busPort });
+    }
+    const [oldest] = addresses.keys();
+    if (addresses.size > nodes.size + FORMER_MAX) addresses.delete(oldest);
+    // Others know the links of a node by the name that it had when it made them.
+    if (me !== this.#me) this.links.keep([]);
+    this.#me = me;
+    this.links.keep(nodes.keys());
+    this.#publishing.follow(view);
+    const peers = new Map<string, NodeAddress>();
+    for (const { id } of [myShard.master, ...myShard.replicas]) {
+      const address = addresses.get(id);
+      if (id !== me && address !== undefined) peers.set(id, address);
+    }
+    this.heartbeats.follow(peers);
+  }
+
+  /**
+   * The links as Redis has them, one to each node and one from each. Here each of them
+   * is up to three, which count as one: it is as old as the newest that had to be made anew.
+   */
+  facts(): LinkFacts[] {
+    const all = [...this.links.all()].filter(({ peer }) =>
+      peer.node !== this.#me
+    );
+    return all.filter(({ purpose }) => purpose === "messages").map((link) => ({
+      direction: link.isOutgoing ? "to" : "from",
+      node: link.peer.node,
+      createdMs: link.isOutgoing
+        ? Math.max(link.createdMs, this.links.renewedMs(link.peer.node))
+        : link.createdMs,
+      waitingBytes: all.filter((other) => isSameWay(link, other)).reduce(
+        (sum, { waitingBytes }) => sum + waitingBytes,
+        link.isOutgoing ? this.#publishing.waitingBytes(link.peer.node) : 0,
+      ),
+    }));
+  }
+
+  /** How often a link was closed, because too much waited for the node. */
+  get overflowCount(): number {
+    return this.#publishing.overflowCount;
+  }
+}
+
+function isSameWay(one: Link, other: Link): boolean {
+  return one.isOutgoing === other.isOutgoing &&
+    one.peer.node === other.peer.node;
+}

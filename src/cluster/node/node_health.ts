@@ -1,0 +1,154 @@
+/**
+ * Health of the cluster's store and of this node's shard, for the log, INFO, probes and
+ * metrics. The store is probed at intervals, since an idle shard has no need to ask it.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import { probeRead, type Store, StoreError } from "../metadata_store/store.ts";
+import type { ClusterView } from "../topology/view.ts";
+import type {
+  ClusterHealth,
+  StoreState,
+} from "../../commands/services/cluster.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+
+/** Dependencies of {@linkcode NodeHealth}. */
+export interface NodeHealthParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly config: Config;
+  readonly log: Logs;
+  readonly store: Store;
+  readonly replication: { readonly master?: { readonly state: string } };
+  view(): ClusterView;
+  /** Whether something lasting keeps this node's shard from electing a master. */
+  isObstructed(): boolean;
+}
+
+const PROBE_MS = 2000;
+/** A write probe goes through etcd's log: while all is well, only every so many probes has one. */
+const PROBES_PER_WRITE = 5;
+/** A leader that is able to remove a member has so long for it, and so many times T behind a busy one's limit. */
+const REMOVAL_MS_MAX = 30_000;
+const REMOVAL_TIMEOUTS = 5;
+/** A node counts as busy for so long after the latest heartbeat that says so. */
+const BUSY_MS = 1000;
+
+const CONSEQUENCE =
+  "Until it recovers, failover and slot migration are unavailable, and a shard that loses a node goes down";
+
+/** See the top of the file. */
+export class NodeHealth implements ClusterHealth {
+  storeState: StoreState = "available";
+  /** Commands that the shard would hold up are refused. */
+  isOutage = false;
+  readonly #parts: NodeHealthParts;
+  #isOutageLogged = false;
+  #isWriteInDoubt = false;
+  #probeCount = 0;
+  #busyUntilMs = -Infinity;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #isClosed = false;
+
+  constructor(parts: NodeHealthParts) {
+    this.#parts = parts;
+    this.#probeLater();
+  }
+
+  get isShardDown(): boolean {
+    if (this.isOutage) return true;
+    const { isObstructed, replication: { master }, view } = this.#parts;
+    if (this.storeState === "available" && !isObstructed()) return false;
+    // Nobody can be elected, and the view may still show the master as online.
+    return !view().isMaster && master?.state !== "connected";
+  }
+
+  /** Another node of the shard is stalled, and is going to answer. */
+  noteBusy(): void {
+    this.#busyUntilMs = this.#parts.clock.monotonicMs() + BUSY_MS;
+  }
+
+  /** How long a leader may wait for a member; 0 if none is busy, and none could be removed. */
+  get stallMsMax(): number {
+    const isAnyBusy = this.#parts.clock.monotonicMs() < this.#busyUntilMs;
+    const canRemove = this.storeState === "available" && !this.#isAtMinimum;
+    if (!isAnyBusy && !canRemove) return 0;
+    const { clusterBusyTimeout, clusterFailoverTimeout } =
+      this.#parts.config.values;
+    const removalMs = REMOVAL_TIMEOUTS * clusterFailoverTimeout;
+    return Math.max(REMOVAL_MS_MAX, clusterBusyTimeout + removalMs);
+  }
+
+  get #isAtMinimum(): boolean {
+    const { config: { values }, view } = this.#parts;
+    return view().myShard.inSync.length <= values.clusterMinInSync;
+  }
+
+  /** Commands are refused from here on. Why a shard has no leader is for its members to say. */
+  beginOutage(isLeader: boolean): void {
+    this.isOutage = true;
+    this.#isOutageLogged = isLeader;
+    if (!isLeader) return;
+    this.#parts.log.cluster.warning(
+      `This master cannot acknowledge commands and rejects them with CLUSTERDOWN: ${this.#outageReason}. Connections waiting for the reply to an executed command are closed`,
+    );
+  }
+
+  get #outageReason(): string {
+    if (this.storeState !== "available") {
+      return `the in-sync set or the master has to change, but the cluster store is ${this.storeState}`;
+    }
+    return this.#isAtMinimum
+      ? "fewer nodes are reachable than cluster-min-in-sync requires"
+      : "an in-sync node is not responding and has not been removed from the in-sync set";
+  }
+
+  endOutage(): void {
+    this.isOutage = false;
+    if (!this.#isOutageLogged) return;
+    this.#parts.log.cluster.notice("This node is serving clients again");
+  }
+
+  #probeLater(): void {
+    this.#timer = setTimeout(async () => {
+      const [state, reason] = await this.#probe();
+      if (this.#isClosed) return;
+      this.#noteStore(state, reason);
+      this.#probeLater();
+    }, PROBE_MS);
+  }
+
+  /** To be called while clients wait for the shard: the next probe tries a write. */
+  doubtStore(): void {
+    this.#isWriteInDoubt = true;
+  }
+
+  async #probe(): Promise<readonly [StoreState, string?]> {
+    const { store } = this.#parts;
+    const triesWrite = this.#probeCount++ % PROBES_PER_WRITE === 0 ||
+      this.#isWriteInDoubt || this.storeState !== "available";
+    this.#isWriteInDoubt = false;
+    try {
+      await probeRead(store);
+      const problem = triesWrite ? await store.probeWrite?.() : undefined;
+      return problem === undefined ? ["available"] : ["unwritable", problem];
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return ["unreachable", error.message];
+    }
+  }
+
+  #noteStore(state: StoreState, reason: string | undefined): void {
+    if (state === this.storeState) return;
+    this.storeState = state;
+    const log = this.#parts.log.cluster;
+    const text = `The cluster store is ${state}`;
+    if (state === "available") log.notice(`${text} again`);
+    else log.warning(`${text}: ${reason}. ${CONSEQUENCE}`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+}

@@ -1,0 +1,95 @@
+/** Makes a server a node of its cluster, before it loads its data. */
+
+import { BUS_PORT_DISTANCE, PORT_MAX } from "../../base/address.ts";
+import { parseStoreAddress } from "../metadata_store/address.ts";
+import {
+  type OpenStore,
+  openStore,
+  type StoreWorld,
+} from "../metadata_store/open_store.ts";
+import { StoreError } from "../metadata_store/store.ts";
+import type { Config } from "../../config/mod.ts";
+import { clusterSecret } from "../bus/node/cluster_secret.ts";
+import { ClusterNode, type ClusterNodeParts } from "./cluster_node.ts";
+import { Identity, IdentityError } from "./identity.ts";
+import { ProcessLocks } from "./process_locks.ts";
+
+/** A store that takes longer to answer is followed while the server starts. */
+const FIRST_READING_MS_MAX = 2000;
+
+/** The store that `cluster-store` names. Throws {@linkcode StoreError}. */
+export function configuredStore(config: Config, world: StoreWorld): OpenStore {
+  return openStore(parseStoreAddress(config.values.clusterStore), world);
+}
+
+/**
+ * The node, which knows its cluster unless the store is out of reach. Undefined if it
+ * cannot be one, and the log says why.
+ * @param open may throw {@linkcode StoreError}
+ */
+export async function openCluster(
+  parts: ClusterNodeParts,
+  open: () => OpenStore,
+): Promise<ClusterNode | undefined> {
+  const { config, files, log, random } = parts;
+  const { values } = config;
+  const port = values.tlsCluster ? values.tlsPort : values.port;
+  if (values.clusterPort === 0 && port > PORT_MAX - BUS_PORT_DISTANCE) {
+    log.cluster.warning(
+      "Redis port number too high. Cluster communication port is 10,000 port numbers higher than your Redis port. Your Redis port number must be 55535 or less.",
+    );
+    return undefined;
+  }
+  try {
+    const path = values.clusterConfigFile;
+    const { identity, isNew } = Identity.open(files, path, random);
+    const { node } = identity.ids;
+    log.cluster.notice(
+      isNew
+        ? `No cluster configuration found, I'm ${node}`
+        : `Node configuration loaded, I'm ${node}`,
+    );
+    const { store, name, folder } = open();
+    log.cluster.notice(`Using cluster store ${name}`);
+    const secret = clusterSecret(parts, folder);
+    if (secret === undefined) {
+      log.cluster.warning(
+        "cluster-secret is not set. Unless the nodes share a file: store on one machine, set the same secret on all of them so that they can authenticate each other.",
+      );
+      return undefined;
+    }
+    const processes = folder === undefined
+      ? undefined
+      : new ProcessLocks(files, folder, parts.lifecycle.runId);
+    if (processes?.takeNode(node) === false) {
+      log.cluster.warning(
+        `Another process is running as node ${node}. Each node needs its own ${path}: remove the copied file to start this one as a new node.`,
+      );
+      return undefined;
+    }
+    const cluster = new ClusterNode(
+      parts,
+      identity,
+      store,
+      secret,
+      processes,
+    );
+    if (!await cluster.neighbours.open()) return undefined;
+    const reading = cluster.start().then(() => {
+      processes?.take(log.cluster);
+      // The folder may be there only now.
+      processes?.takeNode(node);
+    });
+    const patience = new Promise((resolve) =>
+      setTimeout(resolve, FIRST_READING_MS_MAX)
+    );
+    await Promise.race([reading, patience]);
+    return cluster;
+  } catch (error) {
+    if (!(error instanceof IdentityError || error instanceof StoreError)) {
+      throw error;
+    }
+    log.cluster.warning(error.message);
+    return undefined;
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Entries of the store by which others know a node: its address, and that it runs.
+ * Clients are shown them; no decision about data rests on them.
+ */
+
+import { type Lease, type Store, StoreError } from "../metadata_store/store.ts";
+import {
+  factsText,
+  type NodeFacts,
+  parseFacts,
+} from "../topology/node_facts.ts";
+import { aliveKey, nodeKey, READS_DELTAS } from "../topology/store_keys.ts";
+import type { StoreMirror } from "./store_mirror.ts";
+
+/** Parts of a node that its registration uses. */
+export interface RegistrationParts {
+  readonly store: Store;
+  readonly mirror: StoreMirror;
+  readonly identity: { readonly ids: { readonly node: string } };
+  /** Facts to be published; `known` are those that are. */
+  facts(known: NodeFacts): NodeFacts;
+}
+
+/** Time after which a node that is gone counts as such, where leases take time. */
+const LEASE_MS = 5000;
+const RETRY_MS = 500;
+
+/** See the top of the file. */
+export class Registration {
+  readonly #parts: RegistrationParts;
+  #lease: Lease | undefined = undefined;
+  /** Node that the lease speaks for. */
+  #aliveNode: string | undefined = undefined;
+  #isWriting = false;
+  #isClosed = false;
+
+  constructor(parts: RegistrationParts) {
+    this.#parts = parts;
+  }
+
+  /** Publishes what has changed; where the store is out of reach, as soon as it is not. */
+  async update(): Promise<void> {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
+    while (!this.#isClosed && !this.#isDone()) {
+      try {
+        await this.#publish();
+        await this.#live();
+      } catch (error) {
+        if (!(error instanceof StoreError)) throw error;
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      }
+    }
+    this.#isWriting = false;
+  }
+
+  get #node(): string {
+    return this.#parts.identity.ids.node;
+  }
+
+  /** The entry that is there, and what it should be. */
+  #entry() {
+    const { mirror, facts } = this.#parts;
+    const key = nodeKey(this.#node);
+    const now = mirror.get(key);
+    const value = factsText(facts(parseFacts(now?.value ?? "")));
+    return { key, now, value };
+  }
+
+  #isDone(): boolean {
+    const { now, value } = this.#entry();
+    return now?.value === value && this.#aliveNode === this.#node;
+  }
+
+  async #publish(): Promise<void> {
+    const { key, now, value } = this.#entry();
+    if (now?.value === value) return;
+    const revision = now?.revision ?? 0;
+    await this.#parts.mirror.swap([{ key, revision, value }]);
+  }
+
+  async #live(): Promise<void> {
+    const node = this.#node;
+    if (this.#aliveNode === node) return;
+    const { store } = this.#parts;
+    const lease = this.#lease ??= await store.openLease(LEASE_MS, () => {
+      this.#lease = undefined;
+      this.#aliveNode = undefined;
+      this.#returnAfterLoss();
+    });
+    const outcome = await store.commit({
+      conditions: [],
+      changes: [{ key: aliveKey(node), value: READS_DELTAS, lease }],
+    });
+    if (outcome.kind !== "done") throw new StoreError(outcome.reason);
+    this.#aliveNode = node;
+  }
+
+  /** The store may have lost more than the lease. */
+  async #returnAfterLoss(): Promise<void> {
+    try {
+      await this.#parts.mirror.refresh();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+    }
+    await this.update();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#lease?.release();
+  }
+}

@@ -1,0 +1,420 @@
+/**
+ * Commands with keys in a node of a cluster: whether this node serves them, and what
+ * their clients are told if not. A command whose slot is served with nothing else to
+ * look at costs a checksum of its keys and a look into a table.
+ */
+
+import type { Client } from "../../commands/client.ts";
+import {
+  type CommandEntry,
+  type CommandTable,
+  FLAG_BITS,
+} from "../../commands/entries.ts";
+import { FrameArguments } from "../../commands/frame_arguments.ts";
+import { getKeys } from "../../commands/key_positions.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import type { Approach } from "../topology/endpoints.ts";
+import {
+  redirection,
+  refusalForNode,
+  type Route,
+  route,
+  scriptRefusal,
+  type SlottedKey,
+} from "../topology/route.ts";
+import { SLOT_COUNT } from "../topology/slots.ts";
+import type { ClusterView, ShardView } from "../topology/view.ts";
+import {
+  READ_ONLY,
+  type ScriptRights,
+} from "../../server/execution/refusals.ts";
+import { scriptScopeRefusal } from "../forwarding/node/script_scope.ts";
+import { SlotHolds } from "../slot_migration/node/slot_holds.ts";
+
+const WRITE = FLAG_BITS.write;
+const ASKING = FLAG_BITS.asking;
+const PUBSUB = FLAG_BITS.pubsub;
+const MOVABLE = FLAG_BITS.movablekeys;
+
+/** Places of a command's keys: none, one row that its entry tells, others, or those of EXEC's queue. */
+const NO_KEYS = 0;
+const ONE_ROW = 1;
+const OTHER_PLACES = 2;
+const QUEUED = 3;
+
+/** Instead of a slot: there is none, or more than one. */
+const NO_SLOT = -1;
+const SEVERAL = -2;
+
+/** Commands that may have a transaction write to another database than the client's. */
+const OTHER_DATABASES = new Set(["copy", "move", "select"]);
+/** Arguments of COPY without a database. */
+const COPY_WITHIN_MAX = 4;
+export const DOWN = "CLUSTERDOWN The cluster is down";
+
+/** Parts of the server that routing uses. */
+export interface RoutingParts {
+  readonly core: Core;
+  readonly config: Config;
+  readonly table: CommandTable;
+  /** Knows what a script says of itself. */
+  readonly refusals: { flagsOf(client: Client, entry: CommandEntry): number };
+}
+
+/** See the top of the file. */
+export class Routing {
+  /** Slot of the command that was let through last; negative if there is not exactly one. */
+  slot = NO_SLOT;
+  /** Its slots, if there are several that had to be looked at. */
+  #slots: readonly number[] = [];
+  /** Nobody of the node's shard has been able to answer for a while. */
+  isDown = false;
+  readonly #parts: RoutingParts;
+  #view: ClusterView;
+  /** By slot: 1 where commands are let through at once. */
+  #served: Uint8Array;
+  /** By slot: 1 where another shard serves all that is asked, as far as is known here. */
+  #far = new Uint8Array(SLOT_COUNT);
+  readonly #places: Uint8Array;
+  /** Slots that are changing hands. */
+  readonly holds = new SlotHolds(() => this.#update());
+
+  constructor(parts: RoutingParts, view: ClusterView) {
+    this.#parts = parts;
+    this.#view = view;
+    this.#served = view.served;
+    this.#places = Uint8Array.from(parts.table.entries, placesOf);
+  }
+
+  get view(): ClusterView {
+    return this.#view;
+  }
+
+  set view(view: ClusterView) {
+    this.#view = view;
+    this.#update();
+  }
+
+  /** Has this and the fast lane know which slots are served with nothing to look at. */
+  #update(): void {
+    const { core } = this.#parts;
+    const served = this.#view.served.slice();
+    this.holds.close(served);
+    this.#served = served;
+    core.u8.set(served, core.x.laneSlots() >>> 0);
+    this.#far = farSlots(this.#view);
+  }
+
+  /**
+   * Whether the command that was let through just now has to wait; `flags` are those of
+   * `Refusals.flagsOf`.
+   */
+  isHeldUp(client: Client, entry: CommandEntry, flags: number): boolean {
+    return this.holds.isHeldUp(client, entry, this.slot, flags) ||
+      this.#slots.some((slot) => this.holds.holds(entry, slot, flags));
+  }
+
+  /** The same for the command in the current frame, which has waited for a key. */
+  isWokenHeldUp(entry: CommandEntry): boolean {
+    const { x } = this.#parts.core;
+    return this.#indexesOf(entry, new FrameArguments(this.#parts.core, 0))
+      .some((index) => {
+        const slot = x.keySlot(x.argPtr(index), x.argLength(index));
+        return this.holds.holds(entry, slot, entry.flagBits);
+      });
+  }
+
+  /** Whether the last command has keys, and all of them are served here. */
+  get hasPassedKeys(): boolean {
+    return this.slot !== NO_SLOT;
+  }
+
+  /**
+   * Whether a client may name keys of several slots at once: where other nodes are
+   * asked for those of theirs, only shards matter.
+   */
+  crossesSlots({ origin }: Client): boolean {
+    return origin !== undefined || this.#parts.config.values.clusterForward;
+  }
+
+  /** Whether a client expects keyless commands to cover all shards. */
+  #seesOneServer(client: Client): boolean {
+    return this.crossesSlots(client) && !client.isDirect &&
+      !client.isClusterTool;
+  }
+
+  approachOf(client: Client): Approach {
+    const { clusterPreferredEndpointType } = this.#parts.config.values;
+    return {
+      endpointType: clusterPreferredEndpointType,
+      isTls: client.isTls,
+    };
+  }
+
+  // ---------------------------------------------------------------- clients
+
+  /** Why the command in the current frame is not served here, as an error text. */
+  refusal(client: Client, entry: CommandEntry): string | undefined {
+    this.slot = NO_SLOT;
+    this.#slots = [];
+    if (client.asking !== undefined) {
+      const lasts = client.asking === "next" || client.inMulti;
+      client.asking = lasts ? "now" : undefined;
+    }
+    if (this.holds.isAny) {
+      const problem = this.holds.refusal(client, entry);
+      if (problem !== undefined) return problem;
+    }
+    const places = this.#places[entry.id];
+    if (places === NO_KEYS) return undefined;
+    const slot = places === QUEUED ? client.queueSlot : this.#rowSlotOf(entry);
+    if (slot >= 0 && this.#served[slot] === 1) {
+      if (this.isDown) return DOWN;
+      this.#pass(client, slot);
+      return undefined;
+    }
+    if (this.#isRowServed(client, entry)) {
+      if (this.isDown) return DOWN;
+      this.#pass(client, SEVERAL);
+      return undefined;
+    }
+    const keys: SlottedKey[] = [];
+    if (places === QUEUED) this.#addQueue(client, keys);
+    else this.#add(entry, keys);
+    if (keys.length === 0) return undefined;
+    const flags = this.#parts.refusals.flagsOf(client, entry);
+    const way = this.#route(client, entry, flags, keys);
+    if (way.kind === "here") {
+      const isOneSlot = keys.every(({ slot }) => slot === way.slot);
+      this.#pass(client, isOneSlot ? way.slot : SEVERAL);
+      if (!isOneSlot) this.#slots = keys.map(({ slot }) => slot);
+      return undefined;
+    }
+    // If it is queued nevertheless, EXEC has to look for itself.
+    client.queueSlot = SEVERAL;
+    return client.origin === undefined
+      ? redirection(way, this.approachOf(client))
+      : refusalForNode(way);
+  }
+
+  /**
+   * Slot of the keys of the command in the current frame, if they have just one, which
+   * another shard serves with nothing else to look at; negative in all other cases.
+   */
+  farSlot(client: Client, entry: CommandEntry): number {
+    const slot = client.asking === undefined ? this.#rowSlotOf(entry) : SEVERAL;
+    return slot >= 0 && this.#far[slot] === 1 ? slot : SEVERAL;
+  }
+
+  #pass(client: Client, slot: number): void {
+    this.slot = slot;
+    if (!client.inMulti) return;
+    const isFirst = client.queue.length === 0;
+    client.queueSlot = isFirst || client.queueSlot === slot ? slot : SEVERAL;
+  }
+
+  /** Slot of the command in the current frame, which is served here; negative if it has none. */
+  slotOf(client: Client, entry: CommandEntry): number {
+    const places = this.#places[entry.id];
+    if (places === NO_KEYS) return NO_SLOT;
+    if (places === QUEUED) return client.queueSlot;
+    const { core } = this.#parts;
+    const [first] = this.#indexesOf(entry, new FrameArguments(core, 0));
+    return first === undefined
+      ? NO_SLOT
+      : core.x.keySlot(core.x.argPtr(first), core.x.argLength(first));
+  }
+
+  /** The one slot of a command whose keys are in a row; SEVERAL for all others. */
+  #rowSlotOf({ id, firstKey, lastKey, keyStep }: CommandEntry): number {
+    if (this.#places[id] !== ONE_ROW) return SEVERAL;
+    const { x } = this.#parts.core;
+    const count = x.frameCount();
+    const last = lastKey < 0 ? count + lastKey : lastKey;
+    if (last >= count || last < firstKey) return SEVERAL;
+    const slot = x.keySlot(x.argPtr(firstKey), x.argLength(firstKey));
+    for (let i = firstKey + keyStep; i <= last; i += keyStep) {
+      if (x.keySlot(x.argPtr(i), x.argLength(i)) !== slot) return SEVERAL;
+    }
+    return slot;
+  }
+
+  /** Whether all keys of a command are in slots that are served, with nothing else to look at. */
+  #isRowServed(client: Client, entry: CommandEntry): boolean {
+    const { id, firstKey, lastKey, keyStep } = entry;
+    if (this.#places[id] !== ONE_ROW || !this.crossesSlots(client)) {
+      return false;
+    }
+    const { x } = this.#parts.core;
+    const count = x.frameCount();
+    const last = lastKey < 0 ? count + lastKey : lastKey;
+    for (let i = firstKey; i <= last && i < count; i += keyStep) {
+      const slot = x.keySlot(x.argPtr(i), x.argLength(i));
+      if (this.#served[slot] === 0) return false;
+    }
+    return last >= firstKey && last < count;
+  }
+
+  /** Adds the keys of the command in the current frame. */
+  #add(entry: CommandEntry, keys: SlottedKey[]): void {
+    const { x } = this.#parts.core;
+    const args = new FrameArguments(this.#parts.core, 0);
+    const isChannel = (entry.flagBits & PUBSUB) !== 0;
+    for (const index of this.#indexesOf(entry, args)) {
+      const slot = x.keySlot(x.argPtr(index), x.argLength(index));
+      keys.push({ slot, name: args.text(index), isChannel });
+    }
+  }
+
+  #indexesOf(entry: CommandEntry, args: FrameArguments): readonly number[] {
+    if (this.#places[entry.id] === OTHER_PLACES) {
+      return getKeys(entry.spec, args).map(({ index }) => index);
+    }
+    const { firstKey, lastKey, keyStep } = entry;
+    const last = lastKey < 0 ? args.length + lastKey : lastKey;
+    // Arguments that do not fit are for the command itself to refuse.
+    if (last >= args.length) return [];
+    const indexes: number[] = [];
+    for (let i = firstKey; i <= last; i += keyStep) indexes.push(i);
+    return indexes;
+  }
+
+  /** Adds the keys of all that EXEC would run. */
+  #addQueue({ queue }: Client, keys: SlottedKey[]): void {
+    const { x } = this.#parts.core;
+    if (x.framePush() === 0) return;
+    for (const { entry, frame } of queue) {
+      if (this.#places[entry.id] === NO_KEYS) continue;
+      if (x.frameLoad(frame) !== 0) this.#add(entry, keys);
+    }
+    x.framePop();
+  }
+
+  #route(
+    client: Client,
+    { fullName }: CommandEntry,
+    flags: number,
+    keys: readonly SlottedKey[],
+    db = client.db,
+  ): Route {
+    const { clusterAllowReadsWhenDown, clusterAllowPubsubshardWhenDown } =
+      this.#parts.config.values;
+    const isExec = fullName === "exec";
+    const isFromNode = client.origin !== undefined;
+    // Another node sends transactions whole, and all of their keys have to be together.
+    const isLookedAtLater = isFromNode && client.inMulti && !isExec;
+    return route(this.#view, {
+      keys,
+      crossesSlots: this.crossesSlots(client),
+      isWriting: (flags & WRITE) !== 0,
+      isMigrate: fullName === "migrate",
+      leavesDatabase: this.#leavesDatabase(client, fullName),
+      isAsking: client.asking === "now" || (flags & ASKING) !== 0,
+      isFromNode,
+      isReadOnly: client.isReadOnly,
+      has: ({ name }) => isLookedAtLater || this.#has(db, name),
+    }, {
+      reads: clusterAllowReadsWhenDown,
+      channels: clusterAllowPubsubshardWhenDown,
+    });
+  }
+
+  /** Whether the command in the current frame may write to another database than the client's. */
+  #leavesDatabase({ queue }: Client, name: string): boolean {
+    if (name === "exec") {
+      return queue.some(({ entry }) => OTHER_DATABASES.has(entry.fullName));
+    }
+    return name === "move" ||
+      (name === "copy" && this.#parts.core.x.frameCount() > COPY_WITHIN_MAX);
+  }
+
+  /** Why a client waits in vain for a key, as an error text. */
+  blockedRefusal(client: Client, name: string): string | undefined {
+    const view = this.#view;
+    const { core } = this.#parts;
+    const slot = core.x.keySlot(core.putText(name), name.length);
+    const owner = view.ownerOf(slot);
+    const approach = this.approachOf(client);
+    if (!view.isOk) return redirection({ kind: "down" }, approach);
+    if (owner === undefined) {
+      return redirection({ kind: "not served" }, approach);
+    }
+    const isHere = owner === view.myShard &&
+      (view.isMaster || client.isReadOnly);
+    if (isHere || view.myShard.importing.has(slot)) return undefined;
+    return redirection({ kind: "moved", slot, node: owner.master }, approach);
+  }
+
+  #has(db: number, name: string): boolean {
+    const { core } = this.#parts;
+    const entry = core.tryFind(db, name);
+    // A key that cannot be read is this node's to report.
+    return entry === undefined || entry !== 0 && core.x.isExpired(entry) === 0;
+  }
+
+  // ---------------------------------------------------------------- scripts
+
+  /** Why the script that a client runs may not call the command in the current frame. */
+  scriptRefusal(
+    client: Client,
+    entry: CommandEntry,
+    script: ScriptRights,
+  ): string | undefined {
+    if (this.#places[entry.id] === NO_KEYS) {
+      if (this.holds.isAny && this.holds.holds(entry, NO_SLOT, 0)) {
+        return MOVING;
+      }
+      return this.#seesOneServer(client)
+        ? scriptScopeRefusal(this.#parts.core, this.#view, entry)
+        : undefined;
+    }
+    let slot = this.#rowSlotOf(entry);
+    if (slot < 0 || this.#served[slot] === 0) {
+      const keys: SlottedKey[] = [];
+      this.#add(entry, keys);
+      if (keys.length === 0) return undefined;
+      const { flagBits } = entry;
+      const way = this.#route(client, entry, flagBits, keys, script.db);
+      if (way.kind !== "here") {
+        const isReadOnly = (flagBits & WRITE) !== 0 && !this.#view.isMaster &&
+          this.#parts.config.values.replicaReadOnly;
+        return isReadOnly ? READ_ONLY : scriptRefusal(way, entry.fullName);
+      }
+      slot = way.slot;
+      // Only keys that the script has not declared: it would have had to wait.
+      if (this.holds.holds(entry, slot, entry.flagBits)) return MOVING;
+    }
+    if (script.crossesSlots) return undefined;
+    if (script.slot < 0) script.slot = slot;
+    return script.slot === slot
+      ? undefined
+      : "ERR Script attempted to access keys that do not hash to the same slot";
+  }
+}
+
+function farSlots(view: ClusterView): Uint8Array<ArrayBuffer> {
+  const { isOk, myShard } = view;
+  const isFar = (owner: ShardView | undefined) =>
+    isOk && owner !== undefined && owner !== myShard;
+  const far = view.fillBySlot(
+    new Uint8Array(SLOT_COUNT),
+    (owner) => isFar(owner) ? 1 : 0,
+  );
+  for (const slot of myShard.importing.keys()) far[slot] = 0;
+  return far;
+}
+
+const MOVING =
+  "TRYAGAIN Script attempted to access keys of a slot that is being migrated to another node";
+
+function placesOf(
+  { firstKey, flagBits, fullName, spec }: CommandEntry,
+): number {
+  if (fullName === "exec") return QUEUED;
+  // As in Redis 8.8, a client may leave shard channels at any node.
+  if (fullName === "sunsubscribe") return NO_KEYS;
+  if ((flagBits & MOVABLE) !== 0) return OTHER_PLACES;
+  if (firstKey > 0) return ONE_ROW;
+  return spec.getKeys === undefined ? NO_KEYS : OTHER_PLACES;
+}

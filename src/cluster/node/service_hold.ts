@@ -1,0 +1,134 @@
+/**
+ * Clients of a node whose shard may not answer them at the moment. Their commands wait
+ * without being executed. If that lasts it is an outage: those commands are refused, and
+ * connections whose commands were executed are closed, as their outcome is unknown (R12).
+ */
+
+import type { Executable } from "../election/events.ts";
+import type { PauseMode } from "../../commands/services.ts";
+import type { NodeHealth } from "./node_health.ts";
+
+/** Parts of the server that hold clients up. */
+export interface ServiceHoldParts {
+  readonly pause: {
+    set(mode: PauseMode | undefined, purpose: "shard"): void;
+    reconsider(): void;
+  };
+  /** Replies that wait for the shard's other members. */
+  readonly replies: {
+    pollStall(nowMs: number, onProgress: () => void): boolean;
+    discard(): void;
+  };
+  readonly clock: { monotonicMs(): number };
+  readonly health: NodeHealth;
+  /** Whether commands for keys are refused, instead of being held up. */
+  onOutage(isDown: boolean): void;
+}
+
+/** Clients that cannot be answered are held up so long. */
+const HOLD_MS_MAX = 5000;
+/** The same where only writes wait: longer than a manual failover may take. */
+const WRITE_HOLD_MS_MAX = 10_000;
+/** Time is counted in ticks, so that a pause of this process does not count. */
+const TICK_MS = 250;
+
+/** See the top of the file. */
+export class ServiceHold {
+  readonly #parts: ServiceHoldParts;
+  #executes: Executable | undefined = undefined;
+  #isMaster = false;
+  /** The leader's lease has expired, or the committed offset stands still. */
+  #isStalled = false;
+  #mode: PauseMode | undefined = undefined;
+  #heldMs = 0;
+  #isOutage = false;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #isClosed = false;
+
+  constructor(parts: ServiceHoldParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * @param executes what may be executed; undefined if this node does not lead
+   * @param isMaster whether clients are sent here
+   */
+  update(executes: Executable | undefined, isMaster: boolean): void {
+    this.#executes = executes;
+    this.#isMaster = isMaster;
+    if (executes === undefined) this.#isStalled = false;
+    this.#apply();
+  }
+
+  #apply(): void {
+    const mode = this.#isStalled
+      ? "data"
+      : modeOf(this.#executes, this.#isMaster);
+    if (mode !== undefined || this.#executes !== undefined) this.#tickLater();
+    if (mode === this.#mode) return;
+    this.#mode = mode;
+    this.#heldMs = 0;
+    if (this.#isOutage) {
+      this.#isOutage = false;
+      this.#parts.onOutage(false);
+      this.#parts.health.endOutage();
+    }
+    this.#parts.pause.set(mode, "shard");
+  }
+
+  #tickLater(): void {
+    if (!this.#isClosed) this.#timer ??= setTimeout(this.#tick, TICK_MS);
+  }
+
+  readonly #tick = (): void => {
+    this.#timer = undefined;
+    this.#heldMs += TICK_MS;
+    this.#poll();
+    if (this.#mode === undefined) return;
+    const { health, onOutage, pause, replies } = this.#parts;
+    health.doubtStore();
+    if (!this.#isOutage && this.#heldMs >= this.#heldMsMax) {
+      this.#isOutage = true;
+      health.beginOutage(this.#executes !== undefined);
+      onOutage(this.#mode === "data");
+      pause.reconsider();
+    }
+    if (this.#isOutage && this.#mode === "data") replies.discard();
+  };
+
+  readonly #poll = (): void => {
+    if (this.#isClosed) return;
+    const { clock, replies } = this.#parts;
+    this.#isStalled = this.#executes !== undefined &&
+      replies.pollStall(clock.monotonicMs(), this.#poll);
+    this.#apply();
+  };
+
+  get #heldMsMax(): number {
+    const leastMs = this.#mode === "write" ? WRITE_HOLD_MS_MAX : HOLD_MS_MAX;
+    const isServing = (this.#executes ?? "nothing") !== "nothing";
+    return Math.max(leastMs, isServing ? this.#parts.health.stallMsMax : 0);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+}
+
+function modeOf(
+  executes: Executable | undefined,
+  isMaster: boolean,
+): PauseMode | undefined {
+  switch (executes) {
+    case "all":
+      return undefined;
+    case "reads":
+      return "write";
+    case "nothing":
+      return "data";
+    case undefined:
+      // Others are sent to whoever leads.
+      return isMaster ? "data" : undefined;
+  }
+}

@@ -1,0 +1,450 @@
+/**
+ * This server as a member of its shard: the core of the shard (src/cluster/election) is
+ * told what happens, and what it decides is done here, in order.
+ *
+ * Events wait for the end of the turn in which they happen, since clients that are
+ * released go on at once.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import { toBytes } from "../../base/byte_string.ts";
+import { sha1 } from "../../base/sha1.ts";
+import type {
+  Executable,
+  ShardAction,
+  ShardEvent,
+  ShardSettings,
+} from "../election/events.ts";
+import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
+import { ShardMember } from "../election/member.ts";
+import type { ShardMessage } from "../election/messages.ts";
+import {
+  parseRecord,
+  type RecordMemory,
+  recordText,
+  type ShardRecord,
+  type ShardState,
+} from "../election/record.ts";
+import type { Entry, Outcome, Store, Watch } from "../metadata_store/store.ts";
+import { shardKey } from "../topology/store_keys.ts";
+import { FailoverStory } from "./failover_story.ts";
+import type {
+  Direction,
+  MasterAddress,
+} from "../../replication/protocol/mod.ts";
+
+/** Dependencies of {@linkcode ShardRunner}. */
+export interface ShardRunnerParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly log: { notice(text: string): void; warning(text: string): void };
+  readonly store: Store;
+  /** Id of the shard. */
+  readonly shard: string;
+  readonly settings: ShardSettings;
+  /** Number of this process, and numbers that nothing else has. */
+  readonly run: string;
+  newId(): string;
+  /** Data that the process starts with, which the replication has loaded. */
+  readonly found: FoundCopy | undefined;
+  /** The record as an earlier process knew it, and how to keep that for the next. */
+  readonly memory?: RecordMemory;
+  remember?(memory: RecordMemory): void;
+  readonly replication: ShardReplication;
+  /** Address of a node for replicas. */
+  addressOf(node: string): MasterAddress;
+  send(node: string, message: ShardMessage): void;
+  /** Whether replies wait until the replicas in sync have what they tell of. */
+  awaitsReplicas(): boolean;
+  /** Keeps facts about the copy; returns when they are on disk, if the copy is. */
+  save(copy: SavedCopy): void;
+  /** Commands of clients may be executed so far; undefined: this server does not lead. */
+  onService(executes: Executable | undefined): void;
+  /** Whether a command is under way whose effects are not in the stream yet. */
+  hasRunningCommand?(): boolean;
+  /** It has stepped down while a command was under way (R23). */
+  onDeposedCommand?(): void;
+  /** More of the log is committed. */
+  onCommitted?(): void;
+  /** This node serves in the place of a master whose last sign is so long ago. */
+  readonly onFailover?: (milliseconds: number) => void;
+  /** The record has become this. */
+  onRecord(entry: Entry): void;
+  /** The record to begin with if the store has none; undefined: others have to know. */
+  newRecord(): ShardState | undefined;
+  /** The record is gone: the store has lost it, or the shard's last node has removed it. */
+  onStoreLost(): void;
+  /** The node is no longer in the shard. */
+  onLeft(): void;
+}
+
+/** Part of the replication that a shard directs. */
+export interface ShardReplication {
+  readonly offset: number;
+  readonly startOffset: number;
+  /** Whether the data are exactly what the stream says up to its offset. */
+  readonly isIntact: boolean;
+  /** Called when the stream has more. */
+  set onGrown(onGrown: () => void);
+  /** The stream stays from the returned offset on. */
+  set keepFrom(offset: () => number);
+  rest(address: MasterAddress): void;
+  follow(address: MasterAddress, direction: Direction): void;
+  restart(offset: number): void;
+  lead(historyId: string): void;
+  release(committedOffset: number, untilMs: number): void;
+}
+
+/** Name of the history of a leadership, the same for all members. */
+export function historyOf(shard: string, epoch: number): string {
+  return sha1(toBytes(`${shard}:${epoch}`)).toHex();
+}
+
+const NOBODY: MasterAddress = { host: "", port: 0 };
+
+/** See the top of the file. */
+export class ShardRunner {
+  readonly #parts: ShardRunnerParts;
+  readonly #member: ShardMember;
+  readonly #recordKey: string;
+  readonly #story: FailoverStory;
+  #watch: Watch | undefined = undefined;
+  /** It did not answer last. */
+  #isStoreAway = false;
+  /** Texts of records as the store has them. */
+  readonly #texts = new WeakMap<ShardRecord, string>();
+  #knowsRecord: boolean;
+  #hasRunningCommand = false;
+  #events: ShardEvent[] = [];
+  #isScheduled = false;
+  #hasGrown = false;
+  /** Data are being replaced: offsets mean nothing meanwhile. */
+  #isLoading = false;
+  #executes: Executable | undefined = undefined;
+  #leaseEndMs = -Infinity;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #timerMs = Infinity;
+  #isClosed = false;
+  /** While it leads: everything up to here is in every copy in sync. */
+  committedOffset = 0;
+
+  constructor(parts: ShardRunnerParts) {
+    const { replication, settings, run, found, memory } = parts;
+    this.#knowsRecord = memory !== undefined;
+    this.#parts = parts;
+    this.#recordKey = shardKey(parts.shard);
+    this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
+    this.#member = new ShardMember(
+      { settings, run, newCopy: () => parts.newId(), found, memory },
+      parts.clock.monotonicMs(),
+    );
+    replication.rest(NOBODY);
+    replication.keepFrom = () => this.#member.neededOffset;
+    replication.onGrown = () => {
+      this.#hasGrown = true;
+      this.#schedule();
+    };
+    this.tell({ kind: "tick" });
+  }
+
+  /** Number of the copy that this server holds. */
+  get copy(): string {
+    return this.#member.copy;
+  }
+
+  /** Epoch in which this server leads; undefined if it does not. */
+  get leadingEpoch(): number | undefined {
+    return this.#member.leadingEpoch;
+  }
+
+  /** Whether it leads, and no other node can have been elected by now (R11). */
+  get holdsLease(): boolean {
+    return this.#executes !== undefined &&
+      this.#parts.clock.monotonicMs() < this.#leaseEndMs;
+  }
+
+  /** Whether it waits for other nodes to confirm the record. */
+  get isInDoubt(): boolean {
+    return this.#member.isInDoubt;
+  }
+
+  /** Whether it has logged why the shard is down, and that still holds. */
+  get isObstructed(): boolean {
+    return this.#member.isObstructed;
+  }
+
+  /** When this server took the place of a master that it followed, in monotonic time. */
+  get takenOverMs(): number {
+    return this.#story.takenOverMs;
+  }
+
+  /** Has the core look at an event, soon. */
+  tell(event: ShardEvent): void {
+    this.#events.push(event);
+    this.#schedule();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#watch?.close();
+  }
+
+  // ------------------------------------------------------------------- events
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#isClosed) return;
+    this.#isScheduled = true;
+    queueMicrotask(this.#run);
+  }
+
+  readonly #run = (): void => {
+    this.#isScheduled = false;
+    while (!this.#isClosed) {
+      const event = this.#ownNews() ?? this.#events.shift() ?? this.#growth();
+      if (event === undefined) break;
+      this.#handle(event);
+    }
+    this.#awaitTick();
+  };
+
+  /**
+   * Whatever may change the role is decided on the log as it is, with the knowledge of
+   * a command that is going to add to it (R23). Acknowledgements change no role.
+   */
+  #ownNews(): ShardEvent | undefined {
+    const [next] = this.#events;
+    if (next === undefined) return undefined;
+    if (next.kind === "message" && next.message.kind === "ack") {
+      return undefined;
+    }
+    const { offset } = this.#parts.replication;
+    const isRunning = this.#parts.hasRunningCommand?.() === true;
+    const isWriter = this.#executes !== undefined || this.#hasRunningCommand;
+    if (isWriter && offset > this.#member.offset) this.#hasGrown = true;
+    const growth = this.#growth();
+    if (growth !== undefined) return growth;
+    if (!isWriter || isRunning === this.#hasRunningCommand) return undefined;
+    this.#hasRunningCommand = isRunning;
+    return { kind: "command", isRunning };
+  }
+
+  /** All that has been added to the log, as one event. */
+  #growth(): ShardEvent | undefined {
+    if (!this.#hasGrown || this.#isLoading) return undefined;
+    this.#hasGrown = false;
+    const { offset, startOffset } = this.#parts.replication;
+    return {
+      kind: "log",
+      offset,
+      durableOffset: 0,
+      streamOffset: startOffset,
+    };
+  }
+
+  #handle(event: ShardEvent): void {
+    if (event.kind === "loaded") this.#isLoading = false;
+    const nowMs = this.#parts.clock.monotonicMs();
+    for (const action of this.#member.handle(event, nowMs)) this.#act(action);
+  }
+
+  #awaitTick(): void {
+    const { dueMs } = this.#member;
+    // One that comes too early does no harm, and costs less than another timer.
+    if (this.#isClosed || dueMs === Infinity || this.#timerMs <= dueMs) return;
+    clearTimeout(this.#timer);
+    this.#timerMs = dueMs;
+    const delayMs = dueMs - this.#parts.clock.monotonicMs();
+    this.#timer = setTimeout(() => {
+      this.#timerMs = Infinity;
+      this.tell({ kind: "tick" });
+    }, Math.max(0, Math.ceil(delayMs)));
+  }
+
+  // ------------------------------------------------------------------ actions
+
+  #act(action: ShardAction): void {
+    const { replication, send, save, onLeft } = this.#parts;
+    switch (action.kind) {
+      case "send":
+        return send(action.to, action.message);
+      case "read":
+        return this.#read();
+      case "swap":
+        return this.#swap(action.base, action.next);
+      case "restore":
+        return this.#restore(action.base, action.next);
+      case "remember":
+        return this.#parts.remember?.(action.memory);
+      case "save":
+        return save(action.saved);
+      case "lead":
+        this.#story.noteElected(
+          action.epoch,
+          action.lost.map(({ node }) => node),
+        );
+        this.#leaseEndMs = -Infinity;
+        this.#serve("nothing");
+        return replication.lead(this.#historyOf(action.epoch));
+      case "step-down":
+        this.#parts.log.notice(
+          "This node is no longer the master of its shard",
+        );
+        if (this.#hasRunningCommand) this.#parts.onDeposedCommand?.();
+        replication.rest(NOBODY);
+        return this.#serve(undefined);
+      case "serve":
+        if (this.#parts.awaitsReplicas()) {
+          replication.release(action.committedOffset, action.untilMs);
+        } else replication.release(Infinity, Infinity);
+        this.committedOffset = action.committedOffset;
+        this.#leaseEndMs = action.untilMs;
+        this.#parts.onCommitted?.();
+        return this.#serve(action.executes);
+      case "take-stream":
+      case "take-copy":
+        return this.#follow(action);
+      case "unfollow":
+        this.#isLoading = false;
+        return replication.rest(NOBODY);
+      case "left":
+        return onLeft();
+      case "note":
+        return this.#story.note(action.note);
+    }
+  }
+
+  #serve(executes: Executable | undefined): void {
+    if (executes === this.#executes) return;
+    this.#executes = executes;
+    if (executes === "all") this.#story.noteServing();
+    this.#parts.onService(executes);
+  }
+
+  #historyOf(epoch: number): string {
+    return historyOf(this.#parts.shard, epoch);
+  }
+
+  #follow(
+    action: Extract<ShardAction, { kind: "take-stream" | "take-copy" }>,
+  ): void {
+    const { addressOf, replication } = this.#parts;
+    const { leader, link, epoch } = action;
+    const copy = action.kind === "take-copy" ? action : undefined;
+    const isAsTold = replication.isIntact &&
+      replication.offset === this.#member.offset;
+    if (copy === undefined && !isAsTold) return this.#disown();
+    this.#isLoading = copy !== undefined;
+    this.#story.noteFollowing();
+    replication.follow(addressOf(leader), {
+      historyId: this.#historyOf(epoch),
+      copy,
+      onLoaded: (offset) => this.tell({ kind: "loaded", link, offset }),
+      onEnd: () => this.tell({ kind: "disconnected", link }),
+    });
+  }
+
+  /** A partial resync would be applied to other data than the leader has compared. */
+  #disown(): void {
+    const { log, replication } = this.#parts;
+    log.warning(
+      "This node's data does not match its replication offset; requesting a full sync",
+    );
+    // Offset 0 stands for no data at all.
+    const offset = Math.max(1, replication.offset);
+    replication.restart(offset);
+    this.#events.unshift({ kind: "diverged", offset });
+  }
+
+  // ---------------------------------------------------------------- the record
+
+  #read(): void {
+    const { store, log } = this.#parts;
+    const key = this.#recordKey;
+    store.read(key).then(({ revision, entries }) => {
+      if (this.#isClosed) return;
+      if (this.#isStoreAway) {
+        log.notice("The cluster store is responding again");
+      }
+      this.#isStoreAway = false;
+      this.#watch ??= store.watch(key, revision, {
+        onCommit: ({ revision, changes }) => {
+          for (const { key: changed, value } of changes) {
+            if (changed === key) this.#learn(revision, value);
+          }
+        },
+        onForgotten: () => {
+          this.#watch = undefined;
+          this.tell({ kind: "store-interrupted" });
+        },
+        onInterrupted: () => this.tell({ kind: "store-interrupted" }),
+      });
+      const entry = entries.get(key);
+      if (entry !== undefined) this.#learn(entry.revision, entry.value);
+      else if (this.#knowsRecord) this.#learn(revision, null);
+      else this.#found();
+    }, (error) => {
+      // The core notices that there is no answer, and asks again, many times a second.
+      if (this.#isStoreAway) return;
+      this.#isStoreAway = true;
+      log.notice(`The cluster store cannot be read: ${error.message}`);
+    });
+  }
+
+  /** Writes the first record; if somebody else does, that is read at the next look. */
+  #found(): void {
+    const state = this.#parts.newRecord();
+    if (state !== undefined) this.#replace(undefined, state);
+  }
+
+  #learn(revision: number, value: string | null): void {
+    if (this.#isClosed) return;
+    if (value === null) {
+      this.#parts.onStoreLost();
+      return this.tell({ kind: "no-record" });
+    }
+    const state = parseRecord(value);
+    if (state === undefined) {
+      this.#parts.log.warning(
+        `The shard's record in the cluster store is invalid: ${value}`,
+      );
+      return;
+    }
+    const record = { ...state, revision };
+    this.#knowsRecord = true;
+    this.#texts.set(record, value);
+    this.tell({ kind: "record", record });
+    this.#parts.onRecord({ key: this.#recordKey, value, revision });
+  }
+
+  #swap(base: ShardRecord, next: ShardState): void {
+    this.#replace(base, next).then(({ kind }) => {
+      if (kind !== "done") this.tell({ kind: "swap", outcome: kind });
+    });
+  }
+
+  #restore(base: ShardRecord | undefined, next: ShardState): void {
+    this.#replace(base, next).then(({ kind }) => {
+      if (kind !== "done") return;
+      this.#parts.log.warning(
+        `The cluster store has lost the record of this node's shard, or changes to it; restored the record of epoch ${next.epoch}`,
+      );
+    });
+  }
+
+  /** The text is compared, too: a store that was restored gives out revisions again. */
+  async #replace(
+    base: ShardRecord | undefined,
+    next: ShardState,
+  ): Promise<Outcome> {
+    const key = this.#recordKey;
+    const value = recordText(next);
+    const conditions = base === undefined ? [{ key, revision: 0 }] : [
+      { key, revision: base.revision },
+      { key, value: this.#texts.get(base)! },
+    ];
+    const changes = [{ key, value }];
+    const outcome = await this.#parts.store.commit({ conditions, changes });
+    if (outcome.kind === "done") this.#learn(outcome.revision, value);
+    return outcome;
+  }
+}

@@ -1,0 +1,308 @@
+/** Keeps a node's view of its cluster up to date with the store. */
+
+import { directPortOf } from "../../base/address.ts";
+import type { Clock, Files, Random } from "../../base/interfaces.ts";
+import { TIMER_MS_MAX } from "../../base/limits.ts";
+import { parseRecord } from "../election/record.ts";
+import { type Store, StoreError } from "../metadata_store/store.ts";
+import {
+  type NodeFacts,
+  parseFacts,
+  PROTOCOL,
+  UNKNOWN_FACTS,
+} from "../topology/node_facts.ts";
+import {
+  ALIVE_PREFIX,
+  CLUSTER_PREFIX,
+  clusterKey,
+  importsPrefix,
+  nodeKey,
+  SHARD_PREFIX,
+  shardKey,
+} from "../topology/store_keys.ts";
+import { ClusterView, type Leadership } from "../topology/view.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import { AttendanceList } from "./attendance.ts";
+import { ClusterCopy, type Remembered } from "./cluster_copy.ts";
+import type { Identity } from "./identity.ts";
+import { Membership } from "./membership.ts";
+import { Registration } from "./registration.ts";
+import { StoreMirror } from "./store_mirror.ts";
+
+/** Parts of a node that its view follows from. */
+export interface ViewKeeperParts {
+  readonly config: Config;
+  readonly log: Logs;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly files: Files;
+  readonly store: Store;
+  readonly identity: Identity;
+  /** Random number of the process. */
+  readonly run: string;
+  /** The port on which it hears other nodes. */
+  readonly busPort: number;
+}
+
+/** Time for which a node that has left is remembered, as in Redis. */
+const FORGOTTEN_MS = 60_000;
+/**
+ * Others may change the cluster by the thousand, as when slots move: between two looks
+ * at that a node does something else for so many times longer than a look takes.
+ */
+const REST = 10;
+const REST_MS_MAX = 100;
+
+/** See the top of the file. */
+export class ViewKeeper {
+  readonly mirror: StoreMirror;
+  readonly membership: Membership;
+  readonly #parts: ViewKeeperParts;
+  readonly #registration: Registration;
+  readonly #attendance = new AttendanceList();
+  readonly #copy: ClusterCopy;
+  /** Facts about nodes that the store no longer has, or not yet. */
+  #remembered: Remembered["facts"];
+  /** When nodes have left the cluster, by their ids. */
+  readonly #left = new Map<string, number>();
+  readonly #onView: (view: ClusterView, before: ClusterView) => void;
+  /** Leaders of shards, as far as the store has told, and the records that told it. */
+  readonly #leaders = new Map<string, Leadership & { text: string }>();
+  #view: ClusterView;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  /** Changes that others have made are looked at when it is time. */
+  #nextLook: ReturnType<typeof setTimeout> | undefined = undefined;
+  #restsUntilMs = -Infinity;
+
+  /** @param onView is told of each view that takes the place of another */
+  constructor(
+    parts: ViewKeeperParts,
+    onView: (view: ClusterView, before: ClusterView) => void,
+  ) {
+    this.#parts = parts;
+    this.#onView = onView;
+    this.mirror = new StoreMirror(
+      parts.store,
+      parts.log.cluster,
+      (keys, isOthers) => this.#onChange(keys, isOthers),
+    );
+    const { config, files, identity, log } = parts;
+    this.#copy = new ClusterCopy(
+      files,
+      config.values.clusterConfigFile,
+      log.cluster,
+    );
+    const remembered = this.#copy.read(identity.ids);
+    this.#remembered = remembered?.facts ?? new Map();
+    this.membership = new Membership({
+      ...parts,
+      mirror: this.mirror,
+      remembered: remembered?.document,
+      onMoved: () => this.update(),
+    });
+    this.#registration = new Registration({
+      ...parts,
+      mirror: this.mirror,
+      facts: (known) => this.#facts(known),
+    });
+    this.#view = this.#look();
+  }
+
+  get view(): ClusterView {
+    return this.#view;
+  }
+
+  /** Follows the store; resolves when it has been read. */
+  async start(): Promise<void> {
+    await this.mirror.follow();
+    this.membership.update();
+    this.update();
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#timer);
+    clearTimeout(this.#nextLook);
+    this.membership.close();
+    this.mirror.close();
+    await this.#registration.close();
+    await this.#copy.close();
+  }
+
+  /** Resolves to true when the store has a document as new as this node's. */
+  async verify(): Promise<boolean> {
+    try {
+      await this.mirror.refresh();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return false;
+    }
+    await this.membership.moving;
+    return this.membership.stored !== undefined;
+  }
+
+  /** Whether a node was in the cluster a moment ago. */
+  hasLeft(node: string): boolean {
+    const leftMs = this.#left.get(node) ?? -Infinity;
+    return this.#parts.clock.monotonicMs() - leftMs < FORGOTTEN_MS;
+  }
+
+  #onChange(keys: readonly string[], isOthers: boolean): void {
+    const { cluster, node } = this.#parts.identity.ids;
+    const { document: { shards }, myShard, shardsByNode } = this.#view;
+    const isOurs = (key: string) => {
+      if (key.startsWith(CLUSTER_PREFIX)) return key === clusterKey(cluster);
+      if (key.startsWith(SHARD_PREFIX)) {
+        const shard = key.slice(SHARD_PREFIX.length);
+        return shards.has(shard) && this.#noteLeader(shard);
+      }
+      if (key.startsWith(importsPrefix(myShard.id))) return true;
+      const id = key.slice(key.indexOf("/") + 1);
+      return id === node || shardsByNode.has(id);
+    };
+    if (!keys.map(isOurs).includes(true)) {
+      if (!isOthers) this.catchUp();
+      return;
+    }
+    const restMs = this.#restsUntilMs - this.#parts.clock.monotonicMs();
+    if (!isOthers || restMs <= 0) this.#take();
+    else this.#nextLook ??= setTimeout(() => this.#take(), restMs);
+  }
+
+  /** Makes the view anew if others have changed the cluster since. */
+  catchUp(): void {
+    if (this.#nextLook !== undefined) this.#take();
+  }
+
+  #take(): void {
+    const { clock } = this.#parts;
+    clearTimeout(this.#nextLook);
+    this.#nextLook = undefined;
+    const startMs = clock.monotonicMs();
+    this.membership.update();
+    this.update();
+    const nowMs = clock.monotonicMs();
+    this.#restsUntilMs = nowMs +
+      Math.min(REST * (nowMs - startMs), REST_MS_MAX);
+  }
+
+  /** Notes who leads a shard; whether that has changed. */
+  #noteLeader(shard: string): boolean {
+    const entry = this.mirror.get(shardKey(shard));
+    const known = this.#leaders.get(shard);
+    if (entry === undefined || entry.value === known?.text) return false;
+    const record = parseRecord(entry.value);
+    if (record?.leader === undefined) return false;
+    const { leader: { node }, epoch } = record;
+    const inSync = record.inSync.map((one) => one.node);
+    this.#leaders.set(shard, { node, epoch, inSync, text: entry.value });
+    return known?.node !== node || known.epoch !== epoch ||
+      String(known.inSync) !== String(inSync);
+  }
+
+  /** Makes the view anew: the store has changed, an option, or the time. */
+  update(): void {
+    const before = this.#view;
+    this.#view = this.#look();
+    const nowMs = this.#parts.clock.monotonicMs();
+    for (const [node, leftMs] of this.#left) {
+      if (nowMs - leftMs >= FORGOTTEN_MS) this.#left.delete(node);
+    }
+    for (const node of before.nodes.keys()) {
+      if (!this.#view.nodes.has(node)) this.#left.set(node, nowMs);
+    }
+    this.#remember(before);
+    this.#onView(this.#view, before);
+    this.#registration.update();
+  }
+
+  /** Keeps what a start without the store needs. */
+  #remember(before: ClusterView): void {
+    const { document, nodes } = this.#view;
+    this.#remembered = new Map(
+      [...nodes.values()].map(({ id, facts }) => [id, facts]),
+    );
+    const { cluster } = this.membership;
+    const remembered = { cluster, document, facts: this.#remembered };
+    if (outlineOf(this.#view) === outlineOf(before)) {
+      this.#copy.keep(remembered);
+    } else this.#copy.keepNow(remembered);
+  }
+
+  #look(): ClusterView {
+    const { config: { values }, identity } = this.#parts;
+    const { document } = this.membership;
+    const { node } = identity.ids;
+    const nodes = [...document.shards.values()].flatMap(({ nodes }) => nodes);
+    this.#noteAttendance(nodes);
+    for (const shard of document.shards.keys()) this.#noteLeader(shard);
+    return new ClusterView({
+      node,
+      document,
+      leaders: this.#leaders,
+      facts: new Map(nodes.map((each) => [each, this.#factsOf(each)])),
+      attendanceOf: (each) => this.#attendance.of(each),
+      needsAllSlots: values.clusterRequireFullCoverage,
+    });
+  }
+
+  #noteAttendance(nodes: readonly string[]): void {
+    // As long as nobody can say who runs, all do.
+    if (!this.mirror.isRead) return;
+    const { clock, config: { values }, identity } = this.#parts;
+    const present = new Set([identity.ids.node]);
+    for (const [node] of this.mirror.under(ALIVE_PREFIX)) present.add(node);
+    const nextMs = this.#attendance.note(
+      present,
+      nodes,
+      clock.nowMs(),
+      values.clusterNodeTimeout,
+    );
+    clearTimeout(this.#timer);
+    if (nextMs === undefined) return;
+    this.#timer = setTimeout(
+      () => this.update(),
+      Math.min(nextMs, TIMER_MS_MAX),
+    );
+  }
+
+  #factsOf(node: string): NodeFacts {
+    const entry = this.mirror.get(nodeKey(node));
+    const facts = entry === undefined
+      ? this.#remembered.get(node) ?? UNKNOWN_FACTS
+      : parseFacts(entry.value);
+    return node === this.#parts.identity.ids.node ? this.#facts(facts) : facts;
+  }
+
+  /** Facts about this node: an address that others have met it by stays, also in another store. */
+  #facts(known: NodeFacts): NodeFacts {
+    const met = this.#remembered.get(this.#parts.identity.ids.node);
+    const ip = known.ip || met?.ip || "";
+    const { busPort, config: { values }, run } = this.#parts;
+    const [port, tlsPort] = [values.port, values.tlsPort]
+      .map((port) => directPortOf(port, values) || port);
+    return {
+      ip: values.clusterAnnounceIp ?? ip,
+      port: values.clusterAnnouncePort || port,
+      tlsPort: values.clusterAnnounceTlsPort || tlsPort,
+      busPort: values.clusterAnnounceBusPort || busPort,
+      hostname: values.clusterAnnounceHostname ?? "",
+      nodename: values.clusterAnnounceHumanNodename ?? "",
+      zone: values.availabilityZone,
+      staysReplica: values.clusterReplicaNoFailover ||
+        values.replicaPriority === 0,
+      run,
+      protocol: PROTOCOL,
+    };
+  }
+}
+
+/**
+ * The facts that no journal has, which must be on disk before a node acts on them (S9): the
+ * nodes of each shard, and how many slots have an owner.
+ */
+function outlineOf({ document, shards }: ClusterView): string {
+  const members = [...document.shards.values()]
+    .map(({ id, nodes }) => `${id}:${nodes}`);
+  return `${members} ${shards.reduce((sum, one) => sum + one.slotCount, 0)}`;
+}

@@ -1,0 +1,108 @@
+/**
+ * Moves of this node into another shard that nobody asks for
+ * (`cluster-allow-replica-migration`): src/cluster/topology/voluntary_moves.ts says which.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { ClusterRequest } from "../topology/changes.ts";
+import type { ClusterView, ShardView } from "../topology/view.ts";
+import {
+  orphansOf,
+  spareReplica,
+  successorOf,
+} from "../topology/voluntary_moves.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type { Answer } from "./changes.ts";
+
+/** Parts of the server that such moves concern. */
+export interface VoluntaryMovesParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly config: Config;
+  readonly log: Logs;
+  readonly view: () => ClusterView;
+  readonly change: (request: ClusterRequest) => Promise<Answer>;
+  /** Whether slots are on their way here or from here. */
+  isMigrating(): boolean;
+}
+
+/** A master's own replicas may come back within this time, as in Redis. */
+const ORPHANED_MS_MIN = 5000;
+/** Keys that the node still has may have to go first. */
+const RETRY_MS = 1000;
+
+/** See the top of the file. */
+export class VoluntaryMoves {
+  readonly #parts: VoluntaryMovesParts;
+  /** Shard that has taken the last slots of this node's. */
+  #successor: string | undefined = undefined;
+  /** Since when masters have no replica that runs, by their shards. */
+  #orphanedMs: ReadonlyMap<string, number> = new Map();
+  #isMoving = false;
+  #isClosed = false;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  constructor(parts: VoluntaryMovesParts) {
+    this.#parts = parts;
+  }
+
+  /** To be called with each view that takes the place of another. */
+  follow(view: ClusterView, before: ClusterView): void {
+    const isSameShard = view.myShard.id === before.myShard.id;
+    if (!isSameShard || view.myShard.slotCount > 0) this.#successor = undefined;
+    this.#successor = successorOf(view, before)?.id ?? this.#successor;
+    const nowMs = this.#parts.clock.monotonicMs();
+    this.#orphanedMs = new Map(
+      orphansOf(view).map(({ id }) => [id, this.#orphanedMs.get(id) ?? nowMs]),
+    );
+    this.#look();
+  }
+
+  #look(): void {
+    clearTimeout(this.#timer);
+    const { config: { values } } = this.#parts;
+    const isIdle = this.#successor === undefined && this.#orphanedMs.size === 0;
+    if (this.#isMoving || this.#isClosed || isIdle) return;
+    if (values.clusterAllowReplicaMigration && !this.#parts.isMigrating()) {
+      const shard = this.#successorShard() ?? this.#orphan();
+      if (shard !== undefined) this.#moveTo(shard);
+    }
+    this.#timer = setTimeout(() => this.#look(), RETRY_MS);
+  }
+
+  #successorShard(): ShardView | undefined {
+    return this.#parts.view().shards.find(({ id }) => id === this.#successor);
+  }
+
+  /** A master that has been without replicas for long, if this node is the one to go. */
+  #orphan(): ShardView | undefined {
+    const { clock, config: { values } } = this.#parts;
+    const view = this.#parts.view();
+    if (!view.isOk) return undefined;
+    if (spareReplica(view, values.clusterMigrationBarrier) !== view.me) {
+      return undefined;
+    }
+    const sinceMsMax = clock.monotonicMs() - ORPHANED_MS_MIN;
+    return view.shards.find(({ id }) =>
+      (this.#orphanedMs.get(id) ?? Infinity) < sinceMsMax
+    );
+  }
+
+  async #moveTo({ id, master }: ShardView): Promise<void> {
+    const { change, log } = this.#parts;
+    this.#isMoving = true;
+    const result = await change({ kind: "replicate", master: master.id });
+    this.#isMoving = false;
+    if ("error" in result) return;
+    log.cluster.notice(
+      id === this.#successor
+        ? `Configuration change detected. Reconfiguring myself as a replica of ${master.id} (${master.facts.nodename})`
+        : `Migrating to orphaned master ${master.id}`,
+    );
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+}

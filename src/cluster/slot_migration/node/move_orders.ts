@@ -1,0 +1,201 @@
+/**
+ * Slots that an operator wants here (`CLUSTER MIGRATION IMPORT`): whoever leads the shard
+ * that has them is asked to give them away, again and again until that is done or the
+ * order is cancelled. So it outlives a failover at the other side, and, as it is kept in
+ * the store, one at this side.
+ */
+
+import { parseRanges, rangesText } from "../../topology/slots.ts";
+import type { ClusterView, ShardView } from "../../topology/view.ts";
+import { type MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
+import type { StoreMirror } from "../../node/store_mirror.ts";
+import { StoredOrders } from "./stored_orders.ts";
+
+/** Dependencies of {@linkcode MoveOrders}. */
+export interface MoveOrdersParts {
+  readonly tasks: MoveTasks;
+  readonly links: {
+    ask(node: string, question: string, text: string): Promise<string>;
+  };
+  readonly mirror: StoreMirror;
+  readonly lead: { readonly leadingEpoch: number | undefined };
+  view(): ClusterView;
+}
+
+/** Question to a leader: is it giving away what is wanted? If not, it begins to. */
+export const WANTED = "slots-wanted";
+/** The same of what is wanted no more. */
+export const UNWANTED = "slots-unwanted";
+
+/** Slots that a shard wants. */
+export interface Wish {
+  readonly move: string;
+  readonly slots: readonly number[];
+  /** Id of the shard. */
+  readonly to: string;
+}
+
+const RETRY_MS = 500;
+
+export function wishText({ move, slots, to }: Wish): string {
+  const ranges = rangesText(rangesOf(slots));
+  return JSON.stringify({ move, slots: ranges, to });
+}
+
+/** Undefined if it is none. */
+export function parseWish(text: string): Wish | undefined {
+  let content: Readonly<Record<string, unknown>>;
+  try {
+    content = Object(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+  const { move, slots, to } = content;
+  const ranges = parseRanges(String(slots));
+  return ranges === undefined
+    ? undefined
+    : { move: String(move), slots: slotsOf(ranges), to: String(to) };
+}
+
+/** See the top of the file. */
+export class MoveOrders {
+  readonly #parts: MoveOrdersParts;
+  /** By the id of the move. */
+  readonly #orders = new Map<string, Wish>();
+  readonly #stored: StoredOrders;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  constructor(parts: MoveOrdersParts) {
+    this.#parts = parts;
+    this.#stored = new StoredOrders(parts.mirror);
+  }
+
+  add(wish: Wish): void {
+    this.#stored.set(wish.to, wish.move, wishText(wish));
+    this.#begin(wish);
+  }
+
+  #begin(wish: Wish): void {
+    const { tasks, view } = this.#parts;
+    tasks.add({
+      id: wish.move,
+      direction: "here",
+      ranges: rangesOf(wish.slots),
+      source: view().ownerOf(wish.slots[0])?.master.id ?? "",
+      target: view().me,
+    });
+    this.#orders.set(wish.move, wish);
+    this.#ask(wish);
+    this.#schedule();
+  }
+
+  #end({ move, to }: Wish): void {
+    if (this.#orders.delete(move)) this.#stored.set(to, move, null);
+  }
+
+  /** This node leads no more: its successor finds the orders in the store. */
+  stepDown(): void {
+    this.#orders.clear();
+  }
+
+  /** Goes on with what former leaders of the shard were asked for. */
+  #resume(): void {
+    const { lead, view } = this.#parts;
+    if (lead.leadingEpoch === undefined) return;
+    for (const text of this.#stored.of(view().myShard.id)) {
+      const wish = parseWish(text);
+      if (wish !== undefined && !this.has(wish.move)) this.#begin(wish);
+    }
+  }
+
+  has(move: string): boolean {
+    return this.#orders.has(move);
+  }
+
+  /**
+   * The slots are not wanted, whoever has had them come here. Resolves when it is certain
+   * whether they stay where they are.
+   */
+  async cancel(wish: Wish): Promise<boolean> {
+    const { move } = wish;
+    this.#end(wish);
+    const { tasks } = this.#parts;
+    for (;;) {
+      const owner = this.#ownerOf(wish);
+      if (owner === "here") {
+        tasks.become(move, "moved");
+        return false;
+      }
+      if (owner === undefined) break;
+      try {
+        const outcome = await this.#parts.links.ask(
+          owner.master.id,
+          UNWANTED,
+          wishText(wish),
+        );
+        if (outcome !== "moved") break;
+        tasks.become(move, "moved");
+        return false;
+      } catch {
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      }
+    }
+    tasks.become(move, "cancelled", "Cancelled due to user request");
+    return true;
+  }
+
+  /** To be called when the node's view of the cluster is another one, or it begins to lead. */
+  follow(): void {
+    this.#resume();
+    for (const wish of this.#orders.values()) {
+      const owner = this.#ownerOf(wish);
+      if (owner !== "here" && owner !== undefined) continue;
+      this.#end(wish);
+      if (owner === "here") this.#parts.tasks.become(wish.move, "moved");
+      else {
+        const problem = "Cancelled due to slots configuration updated";
+        this.#parts.tasks.become(wish.move, "cancelled", problem);
+      }
+    }
+  }
+
+  close(): void {
+    this.#stored.close();
+    this.#orders.clear();
+    clearTimeout(this.#timer);
+  }
+
+  /** The shard that has the slots; undefined if there is no such one. */
+  #ownerOf({ slots }: Wish): ShardView | "here" | undefined {
+    const view = this.#parts.view();
+    const owner = view.ownerOf(slots[0]);
+    if (slots.some((slot) => view.ownerOf(slot) !== owner)) return undefined;
+    return owner === view.myShard ? "here" : owner;
+  }
+
+  #schedule(): void {
+    if (this.#orders.size === 0) return;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      for (const wish of this.#orders.values()) this.#ask(wish);
+      this.#schedule();
+    }, RETRY_MS);
+  }
+
+  async #ask(wish: Wish): Promise<void> {
+    const { links, tasks } = this.#parts;
+    const owner = this.#ownerOf(wish);
+    if (owner === undefined || owner === "here") return;
+    let problem = "";
+    try {
+      problem = await links.ask(owner.master.id, WANTED, wishText(wish));
+    } catch (error) {
+      problem = `The source is not responding: ${(error as Error).message}`;
+    }
+    const task = tasks.get(wish.move);
+    if (!this.#orders.has(wish.move) || problem === "" || task === undefined) {
+      return;
+    }
+    if (task.state === "waiting") tasks.become(wish.move, "waiting", problem);
+  }
+}

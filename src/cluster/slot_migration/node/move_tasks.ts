@@ -1,0 +1,142 @@
+/** Moves of slots that this node takes part in, or has a while ago, as operators see them. */
+
+import { MOVES_REMEMBERED } from "../../../base/limits.ts";
+import {
+  parseRanges,
+  rangesText,
+  type SlotRange,
+} from "../../topology/slots.ts";
+import type { MoveState, MoveTask } from "../../../commands/services.ts";
+import type { MoveStep } from "./slot_mover.ts";
+
+type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+/** Facts about a move that stay. */
+export type NewMove = Pick<
+  MoveTask,
+  "id" | "direction" | "ranges" | "source" | "target"
+>;
+
+const ENDED: readonly MoveState[] = ["moved", "cancelled", "failed"];
+
+export const hasEnded = ({ state }: MoveTask) => ENDED.includes(state);
+
+/** See the top of the file. */
+export class MoveTasks {
+  readonly #nowMs: () => number;
+  /** By id, the latest last. */
+  readonly #tasks = new Map<string, Mutable<MoveTask>>();
+
+  /** @param nowMs Unix time */
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  /** The latest first. */
+  get all(): readonly MoveTask[] {
+    return [...this.#tasks.values()].reverse();
+  }
+
+  get(id: string): MoveTask | undefined {
+    return this.#tasks.get(id);
+  }
+
+  add(move: NewMove): void {
+    const nowMs = this.#nowMs();
+    this.#tasks.delete(move.id);
+    this.#tasks.set(move.id, {
+      ...move,
+      state: "waiting",
+      problem: "",
+      retries: 0,
+      createdMs: nowMs,
+      startedMs: -1,
+      endedMs: -1,
+      changedMs: nowMs,
+      pausedMs: 0,
+    });
+    for (const task of this.#tasks.values()) {
+      if (this.#tasks.size <= MOVES_REMEMBERED) break;
+      if (hasEnded(task)) this.#tasks.delete(task.id);
+    }
+  }
+
+  /** A move is in another state; `problem` says what has gone wrong, if anything. */
+  become(id: string, state: MoveState, problem?: string): void {
+    const task = this.#tasks.get(id);
+    if (task === undefined) return;
+    const nowMs = this.#nowMs();
+    const isPaused = task.state === "paused" || task.state === "giving";
+    if (isPaused && state !== "giving") task.pausedMs = nowMs - task.changedMs;
+    if (state !== "giving") task.changedMs = nowMs;
+    if (state !== "waiting" && task.startedMs < 0) task.startedMs = nowMs;
+    task.state = state;
+    task.endedMs = hasEnded(task) ? nowMs : -1;
+    if (problem !== undefined) task.problem = problem;
+  }
+
+  /** An attempt has come to nothing, and there will be another. */
+  retry(id: string, problem: string): void {
+    const task = this.#tasks.get(id);
+    if (task === undefined) return;
+    task.retries++;
+    this.become(id, "waiting", problem);
+  }
+
+  /** Follows the moves in which this node gives slots away. */
+  follow(step: MoveStep): void {
+    switch (step.kind) {
+      case "copying":
+      case "following":
+      case "paused":
+      case "giving":
+        return this.become(step.move, step.kind);
+      case "resumed":
+        return this.become(step.move, "following");
+      case "retried":
+        return this.retry(step.move, step.reason);
+      case "ended":
+        return step.outcome === "not-owned"
+          ? this.become(step.move, "failed", "slots configuration updated")
+          : this.become(step.move, step.outcome);
+      case "stepped down":
+        for (const task of this.#tasks.values()) {
+          if (hasEnded(task)) continue;
+          this.become(
+            task.id,
+            "failed",
+            "this node is no longer the master of its shard",
+          );
+        }
+        return;
+    }
+  }
+}
+
+/** Slots as ranges, which are in order and do not touch. */
+export function rangesOf(slots: readonly number[]): readonly SlotRange[] {
+  const sorted = [...slots].sort((one, other) => one - other);
+  const ranges: { first: number; last: number }[] = [];
+  for (const slot of sorted) {
+    const range = ranges.at(-1);
+    if (range?.last === slot - 1) range.last = slot;
+    else ranges.push({ first: slot, last: slot });
+  }
+  return ranges;
+}
+
+export function slotsOf(ranges: readonly SlotRange[]): number[] {
+  return ranges.flatMap(({ first, last }) =>
+    Array.from({ length: last - first + 1 }, (_, index) => first + index)
+  );
+}
+
+/** Slots as ranges with commas between them. */
+export function slotsText(slots: readonly number[]): string {
+  return rangesText(rangesOf(slots));
+}
+
+/** The slots of a text of {@linkcode slotsText}; none if it is corrupt. */
+export function parseSlots(text: string): number[] {
+  return slotsOf(parseRanges(text) ?? []);
+}

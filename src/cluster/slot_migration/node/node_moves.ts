@@ -1,0 +1,317 @@
+/**
+ * Slots that move in one step, as the node of a cluster is asked for it: by clients, and
+ * by other nodes that want slots of its shard.
+ */
+
+import { fromBytes } from "../../../base/byte_string.ts";
+import type { Random } from "../../../base/interfaces.ts";
+import { randomId } from "../../../base/random_id.ts";
+import { FrameError } from "../../bus/frame_reader.ts";
+import type { Links } from "../../bus/links.ts";
+import type { SlotRange } from "../../topology/slots.ts";
+import type { ClusterView, ShardView } from "../../topology/view.ts";
+import type { Call } from "../../../commands/call.ts";
+import type { MoveControl, MoveTask } from "../../../commands/services.ts";
+import {
+  UnfinishedCommand,
+  type UnfinishedParts,
+} from "../../../server/clients/unfinished_command.ts";
+import { LeftOvers } from "./left_overs.ts";
+import {
+  MoveOrders,
+  parseWish,
+  UNWANTED,
+  WANTED,
+  type Wish,
+} from "./move_orders.ts";
+import { hasEnded, MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
+import { SLOTS_FLOW } from "./outgoing_copy.ts";
+import { RemovalPermits } from "./removal_permits.ts";
+import {
+  MOVES_CHANNEL,
+  type MoveStep,
+  SlotMover,
+  type SlotMoverParts,
+} from "./slot_mover.ts";
+
+/** Dependencies of {@linkcode NodeMoves}. */
+export interface NodeMovesParts
+  extends Omit<SlotMoverParts, "leftOvers" | "onStep" | "permits"> {
+  readonly server: SlotMoverParts["server"] & UnfinishedParts;
+  readonly random: Random;
+  readonly links: Links;
+  view(): ClusterView;
+}
+
+/** See the top of the file. */
+export class NodeMoves implements MoveControl {
+  readonly permits: RemovalPermits;
+  readonly #parts: NodeMovesParts;
+  readonly #mover: SlotMover;
+  readonly #tasks: MoveTasks;
+  readonly #orders: MoveOrders;
+  readonly #leftOvers: LeftOvers;
+  /** Called when a move to elsewhere has ended. */
+  readonly #onEnded = new Map<string, (() => void)[]>();
+
+  constructor(parts: NodeMovesParts) {
+    const { links, server: { clock } } = parts;
+    this.#parts = parts;
+    this.#tasks = new MoveTasks(() => clock.nowMs());
+    const leftOvers = new LeftOvers({
+      ...parts,
+      shard: () => parts.view().myShard.id,
+      hasKeys: (slot) => this.isArriving(slot) || this.#hasStray(slot),
+    });
+    this.#leftOvers = leftOvers;
+    const permits = this.permits = new RemovalPermits({
+      ...parts,
+      hasKeys: (slot) => this.#hasKeys(slot),
+      slotsCopiedTo: (shard, except) =>
+        this.#mover.slotsCopiedTo(shard, except),
+    });
+    this.#mover = new SlotMover(
+      { ...parts, leftOvers, permits, onStep: (step) => this.#note(step) },
+      parts.view(),
+    );
+    this.#orders = new MoveOrders({ ...parts, tasks: this.#tasks });
+    links.receive(
+      MOVES_CHANNEL,
+      (payload, { node }) =>
+        this.#mover.receive(node, readJson(fromBytes(payload))),
+    );
+    links.accept(
+      SLOTS_FLOW,
+      (flow, words, { node }) => this.#mover.accept(flow, words, node),
+    );
+    links.answer(
+      WANTED,
+      (text, { node }) => this.#begin(wishOf(text), node) ?? "",
+    );
+    links.answer(UNWANTED, (text) => this.#giveUp(wishOf(text).move));
+  }
+
+  /** To be called when the node's view of the cluster is another one. */
+  follow(view: ClusterView): void {
+    this.#mover.follow(view);
+    this.#orders.follow();
+  }
+
+  /** To be called when this node begins to lead its shard, or does no more. */
+  noteLead(): void {
+    this.#mover.update();
+    this.#orders.follow();
+  }
+
+  /** The log has grown, or more of it is committed. */
+  noteGrowth(): void {
+    this.#mover.noteGrowth();
+  }
+
+  /** Slots of which some keys may be left over from a move; undefined: nobody knows yet. */
+  get leftOvers(): ReadonlySet<number> | undefined {
+    return this.#leftOvers.slots;
+  }
+
+  /** Nothing is left of slots, unless they are the node's own, or come here. */
+  noteRemoved(slots: readonly number[]): void {
+    this.#leftOvers.forget(slots);
+  }
+
+  #hasStray(slot: number): boolean {
+    const view = this.#parts.view();
+    return view.ownerOf(slot) !== view.myShard && this.#hasKeys(slot);
+  }
+
+  #hasKeys(slot: number): boolean {
+    return this.#parts.server.keyspace.slots!.count(slot) > 0;
+  }
+
+  close(): void {
+    this.permits.close();
+    this.#leftOvers.close();
+    this.#orders.close();
+    this.#mover.close();
+  }
+
+  // ------------------------------------------------------------------- figures
+
+  get tasks(): readonly MoveTask[] {
+    return this.#tasks.all;
+  }
+
+  isMoving(slot: number): boolean {
+    return this.#mover.isMoving(slot);
+  }
+
+  isArriving(slot: number): boolean {
+    return this.#mover.isArriving(slot);
+  }
+
+  #note(step: MoveStep): void {
+    const { log } = this.#parts;
+    switch (step.kind) {
+      case "taking":
+        return this.#noteArrival(step);
+      case "taken":
+        return this.#endArrivals(step.slots, "moved");
+      case "dropped":
+        return this.#endArrivals(step.slots, "failed");
+      case "retried":
+        // It tries several times a second, for as long as it takes.
+        if (this.#tasks.get(step.move)?.problem === step.reason) break;
+        log.cluster.notice(
+          `Slot migration ${step.move} will be retried: ${step.reason}`,
+        );
+        break;
+      case "ended":
+        log.cluster.notice(
+          `Slot migration ${step.move} ended: ${step.outcome}`,
+        );
+    }
+    this.#tasks.follow(step);
+    if (step.kind === "ended") this.#tellEnd(step.move);
+    else if (step.kind === "stepped down") {
+      this.#orders.stepDown();
+      for (const move of [...this.#onEnded.keys()]) this.#tellEnd(move);
+    }
+  }
+
+  #tellEnd(move: string): void {
+    const waiting = this.#onEnded.get(move) ?? [];
+    this.#onEnded.delete(move);
+    for (const resolve of waiting) resolve();
+  }
+
+  #noteArrival(
+    { from, move, slots }: Extract<MoveStep, { readonly kind: "taking" }>,
+  ): void {
+    const known = this.#tasks.get(move);
+    if (known === undefined) {
+      const target = this.#parts.view().me;
+      const ranges = rangesOf(slots);
+      const direction = "here";
+      this.#tasks.add({ id: move, direction, ranges, source: from, target });
+    }
+    this.#tasks.become(move, "taking");
+  }
+
+  #endArrivals(slots: readonly number[], state: "moved" | "failed"): void {
+    const concerned = new Set(slots);
+    for (const task of this.#tasks.all) {
+      const isConcerned = task.direction === "here" && !hasEnded(task) &&
+        task.ranges.some(({ first }) => concerned.has(first));
+      if (!isConcerned) continue;
+      const problem = "the source aborted the attempt";
+      if (state === "moved") this.#tasks.become(task.id, state);
+      else if (this.#orders.has(task.id)) this.#tasks.retry(task.id, problem);
+      // If the source tries again, it says so.
+      else this.#tasks.become(task.id, state, problem);
+    }
+  }
+
+  // -------------------------------------------------------------------- orders
+
+  fetch(ranges: readonly SlotRange[]): string {
+    const { random, view } = this.#parts;
+    const id = randomId(random);
+    this.#orders.add({
+      move: id,
+      slots: slotsOf(ranges),
+      to: view().myShard.id,
+    });
+    return id;
+  }
+
+  give(ranges: readonly SlotRange[], to: ShardView): void {
+    const id = randomId(this.#parts.random);
+    this.#start({ move: id, slots: slotsOf(ranges), to: to.id }, to.master.id);
+  }
+
+  #start({ move, slots, to }: Wish, target: string): void {
+    const source = this.#parts.view().me;
+    const ranges = rangesOf(slots);
+    const direction = "elsewhere";
+    const known = this.#tasks.get(move);
+    if (known === undefined) {
+      this.#tasks.add({ id: move, direction, ranges, source, target });
+    } else this.#tasks.retry(move, known.problem);
+    this.#mover.begin(move, slots, to);
+  }
+
+  /** Another node wants slots; returns why it does not get them, if so. */
+  #begin(wish: Wish, from: string): string | undefined {
+    const view = this.#parts.view();
+    const { move, slots, to } = wish;
+    const task = this.#tasks.get(move);
+    if (task !== undefined && !hasEnded(task)) return undefined;
+    const target = view.shardsByNode.get(from);
+    if (!this.#mover.isReady) {
+      return "The source is not the master of its shard";
+    }
+    if (target?.id !== to) return "The source does not know the target";
+    if (slots.some((slot) => view.ownerOf(slot) !== view.myShard)) {
+      return "The source does not own the slots";
+    }
+    const { importing, migrating } = view.myShard;
+    const isBusy = (slot: number) =>
+      this.isMoving(slot) || importing.has(slot) || migrating.has(slot);
+    if (slots.some(isBusy)) return "The slots are already being migrated";
+    this.#start(wish, from);
+    return undefined;
+  }
+
+  /** Resolves with the outcome of a move that is not to be. */
+  async #giveUp(move: string): Promise<string> {
+    const task = this.#tasks.get(move);
+    if (task === undefined) return "unknown";
+    if (!hasEnded(task)) {
+      const ended = new Promise<void>((resolve) => {
+        this.#onEnded.set(move, [...this.#onEnded.get(move) ?? [], resolve]);
+      });
+      this.#mover.cancel(move);
+      await ended;
+    }
+    return this.#tasks.get(move)?.state ?? "unknown";
+  }
+
+  cancel(
+    call: Call,
+    tasks: readonly MoveTask[],
+    reply: (call: Call, count: number) => void,
+  ): void {
+    const { server, view } = this.#parts;
+    const to = view().myShard.id;
+    const outcomes = tasks.map(async ({ direction, id, ranges }) =>
+      direction === "here"
+        ? await this.#orders.cancel({ move: id, slots: slotsOf(ranges), to })
+        : await this.#giveUp(id) === "cancelled"
+    );
+    // Within a transaction nobody can wait for it.
+    if (!call.canBlock || tasks.length === 0) return reply(call, tasks.length);
+    const command = UnfinishedCommand.begin(call);
+    if (command === undefined) return;
+    Promise.all(outcomes).then((done) =>
+      server.whenSettled(() =>
+        command.end(
+          server,
+          (later) => reply(later, done.filter((isDone) => isDone).length),
+        )
+      )
+    );
+  }
+}
+
+function readJson(text: string) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new FrameError("invalid slot migration message");
+  }
+}
+
+function wishOf(text: string): Wish {
+  const wish = parseWish(text);
+  if (wish === undefined) throw new Error("invalid slot migration request");
+  return wish;
+}

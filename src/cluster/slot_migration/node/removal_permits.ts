@@ -1,0 +1,133 @@
+/**
+ * Permission to delete keys of another shard's slots (S11). A complete copy of a slot looks
+ * like the remains of a failed migration to a leader whose document is out of date, so
+ * the owner is asked: it alone knows whether its journal has given the slot away.
+ */
+
+import type { Links } from "../../bus/links.ts";
+import type { Attempt } from "../messages.ts";
+import { migrationTarget } from "../../topology/generations.ts";
+import type { ClusterView } from "../../topology/view.ts";
+import { isElsewhere } from "../../node/stray_keys.ts";
+import { parseSlots, slotsText } from "./move_tasks.ts";
+
+/** Dependencies of {@linkcode RemovalPermits}. */
+export interface RemovalPermitsParts {
+  readonly links: Pick<Links, "ask" | "answer">;
+  readonly lead: {
+    readonly leadingEpoch: number | undefined;
+    readonly holdsLease: boolean;
+  };
+  readonly journal: { readonly isSettled: boolean };
+  view(): ClusterView;
+  hasKeys(slot: number): boolean;
+  /** Slots that this node is copying to a shard, except with this attempt. */
+  slotsCopiedTo(shard: string, except?: Attempt): readonly number[];
+  /** Deletes the keys of slots; resolves when there are none. */
+  removeKeys(slots: readonly number[]): Promise<void>;
+}
+
+/** The question; the answer is the ranges of the slots whose keys may go. */
+interface Request {
+  readonly slots: string;
+  /** The attempt for which the slots are emptied. */
+  readonly attempt?: Attempt;
+}
+
+const QUESTION = "may delete slots";
+/** The reply of a release without journals, whose moves are decided by the store alone. */
+const UNKNOWN_QUESTION = "does not know the question";
+/** Pauses between rounds of questions, which double. */
+const RETRY_MS_MIN = 5;
+const RETRY_MS_MAX = 500;
+
+/** Asks for permission before keys are deleted, and gives it to other shards. */
+export class RemovalPermits {
+  readonly #parts: RemovalPermitsParts;
+  /** The latest removal of each slot that waits: permission for an earlier one is void. */
+  readonly #removals = new Map<number, symbol>();
+  #isClosed = false;
+
+  constructor(parts: RemovalPermitsParts) {
+    this.#parts = parts;
+    parts.links.answer(
+      QUESTION,
+      (text, { node }) => this.#permit(JSON.parse(text), node),
+    );
+  }
+
+  /**
+   * Deletes the keys of slots as their owners allow it. Resolves to whether all are gone: a
+   * slot may become this shard's, a later removal may take over, or the leadership may end.
+   * @param attempt begins to copy the slots here. Its source is asked even if they are empty
+   */
+  async remove(slots: readonly number[], attempt?: Attempt): Promise<boolean> {
+    const { hasKeys, lead, removeKeys, view } = this.#parts;
+    const epoch = lead.leadingEpoch;
+    const removal = Symbol();
+    for (const slot of slots) this.#removals.set(slot, removal);
+    const isDue = (slot: number) =>
+      this.#removals.get(slot) === removal && isElsewhere(view(), slot) &&
+      epoch !== undefined && lead.leadingEpoch === epoch && !this.#isClosed;
+    const left = new Set(attempt === undefined ? slots.filter(hasKeys) : slots);
+    const removing: Promise<void>[] = [];
+    const askOwner = async ([owner, owned]: [string, readonly number[]]) => {
+      const allowed = (await this.#ask(owner, owned, attempt))
+        .filter((slot) => isDue(slot) && left.delete(slot));
+      removing.push(removeKeys(allowed));
+    };
+    for (let pauseMs = RETRY_MS_MIN;; pauseMs *= 2) {
+      const byOwner = new Map<string, number[]>();
+      for (const slot of [...left].filter(isDue)) {
+        const owner = view().ownerOf(slot)!.master.id;
+        if (!byOwner.has(owner)) byOwner.set(owner, []);
+        byOwner.get(owner)!.push(slot);
+      }
+      await Promise.all([...byOwner].map(askOwner));
+      if (![...left].some(isDue)) break;
+      await new Promise((resolve) =>
+        setTimeout(resolve, Math.min(pauseMs, RETRY_MS_MAX))
+      );
+    }
+    for (const slot of slots) {
+      if (this.#removals.get(slot) === removal) this.#removals.delete(slot);
+    }
+    await Promise.all(removing);
+    return left.size === 0;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #ask(
+    owner: string,
+    slots: readonly number[],
+    attempt: Attempt | undefined,
+  ): Promise<readonly number[]> {
+    const request: Request = { slots: slotsText(slots), attempt };
+    try {
+      const { links } = this.#parts;
+      return parseSlots(
+        await links.ask(owner, QUESTION, JSON.stringify(request)),
+      );
+    } catch (error) {
+      return String(error).includes(UNKNOWN_QUESTION) ? slots : [];
+    }
+  }
+
+  #permit({ slots, attempt }: Request, node: string): string {
+    const { journal, lead, slotsCopiedTo, view } = this.#parts;
+    const { document, myShard, shardsByNode } = view();
+    const shard = shardsByNode.get(node);
+    if (!lead.holdsLease || !journal.isSettled || shard === undefined) {
+      return "";
+    }
+    const copied = new Set(slotsCopiedTo(shard.id, attempt));
+    const allowed = parseSlots(slots).filter((slot) =>
+      document.owners[slot] === myShard.id && !copied.has(slot) &&
+      shardsByNode.get(migrationTarget(document, slot) ?? "") !== shard
+    );
+    return slotsText(allowed);
+  }
+}

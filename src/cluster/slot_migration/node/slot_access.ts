@@ -1,0 +1,98 @@
+/**
+ * Access to the keys of each slot: that of clients, and of the server itself, which
+ * removes keys that expire or make room. Slots of other shards are hidden from those who
+ * look at all keys, unless somebody moves their keys here one by one.
+ */
+
+import type { ClusterView } from "../../topology/view.ts";
+import {
+  SLOT_COUNT,
+  SLOT_HIDDEN,
+  SLOT_OPEN,
+  SLOT_STILL,
+} from "../../../core/mod.ts";
+import {
+  ACCESS_ALL,
+  ACCESS_NONE,
+  ACCESS_READS,
+  ACCESS_WITHOUT_MIGRATE,
+  type FlushGuard,
+} from "./slot_holds.ts";
+
+/** Commands that are executed; the others wait. */
+export type SlotOpening = "all" | "all but migrate" | "reads" | "nothing";
+
+const ACCESS: Readonly<Record<SlotOpening, number>> = {
+  "all": ACCESS_ALL,
+  "all but migrate": ACCESS_WITHOUT_MIGRATE,
+  "reads": ACCESS_READS,
+  "nothing": ACCESS_NONE,
+};
+
+/** Dependencies of {@linkcode SlotAccess}. */
+export interface SlotAccessParts {
+  readonly routing: {
+    readonly holds: {
+      guard(guard: FlushGuard | undefined): void;
+      restrict(access: Uint8Array): void;
+    };
+  };
+  readonly keyspace: {
+    readonly slots: { setStates(states: Uint8Array): void } | undefined;
+  };
+  /** Clients that wait for keys of slots that were closed. */
+  readonly blocking: { endPause(): void };
+}
+
+/** See the top of the file. */
+export class SlotAccess {
+  readonly #parts: SlotAccessParts;
+  readonly #access = new Uint8Array(SLOT_COUNT);
+  #view: ClusterView;
+
+  constructor(parts: SlotAccessParts, view: ClusterView) {
+    this.#parts = parts;
+    this.#view = view;
+    this.#update();
+  }
+
+  set view(view: ClusterView) {
+    this.#view = view;
+    this.#update();
+  }
+
+  open(slots: readonly number[], to: SlotOpening): void {
+    for (const slot of slots) this.#access[slot] = ACCESS[to];
+    this.#tell();
+  }
+
+  /** The same for all slots. */
+  openAll(to: SlotOpening): void {
+    this.#access.fill(ACCESS[to]);
+    this.#tell();
+  }
+
+  #tell(): void {
+    const { blocking, routing } = this.#parts;
+    // Keys stay as they are before anybody relies on that, and until nobody does.
+    this.#update();
+    routing.holds.restrict(this.#access.slice());
+    blocking.endPause();
+  }
+
+  #update(): void {
+    const { myShard } = this.#view;
+    const states = this.#view.fillBySlot(
+      new Uint8Array(SLOT_COUNT),
+      (owner) =>
+        owner === undefined || owner === myShard ? SLOT_OPEN : SLOT_HIDDEN,
+    );
+    for (const slot of myShard.importing.keys()) states[slot] = SLOT_OPEN;
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      const isStill = states[slot] === SLOT_OPEN &&
+        this.#access[slot] >= ACCESS_READS;
+      if (isStill) states[slot] = SLOT_STILL;
+    }
+    this.#parts.keyspace.slots?.setStates(states);
+  }
+}

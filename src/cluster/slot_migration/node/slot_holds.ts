@@ -1,0 +1,152 @@
+/**
+ * Commands that wait because the slot of their keys is changing hands, so that nobody
+ * can say for certain who is to execute them, or because they would change what is being
+ * handed over.
+ */
+
+import type { Client } from "../../../commands/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import { SLOT_COUNT } from "../../../core/mod.ts";
+import { HeldClients } from "../../../server/clients/held_clients.ts";
+
+const WRITES = FLAG_BITS.write | FLAG_BITS.may_replicate;
+
+/** Commands for the keys of a slot that are executed, the most first. */
+export const ACCESS_ALL = 0;
+/** Not MIGRATE, which deletes keys when another server has them, at whatever moment. */
+export const ACCESS_WITHOUT_MIGRATE = 1;
+export const ACCESS_READS = 2;
+export const ACCESS_NONE = 3;
+
+/** Keys come here that may be this node's at any moment, and must not be removed with all others. */
+export interface FlushGuard {
+  /** To be called when a command waits that removes all keys. */
+  noteFlush(): void;
+  /** Why such a command has waited long enough, as an error text. */
+  readonly flushProblem: string | undefined;
+}
+
+/** See the top of the file. */
+export class SlotHolds {
+  /** Slots that a change of the cluster may have taken away, and how many such changes. */
+  readonly #uncertain = new Map<number, number>();
+  /** By slot: ACCESS_ALL and its kin. */
+  #access: Uint8Array = new Uint8Array(SLOT_COUNT);
+  #isRestricted = false;
+  #keepsWrites = false;
+  readonly #waiting = new HeldClients();
+  #guard: FlushGuard | undefined = undefined;
+  readonly #onChange: () => void;
+
+  /** @param onChange is told when commands for other slots than before have to wait */
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+  }
+
+  /** Whether any command may have to wait. */
+  get isAny(): boolean {
+    return this.#isRestricted || this.#uncertain.size > 0 ||
+      this.#guard !== undefined;
+  }
+
+  /** As long as there is one, commands that remove all keys wait. */
+  guard(guard: FlushGuard | undefined): void {
+    this.#guard = guard;
+    this.#waiting.resumeAll();
+  }
+
+  /** Why a command cannot be executed for now, nor has to wait, as an error text. */
+  refusal(client: Client, entry: CommandEntry): string | undefined {
+    const problem = this.#guard?.flushProblem;
+    return problem !== undefined && removesAll(client, entry)
+      ? problem
+      : undefined;
+  }
+
+  /** All commands for these slots wait until the function that is returned is called. */
+  hold(slots: readonly number[]): () => void {
+    const change = (by: number) => {
+      for (const slot of slots) {
+        const count = (this.#uncertain.get(slot) ?? 0) + by;
+        if (count === 0) this.#uncertain.delete(slot);
+        else this.#uncertain.set(slot, count);
+      }
+      if (slots.length > 0) this.#onChange();
+    };
+    change(1);
+    return () => {
+      change(-1);
+      this.#waiting.resumeAll();
+    };
+  }
+
+  /** Says what is executed of each slot; whoever waits is looked at again. */
+  restrict(access: Uint8Array): void {
+    this.#access = access;
+    this.#isRestricted = access.some((each) => each !== ACCESS_ALL);
+    this.#keepsWrites = access.some((each) => each >= ACCESS_READS);
+    this.#onChange();
+    this.#waiting.resumeAll();
+  }
+
+  /** Sets to 0 what is not served without a look at it, in a table of a byte a slot. */
+  close(served: Uint8Array): void {
+    for (const slot of this.#uncertain.keys()) served[slot] = 0;
+    if (!this.#keepsWrites) return;
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      if (this.#access[slot] >= ACCESS_READS) served[slot] = 0;
+    }
+  }
+
+  /**
+   * Whether a command has to wait whose keys are of this slot; it is negative if there
+   * are none. `flags` are those of `Refusals.flagsOf`.
+   */
+  isHeldUp(
+    client: Client,
+    entry: CommandEntry,
+    slot: number,
+    flags: number,
+  ): boolean {
+    return this.holds(entry, slot, flags) ||
+      (entry.fullName === "exec" && removesAll(client, entry) &&
+        this.#holdsFlush());
+  }
+
+  /** `isHeldUp` of a command that is not EXEC. */
+  holds(entry: CommandEntry, slot: number, flags: number): boolean {
+    if (slot < 0) return isFlush(entry) && this.#holdsFlush();
+    const access = this.#access[slot];
+    return access === ACCESS_NONE || this.#uncertain.has(slot) ||
+      (access === ACCESS_READS && (flags & WRITES) !== 0) ||
+      (access === ACCESS_WITHOUT_MIGRATE && entry.fullName === "migrate");
+  }
+
+  /** Whether a command has to wait that removes keys of all slots, without naming any. */
+  #holdsFlush(): boolean {
+    this.#guard?.noteFlush();
+    return this.#keepsWrites || this.#uncertain.size > 0 ||
+      this.#guard !== undefined;
+  }
+
+  /** The client's command is tried again when slots are held no longer. */
+  add(client: Client): void {
+    this.#waiting.add(client);
+  }
+
+  /** Forgets a client that goes. */
+  remove(client: Client): void {
+    this.#waiting.delete(client);
+  }
+}
+
+const FLUSHES = new Set(["flushall", "flushdb", "cluster|flushslot"]);
+
+function isFlush({ fullName }: CommandEntry): boolean {
+  return FLUSHES.has(fullName);
+}
+
+function removesAll({ queue }: Client, entry: CommandEntry): boolean {
+  return isFlush(entry) ||
+    (entry.fullName === "exec" && queue.some((one) => isFlush(one.entry)));
+}

@@ -1,0 +1,241 @@
+/**
+ * The cluster's store as slots that move see it: who owns which slot, who leads the
+ * shards, and the transactions by which slots change hands.
+ */
+
+import type { MoveAction, MoveEvent } from "../events.ts";
+import { parseRecord } from "../../election/record.ts";
+import { StoreError } from "../../metadata_store/store.ts";
+import { type ClusterDocument, documentText } from "../../topology/document.ts";
+import { giveSlots } from "../../topology/moves.ts";
+import { shardKey } from "../../topology/store_keys.ts";
+import type { ClusterView } from "../../topology/view.ts";
+import type { Logs } from "../../../monitoring/log/log.ts";
+import { changedText } from "../../node/changes.ts";
+import type { StoredDocument } from "../../node/membership.ts";
+import type { SlotJournal } from "./slot_journal.ts";
+import type { StoreMirror, Swap } from "../../node/store_mirror.ts";
+import type { LeftOvers } from "./left_overs.ts";
+
+/** Dependencies of {@linkcode SlotLedger}. */
+export interface SlotLedgerParts {
+  readonly log: Logs;
+  readonly mirror: StoreMirror;
+  readonly membership: { readonly stored: StoredDocument | undefined };
+  readonly leftOvers: LeftOvers;
+  readonly journal: SlotJournal;
+}
+
+type Give = Extract<MoveAction, { readonly kind: "give" }>;
+
+/** See the top of the file. */
+export class SlotLedger {
+  readonly #parts: SlotLedgerParts;
+  readonly #tell: (event: MoveEvent) => void;
+  /** Node and epoch of each shard's leader, as they were told. */
+  readonly #leaders = new Map<string, string>();
+  #toldRevision = -1;
+  /** The document that was numbered last, and its number. */
+  #numbered: StoredDocument | undefined = undefined;
+  #number = 0;
+  #readings = 0;
+  #leadershipCount = 0;
+  #me = "";
+  /** Moves that are being handed to the journal. */
+  readonly #giving = new Set<string>();
+  /** A reading has come while no table could be told. */
+  #isReadUntold = false;
+
+  /** @param tell is told of tables, leaders and refusals */
+  constructor(parts: SlotLedgerParts, tell: (event: MoveEvent) => void) {
+    this.#parts = parts;
+    this.#tell = tell;
+  }
+
+  /** Somebody listens who has heard of nothing. */
+  begin(view: ClusterView): void {
+    this.#leadershipCount++;
+    this.#leaders.clear();
+    this.#toldRevision = -1;
+    this.#readings++;
+    this.#isReadUntold = false;
+    this.follow(view);
+  }
+
+  /** Tells what has changed. */
+  follow({ document, myShard }: ClusterView): void {
+    this.#me = myShard.id;
+    for (const shard of document.shards.keys()) {
+      const leader = this.#recordOf(shard)?.leader;
+      if (leader === undefined || shard === myShard.id) continue;
+      const { epoch } = this.#recordOf(shard)!;
+      const text = `${epoch} ${leader.node}`;
+      if (this.#leaders.get(shard) === text) continue;
+      this.#leaders.set(shard, text);
+      this.#tell({
+        kind: "leader",
+        shard,
+        leader: { epoch, node: leader.node },
+      });
+    }
+    this.#tellTable();
+  }
+
+  /**
+   * The revision that moves know a document by. Unlike the store's it never goes back,
+   * and it stays when a node puts the same document back: a request that the store has
+   * lost may have been done (S6).
+   */
+  #numberOf(stored: StoredDocument): number {
+    const before = this.#numbered;
+    const isSame = before?.key === stored.key &&
+      (before.document === stored.document ||
+        (before.document.changes === stored.document.changes &&
+          documentText(before.document) === documentText(stored.document)));
+    this.#numbered = stored;
+    return isSame ? this.#number : ++this.#number;
+  }
+
+  #recordOf(shard: string) {
+    const text = this.#parts.mirror.get(shardKey(shard))?.value;
+    return text === undefined ? undefined : parseRecord(text);
+  }
+
+  /**
+   * Tells the table if it is news, or has been read. Not while the journal may still give
+   * slots away: a move would take any other change for the refusal of its request (S6).
+   */
+  #tellTable(): void {
+    const { journal, membership: { stored } } = this.#parts;
+    if (stored === undefined) return;
+    if (!journal.isSettled || this.#giving.size > 0) return;
+    const revision = this.#numberOf(stored);
+    const isRead = this.#isReadUntold;
+    if (revision === this.#toldRevision && !isRead) return;
+    this.#toldRevision = revision;
+    this.#isReadUntold = false;
+    const table = { revision, owners: stored.document.owners };
+    this.#tell({ kind: "table", table, isRead });
+  }
+
+  /** Reads the table anew; the latest question only is answered as such. */
+  async read(): Promise<void> {
+    const { membership, mirror } = this.#parts;
+    const number = ++this.#readings;
+    this.#isReadUntold = false;
+    if (!await this.#isDone(mirror.refresh())) return;
+    if (number !== this.#readings || membership.stored === undefined) return;
+    this.#isReadUntold = true;
+    this.#tellTable();
+  }
+
+  /** Whether the store has answered; if not, the core asks again. */
+  async #isDone(asked: Promise<unknown>): Promise<boolean> {
+    try {
+      await asked;
+      return true;
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      this.#parts.log.cluster.verbose(
+        `Slot migration is waiting for the cluster store: ${error.message}`,
+      );
+      return false;
+    }
+  }
+
+  /** Gives slots away, if all is as the action says (S5). */
+  async give(action: Give): Promise<void> {
+    const { move, revision } = action;
+    // The move has yet to hear of a newer table, by which it may resume.
+    if (this.#giving.has(move) || revision !== this.#toldRevision) return;
+    if (!this.#parts.journal.isInUse) return await this.#giveDirectly(action);
+    this.#giving.add(move);
+    try {
+      await this.#giveByJournal(action);
+    } finally {
+      this.#giving.delete(move);
+    }
+    this.#tellTable();
+    const isUnchanged = revision === this.#toldRevision &&
+      this.#giving.size === 0 && this.#parts.journal.isSettled;
+    if (isUnchanged) this.#tell({ kind: "refused", move });
+  }
+
+  /** S10 */
+  async #giveByJournal(action: Give): Promise<void> {
+    const { journal, membership, mirror } = this.#parts;
+    const leadership = this.#leadershipCount;
+    // A later leader of the target is elected after the source's last answer, if at all.
+    if (!await this.#isDone(mirror.refresh())) return;
+    const before = membership.stored?.document;
+    const { slots, to } = action;
+    const isPossible = before !== undefined && before.shards.has(to) &&
+      leadership === this.#leadershipCount && this.#hasEpochsOf(action) &&
+      slots.every((slot) => before.owners[slot] === this.#me);
+    if (!isPossible) return;
+    await journal.giveAway(before, giveSlots(before, slots, to), slots, true);
+  }
+
+  /** Beside nodes of a release without journals, one transaction on the document decides. */
+  async #giveDirectly(action: Give): Promise<void> {
+    const { mirror } = this.#parts;
+    for (;;) {
+      const stored = this.#storedAs(action);
+      if (stored === undefined) break;
+      const shards = [this.#me, action.to].map((shard) => ({
+        key: shardKey(shard),
+        revision: mirror.revisionOf(shardKey(shard)),
+      }));
+      const document = giveSlots(stored.document, action.slots, action.to);
+      const left = this.#parts.leftOvers.withMore(action.slots);
+      const outcome = await this.#swap(stored, document, shards, left);
+      if (outcome !== "refused") return;
+      // Perhaps only the set of copies in sync has changed.
+      if (!await this.#isDone(mirror.refresh())) break;
+      const conditions = left === undefined ? shards : [...shards, left];
+      const isSame = conditions.every(({ key, revision }) =>
+        revision === mirror.revisionOf(key)
+      );
+      if (isSame) break;
+    }
+    this.#tell({ kind: "refused", move: action.move });
+  }
+
+  /** The document, if that and the shards' epochs are as the action says. */
+  #storedAs(action: Give): StoredDocument | undefined {
+    const { stored } = this.#parts.membership;
+    const isSo = stored !== undefined &&
+      this.#numberOf(stored) === action.revision && this.#hasEpochsOf(action);
+    return isSo ? stored : undefined;
+  }
+
+  #hasEpochsOf({ epoch, to, toEpoch }: Give): boolean {
+    return this.#recordOf(this.#me)?.epoch === epoch &&
+      this.#recordOf(to)?.epoch === toEpoch;
+  }
+
+  /** Writes the document as it is, so that no earlier request for it can be done. */
+  async touch(revision: number): Promise<void> {
+    const { stored } = this.#parts.membership;
+    if (stored === undefined || this.#numberOf(stored) !== revision) return;
+    await this.#swap(stored, stored.document, []);
+  }
+
+  async #swap(
+    { key, revision, document: before }: StoredDocument,
+    document: ClusterDocument,
+    shards: readonly { readonly key: string; readonly revision: number }[],
+    also?: Swap,
+  ): Promise<"done" | "refused" | "unknown"> {
+    const swaps = [
+      { key, revision, value: changedText(before, document) },
+      ...also === undefined ? [] : [also],
+    ];
+    const conditions = swaps.map(({ key, revision }) => ({ key, revision }));
+    const outcome = await this.#parts.mirror.commit({
+      conditions: [...conditions, ...shards],
+      changes: swaps.map(({ key, value }) => ({ key, value })),
+    });
+    return outcome.kind;
+  }
+}

@@ -1,0 +1,454 @@
+/**
+ * Slots that move in one step, for a node that leads its shard: the core of the moves
+ * (src/cluster/slot_migration) is told what happens, and what it decides is done here, in
+ * order (docs/internals/decisions/0038).
+ *
+ * Events wait until no command, script or transaction is under way: what one of them
+ * writes must not get into the midst of a pause.
+ */
+
+import type { Clock } from "../../../base/interfaces.ts";
+import type { Flow, FlowEvents } from "../../bus/flow.ts";
+import type { MoveAction, MoveEvent } from "../events.ts";
+import { type Attempt, isSame, type MoveMessage } from "../messages.ts";
+import { SlotMoves } from "../slot_moves.ts";
+import type { ClusterView } from "../../topology/view.ts";
+import { Arrivals } from "./arrivals.ts";
+import type { IncomingCopyParts } from "./incoming_copy.ts";
+import {
+  type CopyOrder,
+  OutgoingCopy,
+  type OutgoingCopyParts,
+} from "./outgoing_copy.ts";
+import type { RemovalPermits } from "./removal_permits.ts";
+import { SafeLog, type SafeLogParts } from "./safe_log.ts";
+import { SlotAccess, type SlotAccessParts } from "./slot_access.ts";
+import { SlotLedger, type SlotLedgerParts } from "./slot_ledger.ts";
+
+/** Part of a shard that says who leads it, and what is safe. */
+export interface ShardLead {
+  /** Epoch in which this node leads its shard; undefined if it does not. */
+  readonly leadingEpoch: number | undefined;
+  /** Whether it leads, and no other node can have been elected by now. */
+  readonly holdsLease: boolean;
+  /** Length of its log, and how much of that every copy in sync has: bytes. */
+  readonly offset: number;
+  readonly committedOffset: number;
+}
+
+/** Parts of the server that slots on their way use. */
+export type MovingParts =
+  & IncomingCopyParts
+  & OutgoingCopyParts["server"]
+  & Omit<SlotAccessParts, "routing">
+  & {
+    readonly clock: Clock;
+    readonly migration: { readonly inTransit: { readonly isEmpty: boolean } };
+    readonly replyGate: SafeLogParts["gate"];
+    readonly whenSettled: (callback: () => void) => void;
+  };
+
+/** Dependencies of {@linkcode SlotMover}. */
+export interface SlotMoverParts extends SlotLedgerParts {
+  readonly server: MovingParts;
+  readonly routing: SlotAccessParts["routing"];
+  readonly links: OutgoingCopyParts["links"] & {
+    send(node: string, channel: string, payload: string): boolean;
+  };
+  readonly lead: ShardLead;
+  /** Removes the keys of slots that are other shards'; resolves when there are none. */
+  removeKeys(slots: readonly number[]): Promise<void>;
+  /** The same once their owners allow it. */
+  readonly permits: Pick<RemovalPermits, "remove">;
+  /** Removes the keys of all such slots that nobody has asked to keep. */
+  removeStrayKeys(): void;
+  /** Told of each step of a move. */
+  readonly onStep: (step: MoveStep) => void;
+}
+
+/** Steps that people are told of. */
+export type MoveStep =
+  | {
+    readonly kind: "copying" | "following" | "paused" | "resumed" | "giving";
+    readonly move: string;
+  }
+  | { readonly kind: "retried"; readonly move: string; readonly reason: string }
+  | Extract<MoveAction, { readonly kind: "ended" }>
+  /** Slots come here. */
+  | {
+    readonly kind: "taking";
+    readonly move: string;
+    readonly slots: readonly number[];
+    readonly from: string;
+  }
+  | { readonly kind: "taken" | "dropped"; readonly slots: readonly number[] }
+  /** This node does not lead any more. */
+  | { readonly kind: "stepped down" };
+
+/** Messages between leaders about slots that move. */
+export const MOVES_CHANNEL = "slot-moves";
+
+/** Clients of slots that move are held up no longer, unless the store is slow. */
+const PAUSE_MS_MAX = 80;
+const RETRY_MS = 200;
+/** Shortest time between two looks at the log. */
+const GROWTH_MS = 1;
+
+/** See the top of the file. */
+export class SlotMover {
+  readonly #parts: SlotMoverParts;
+  readonly #access: SlotAccess;
+  readonly #ledger: SlotLedger;
+  readonly #arrivals: Arrivals;
+  #view: ClusterView;
+  /** Present while this node leads. */
+  #moves: SlotMoves | undefined = undefined;
+  #epoch: number | undefined = undefined;
+  #shard = "";
+  #safeLog: SafeLog;
+  #offset = -1;
+  #safeOffset = -1;
+  #events: MoveEvent[] = [];
+  #isScheduled = false;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+  #timerMs = Infinity;
+  #growthMs = -Infinity;
+  /** Slots that it gives away, and to which shard, by the names of the moves. */
+  readonly #leaving = new Map<
+    string,
+    { readonly slots: readonly number[]; readonly to: string }
+  >();
+  #copies: readonly OutgoingCopy[] = [];
+
+  constructor(parts: SlotMoverParts, view: ClusterView) {
+    this.#parts = parts;
+    this.#view = view;
+    const { routing, server: { blocking, keyspace } } = parts;
+    this.#access = new SlotAccess({ blocking, keyspace, routing }, view);
+    this.#safeLog = this.#newSafeLog();
+    this.#ledger = new SlotLedger(parts, (event) => this.tell(event));
+    this.#arrivals = new Arrivals(parts, {
+      onBegin: (move, slots, from) =>
+        parts.onStep({ kind: "taking", move, slots, from }),
+      onReceived: (attempt, position) =>
+        this.tell({ kind: "received", attempt, position }),
+    });
+  }
+
+  // -------------------------------------------------------------- what happens
+
+  /** To be called when the node's view of the cluster is another one. */
+  follow(view: ClusterView): void {
+    this.#view = view;
+    this.#access.view = view;
+    this.update();
+    this.#arrivals.refuseOpen(view.myShard.importing);
+    if (this.#moves !== undefined) this.#ledger.follow(view);
+    for (const [move, { to }] of this.#leaving) {
+      // Nobody there could ever take them.
+      if (!view.shards.some(({ id }) => id === to)) this.cancel(move);
+    }
+  }
+
+  /** To be called when this node begins to lead its shard, or does no more. */
+  update(): void {
+    const { lead, server: { clock } } = this.#parts;
+    const epoch = lead.leadingEpoch;
+    const shard = this.#view.myShard.id;
+    if (epoch === this.#epoch && shard === this.#shard) return;
+    if (this.#moves !== undefined) this.#stepDown();
+    this.#epoch = epoch;
+    this.#shard = shard;
+    if (epoch === undefined) return;
+    // Nothing is answered for the slots before the table has been read (S7).
+    this.#access.openAll("nothing");
+    const settings = {
+      shard,
+      epoch,
+      pauseMsMax: PAUSE_MS_MAX,
+      retryMs: RETRY_MS,
+    };
+    this.#moves = new SlotMoves(settings, clock.monotonicMs());
+    this.#safeLog = this.#newSafeLog();
+    this.#ledger.begin(this.#view);
+    this.tell({ kind: "tick" });
+  }
+
+  /** For one leadership: the next one's log may be another. */
+  #newSafeLog(): SafeLog {
+    const { lead, server: { replyGate } } = this.#parts;
+    const onGrown = () => this.noteGrowth();
+    return new SafeLog({ gate: replyGate, log: lead, onGrown });
+  }
+
+  #stepDown(): void {
+    this.#moves = undefined;
+    this.#events = [];
+    this.#offset = -1;
+    clearTimeout(this.#timer);
+    this.#timerMs = Infinity;
+    for (const copy of this.#copies) copy.close();
+    this.#copies = [];
+    this.#arrivals.endAll("this node is no longer the master");
+    this.#leaving.clear();
+    this.#access.openAll("all");
+    this.#parts.onStep({ kind: "stepped down" });
+  }
+
+  close(): void {
+    if (this.#moves !== undefined) this.#stepDown();
+  }
+
+  /** The log has grown, or more of it is safe. */
+  noteGrowth(): void {
+    const isBusy = this.#copies.length > 0 || this.#arrivals.isAny;
+    if (!isBusy || this.#isScheduled) return;
+    const waitMs = this.#growthMs + GROWTH_MS -
+      this.#parts.server.clock.monotonicMs();
+    if (waitMs <= 0) this.#schedule();
+    else {
+      this.#isScheduled = true;
+      setTimeout(this.#runSettled, Math.ceil(waitMs));
+    }
+  }
+
+  receive(from: string, message: MoveMessage): void {
+    this.tell({ kind: "message", from, message });
+  }
+
+  /** Has the core look at an event, soon; nothing happens if this node does not lead. */
+  tell(event: MoveEvent): void {
+    if (this.#moves === undefined) return;
+    this.#events.push(event);
+    this.#schedule();
+  }
+
+  // -------------------------------------------------------------------- orders
+
+  /** Whether a slot is on its way, here or elsewhere. */
+  isMoving(slot: number): boolean {
+    return this.isArriving(slot) ||
+      [...this.#leaving.values()].some(({ slots }) => slots.includes(slot));
+  }
+
+  /** Whether keys of a slot come here, which nobody may see. */
+  isArriving(slot: number): boolean {
+    return this.#arrivals.has(slot);
+  }
+
+  /** Slots that this node is copying to a shard, except with this attempt. */
+  slotsCopiedTo(shard: string, except?: Attempt): readonly number[] {
+    return this.#copies.flatMap(({ order: { attempt, move, slots } }) =>
+      this.#leaving.get(move)?.to === shard &&
+        (except === undefined || !isSame(attempt, except))
+        ? slots
+        : []
+    );
+  }
+
+  /** Whether this node can give slots away now. */
+  get isReady(): boolean {
+    return this.#moves !== undefined;
+  }
+
+  /** Begins to give slots to another shard, none of which is on its way. */
+  begin(move: string, slots: readonly number[], to: string): void {
+    this.#leaving.set(move, { slots, to });
+    this.#access.open(slots, "all but migrate");
+    this.#beginSoon(move, slots, to);
+  }
+
+  /** Keys that MIGRATE has on their way may be deleted here at any time. */
+  #beginSoon(move: string, slots: readonly number[], to: string): void {
+    if (this.#leaving.get(move)?.slots !== slots) return;
+    if (this.#parts.server.migration.inTransit.isEmpty) {
+      this.tell({ kind: "move", move, slots, to });
+    } else setTimeout(() => this.#beginSoon(move, slots, to), GROWTH_MS);
+  }
+
+  /** Gives a move up, unless it is done already: `onStep` tells. */
+  cancel(move: string): void {
+    this.tell({ kind: "cancel", move });
+  }
+
+  // -------------------------------------------------------------------- events
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    queueMicrotask(this.#runSettled);
+  }
+
+  readonly #runSettled = (): void => {
+    this.#parts.server.whenSettled(this.#run);
+  };
+
+  readonly #run = (): void => {
+    this.#isScheduled = false;
+    this.#tellLog();
+    const moves = this.#moves;
+    while (this.#moves === moves && moves !== undefined) {
+      const event = this.#events.shift();
+      if (event === undefined) break;
+      this.#handle(event);
+    }
+    this.#awaitTick();
+  };
+
+  /** Tells how long the log is: later writes stand behind that. */
+  #tellLog(): void {
+    const { lead: { offset }, server } = this.#parts;
+    const safeOffset = this.#safeLog.measure();
+    if (offset === this.#offset && safeOffset === this.#safeOffset) return;
+    this.#offset = offset;
+    this.#safeOffset = safeOffset;
+    this.#growthMs = server.clock.monotonicMs();
+    this.#handle({ kind: "log", offset, committedOffset: safeOffset });
+    for (const copy of this.#copies) copy.mark();
+  }
+
+  #handle(event: MoveEvent): void {
+    const moves = this.#moves;
+    if (moves === undefined) return;
+    const nowMs = this.#parts.server.clock.monotonicMs();
+    for (const action of moves.handle(event, nowMs)) this.#act(action);
+  }
+
+  #awaitTick(): void {
+    const dueMs = this.#moves?.dueMs ?? Infinity;
+    if (dueMs === Infinity || this.#timerMs <= dueMs) return;
+    clearTimeout(this.#timer);
+    this.#timerMs = dueMs;
+    const delayMs = dueMs - this.#parts.server.clock.monotonicMs();
+    this.#timer = setTimeout(() => {
+      this.#timerMs = Infinity;
+      this.tell({ kind: "tick" });
+    }, Math.max(0, Math.ceil(delayMs)));
+  }
+
+  // ------------------------------------------------------------------- actions
+
+  #act(action: MoveAction): void {
+    const { leftOvers, links, onStep, removeStrayKeys } = this.#parts;
+    switch (action.kind) {
+      case "send": {
+        const text = JSON.stringify(action.message);
+        links.send(action.to, MOVES_CHANNEL, text);
+        return;
+      }
+      case "read":
+        this.#ledger.read();
+        return;
+      case "give":
+        this.#step("giving", action.move);
+        this.#ledger.give(action);
+        return;
+      case "touch":
+        this.#ledger.touch(action.revision);
+        return;
+      case "begin":
+        this.#access.openAll("all");
+        return removeStrayKeys();
+      case "open":
+        this.#access.open(
+          action.slots,
+          action.to === "all" ? "all but migrate" : action.to,
+        );
+        return this.#noteOpening(action);
+      case "copy":
+        return this.#copy(action);
+      case "stop-copy":
+        return this.#stopCopy(action.attempt);
+      case "gone":
+        // Those that this node has given away are removed at once; of others, tools may
+        // want the keys.
+        return;
+      case "take":
+        this.#arrivals.add(action.attempt, action.slots);
+        return this.#arrivals.refuseOpen(this.#view.myShard.importing);
+      case "drop":
+        this.#arrivals.end(action.slots, "the migration was aborted");
+        this.#forget(action.slots, this.#parts.permits.remove(action.slots));
+        return onStep({ kind: "dropped", slots: action.slots });
+      case "own":
+        this.#arrivals.end(action.slots, "the slots have moved");
+        leftOvers.remove(action.slots);
+        return onStep({ kind: "taken", slots: action.slots });
+      case "ended":
+        return this.#end(action);
+    }
+  }
+
+  #end(action: Extract<MoveAction, { readonly kind: "ended" }>): void {
+    const slots = this.#leaving.get(action.move)?.slots;
+    this.#leaving.delete(action.move);
+    if (slots !== undefined) this.#access.open(slots, "all");
+    if (slots !== undefined && action.outcome === "moved") {
+      this.#forget(slots, this.#parts.removeKeys(slots));
+    }
+    this.#parts.onStep(action);
+  }
+
+  /** Slots are left over no more when their keys are gone. */
+  async #forget(
+    slots: readonly number[],
+    removal: Promise<unknown>,
+  ): Promise<void> {
+    await removal;
+    await this.#parts.leftOvers.forget(slots);
+  }
+
+  #step(
+    kind: "copying" | "following" | "paused" | "resumed" | "giving",
+    move: string,
+  ): void {
+    this.#parts.onStep({ kind, move });
+  }
+
+  #noteOpening(
+    { slots, to }: Extract<MoveAction, { readonly kind: "open" }>,
+  ): void {
+    for (const [move, leaving] of this.#leaving) {
+      if (leaving.slots !== slots || to === "nothing") continue;
+      this.#step(to === "reads" ? "paused" : "resumed", move);
+    }
+  }
+
+  // --------------------------------------------------------------- to elsewhere
+
+  #copy(
+    { attempt, slots, to }: Extract<MoveAction, { readonly kind: "copy" }>,
+  ): void {
+    const [move] = [...this.#leaving].find(([, one]) => one.slots === slots)!;
+    const order: CopyOrder = { attempt, move, slots, to };
+    const { lead, links, server } = this.#parts;
+    const copy = new OutgoingCopy(
+      { server, links, position: () => lead.offset },
+      order,
+      {
+        onWhole: () => {
+          this.#step("following", move);
+          this.#schedule();
+        },
+        onEnd: (reason) => {
+          this.#parts.onStep({ kind: "retried", move, reason });
+          this.tell({ kind: "disconnected", attempt });
+        },
+      },
+    );
+    this.#copies = [...this.#copies, copy];
+    this.#step("copying", move);
+  }
+
+  #stopCopy(attempt: Attempt): void {
+    const isStopped = ({ order }: OutgoingCopy) =>
+      isSame(order.attempt, attempt);
+    for (const copy of this.#copies) if (isStopped(copy)) copy.close();
+    this.#copies = this.#copies.filter((copy) => !isStopped(copy));
+  }
+
+  /** Takes the data of an attempt. */
+  accept(flow: Flow, words: readonly string[], from: string): FlowEvents {
+    return this.#arrivals.accept(flow, words, from);
+  }
+}

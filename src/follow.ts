@@ -1,6 +1,0 @@
-/** The entry point of `aikv-follow` on Deno. */
-
-import { denoToolPlatform, hiddenArguments } from "./platform/deno/tools.ts";
-import { runFollow } from "./run_follow.ts";
-
-await runFollow(denoToolPlatform, hiddenArguments("AIKV_FOLLOW_ARGUMENTS"));

@@ -1,6 +1,0 @@
-/** The entry point of `aikv-cluster` on Deno. */
-
-import { denoToolPlatform, hiddenArguments } from "./platform/deno/tools.ts";
-import { runCluster } from "./run_cluster.ts";
-
-await runCluster(denoToolPlatform, hiddenArguments("AIKV_CLUSTER_ARGUMENTS"));

@@ -1,0 +1,204 @@
+/** Metrics that are AiKv's own. */
+
+import { AIKV_VERSION } from "../../base/version.ts";
+import { figureLines } from "../../commands/server/lsm.ts";
+import type {
+  ClusterControl,
+  LsmControl,
+  ReplicationControl,
+  Services,
+} from "../../commands/services.ts";
+import { durationSamples } from "./command_metrics.ts";
+import { labels, type MetricsText } from "./text.ts";
+
+/** Figures of the LSM store that only grow. */
+const LSM_COUNTERS = new Set([
+  ...["cache_hits", "cache_misses", "fetches", "lookups", "lookups_found"],
+  ...["filter_checks", "filter_useful", "filter_wrong", "file_reads"],
+  ...["file_read_bytes", "evicted_keys", "stalled_commands", "checkpoints"],
+  ...["checkpoint_stalls", "checkpoint_stall_ms", "compactions"],
+  ...["compacted_bytes", "scrubbed_tables", "background_errors"],
+]);
+
+/** Adds them all. */
+export function addOwnMetrics(text: MetricsText, services: Services): void {
+  const { process, stats, json, lsm, cluster, replication } = services;
+  text.add("aikv_info", "gauge", "Version of the server.", [
+    { labels: labels({ version: AIKV_VERSION }), value: 1 },
+  ]);
+  text.add(
+    "aikv_event_loop_delay_seconds",
+    "histogram",
+    "Event loop delay, measured as the lateness of background timers.",
+    durationSamples("", stats.loopDelays),
+  );
+  text.gauge(
+    "aikv_heap_used_bytes",
+    "Bytes used in the V8 heap, including garbage.",
+    process.heapUsedBytes(),
+  );
+  text.gauge(
+    "aikv_heap_limit_bytes",
+    "Maximum size of the V8 heap; the process exits if it is exceeded.",
+    process.heapLimitBytes(),
+  );
+  text.gauge("aikv_json_documents", "JSON documents in memory.", json.count);
+  addLimitMetrics(text, services);
+  addReplicationMetrics(text, replication);
+  if (lsm !== undefined) addLsmMetrics(text, lsm);
+  if (cluster !== undefined) addClusterMetrics(text, cluster);
+}
+
+function addLimitMetrics(
+  text: MetricsText,
+  { config, keyspace: { capacity } }: Services,
+): void {
+  text.gauge(
+    "aikv_memory_limit_bytes",
+    "Effective memory limit: maxmemory or the per-process limit, whichever is lower.",
+    capacity.effectiveLimit(config.values.maxmemory),
+  );
+  text.gauge(
+    "aikv_memory_free_pages_bytes",
+    "Bytes in free pages, available for data of any size.",
+    capacity.heapFreeBytes,
+  );
+  text.gauge(
+    "aikv_json_memory_bytes",
+    "Bytes used by JSON documents.",
+    capacity.jsonBytes,
+  );
+  text.gauge(
+    "aikv_json_memory_limit_bytes",
+    "Maximum bytes that JSON documents can use.",
+    capacity.jsonBytesMax,
+  );
+}
+
+function addReplicationMetrics(
+  text: MetricsText,
+  { master, replicas, goodReplicas }: ReplicationControl,
+): void {
+  text.gauge(
+    "aikv_replication_good_replicas",
+    "Number of replicas that count towards min-replicas-to-write.",
+    goodReplicas,
+  );
+  text.gauge(
+    "aikv_replication_syncing_replicas",
+    "Number of replicas with a full sync in progress.",
+    replicas.filter(({ state }) => state !== "online").length,
+  );
+  if (master === undefined) return;
+  text.gauge(
+    "aikv_replication_unread_bytes",
+    "Bytes of the replication stream received but not yet applied.",
+    master.readOffset - master.offset,
+  );
+  text.gauge(
+    "aikv_replication_link_down_seconds",
+    "Time since the link to the master went down; 0 while it is up.",
+    (master.downMs ?? 0) / 1000,
+  );
+  text.gauge(
+    "aikv_replication_sync_bytes",
+    "Bytes received in the current full sync; 0 if none is in progress.",
+    master.sync?.readBytes ?? 0,
+  );
+  text.gauge(
+    "aikv_replication_sync_expected_bytes",
+    "Total size of the current full sync, if the master reports it.",
+    master.sync?.totalBytes ?? 0,
+  );
+}
+
+function addLsmMetrics(text: MetricsText, control: LsmControl): void {
+  const figures = control.figures();
+  const { levels } = figures.store;
+  const addLevels = (
+    name: string,
+    help: string,
+    value: (level: typeof levels[number]) => number,
+  ) =>
+    text.add(
+      `aikv_lsm_level_${name}`,
+      "gauge",
+      help,
+      levels.map((level, index) => ({
+        labels: labels({ level: String(index) }),
+        value: value(level),
+      })),
+    );
+  addLevels("tables", "Number of SSTables, by level.", ({ tables }) => tables);
+  addLevels("bytes", "Bytes on disk, by level.", (level) => level.fileBytes);
+  addLevels(
+    "entries",
+    "Number of entries, by level.",
+    ({ entries }) => entries,
+  );
+  addLevels(
+    "tombstones",
+    "Number of tombstones, by level.",
+    (one) => one.tombstones,
+  );
+  for (const [field, value] of figureLines(figures)) {
+    if (!/^level\d/.test(field)) addLsmFigure(text, field, value);
+  }
+}
+
+/** Words other than `ok` and `err` are no figures. */
+function addLsmFigure(
+  text: MetricsText,
+  field: string,
+  value: string | number,
+): void {
+  if (typeof value === "string" && value !== "ok" && value !== "err") return;
+  const number = typeof value === "number" ? value : Number(value === "ok");
+  const isInMs = field.endsWith("_ms");
+  const name = `aikv_lsm_${field.replace(/_(?:ms|sec)$/, "_seconds")}`;
+  const help = `The ${field} field of LSM STATS.`;
+  const figure = isInMs ? number / 1000 : number;
+  if (LSM_COUNTERS.has(field)) text.counter(`${name}_total`, help, figure);
+  else text.gauge(name, help, figure);
+}
+
+function addClusterMetrics(
+  text: MetricsText,
+  { view, health, moves, linkBytes }: ClusterControl,
+): void {
+  text.gauge(
+    "aikv_cluster_store_reachable",
+    "1 if this node can reach the cluster store.",
+    Number(health.storeState !== "unreachable"),
+  );
+  text.gauge(
+    "aikv_cluster_store_writable",
+    "1 if the cluster store accepts writes; etcd does not while over its quota.",
+    Number(health.storeState === "available"),
+  );
+  text.gauge(
+    "aikv_cluster_shard_down",
+    "1 if this node's shard cannot serve clients.",
+    Number(health.isShardDown),
+  );
+  text.gauge(
+    "aikv_cluster_shard_slots",
+    "Number of slots owned by this node's shard.",
+    view.myShard.slotCount,
+  );
+  text.gauge(
+    "aikv_cluster_link_waiting_bytes",
+    "Bytes queued for sending to other nodes.",
+    linkBytes,
+  );
+  const underWay = moves.tasks.filter(({ endedMs }) => endedMs === -1);
+  text.add(
+    "aikv_cluster_slot_moves",
+    "gauge",
+    "Number of slot migrations in progress.",
+    (["here", "elsewhere"] as const).map((direction) => ({
+      labels: labels({ direction }),
+      value: underWay.filter((move) => move.direction === direction).length,
+    })),
+  );
+}

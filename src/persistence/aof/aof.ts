@@ -1,0 +1,614 @@
+/**
+ * The append-only file: on, off, and being rewritten. A rewrite writes all data
+ * to another base while effects go to another file; with both on the disk, the
+ * manifest is switched, and what was before is history.
+ */
+
+import { fileErrorText } from "../../base/file_error.ts";
+import type { Clock, Files } from "../../base/interfaces.ts";
+import type { Core } from "../../core/mod.ts";
+import type { Confirmations, Effects } from "../../effects/mod.ts";
+import type { ReplicationPosition } from "../rdb/bytes.ts";
+import { SnapshotAborted } from "../snapshots/snapshot.ts";
+import {
+  AofDirectory,
+  AofError,
+  type AofLog,
+  type DirectorySettings,
+} from "./directory.ts";
+import { IncrFile, type Unchecked } from "./incr_file.ts";
+import type { Manifest } from "./manifest.ts";
+import { RewriteLimit } from "./rewrite_limit.ts";
+import { AofWriter, type WriterSettings } from "./writer.ts";
+
+/** The options it obeys; read whenever they matter. */
+export interface AofSettings extends DirectorySettings, WriterSettings {
+  readonly aofUseRdbPreamble: boolean;
+  readonly autoAofRewritePercentage: number;
+  readonly autoAofRewriteMinSize: number;
+}
+
+/** How a base is written. */
+export interface BaseOptions {
+  readonly path: string;
+  /** Name of the base until it is whole; the number tells one from the next. */
+  temporaryPath(number: string): string;
+  /** RDB, or commands. */
+  readonly isRdb: boolean;
+}
+
+/** A base being written in the background. */
+export interface BaseFile {
+  /** Resolves when all of it is on the disk and in its place; rejects with `SnapshotAborted`, too. */
+  readonly done: Promise<void>;
+  /** Keys of the data, and those that are written; only where they are counted. */
+  readonly keysTotal?: number;
+  readonly keysDone?: number;
+  /** Gives it up. */
+  abort(): void;
+}
+
+/** The parts of the server that the append-only file uses. */
+export interface AofParts {
+  readonly core: Core;
+  readonly files: Files;
+  readonly clock: Clock;
+  readonly log: AofLog;
+  readonly settings: AofSettings;
+  readonly effects: Effects;
+  readonly confirmations: Confirmations;
+  /** Whether it has a base of its own; else a store has what is before the log. */
+  readonly hasBase: boolean;
+  /** Begins to write all data to a file, in the background. Throws `FileError`, `OutOfMemory`. */
+  startBase(options: BaseOptions): BaseFile;
+  /** Writes all data to a file, now. Throws `FileError`, `OutOfMemory`. */
+  writeBase(options: BaseOptions): void;
+  /** Whether another snapshot is being written. */
+  isSnapshotBusy(): boolean;
+  /** Whether a transaction or a script is being executed. */
+  isInTransaction(): boolean;
+  /** Where replication stands between turns; undefined where that is of no use later. */
+  position(): ReplicationPosition | undefined;
+  /** Called when `problem` tells something else. */
+  onProblem(): void;
+  /** The disk has got further. */
+  onSynced(): void;
+  /** A rewrite has ended, well or not: another one can begin. */
+  onRewriteEnd(): void;
+  noteLatency(event: string, ms: number): void;
+  /** Ends the process. */
+  fatal(message: string): never;
+}
+
+/** Result of asking for a rewrite. */
+export type RewriteStart = "started" | "scheduled" | "running" | "failed";
+
+/** A rewrite under way. */
+interface Rewrite {
+  readonly base: BaseFile;
+  /** With the base in it; replaces the manifest when that is done. */
+  readonly suffix: "rdb" | "aof";
+  readonly startedMs: number;
+}
+
+/** Figures for INFO. */
+export interface AofFigures {
+  readonly isEnabled: boolean;
+  readonly isRewriting: boolean;
+  readonly isRewriteScheduled: boolean;
+  readonly lastRewriteSeconds: number;
+  readonly currentRewriteSeconds: number;
+  /** Of the rewrite under way. */
+  readonly keysTotal: number;
+  readonly keysDone: number;
+  readonly isLastRewriteOk: boolean;
+  readonly rewrites: number;
+  readonly consecutiveFailures: number;
+  readonly isLastWriteOk: boolean;
+  readonly currentBytes: number;
+  readonly baseBytes: number;
+  readonly bufferedBytes: number;
+  readonly pendingSyncs: number;
+  readonly delayedSyncs: number;
+}
+
+/** See the top of the file. */
+export class Aof {
+  readonly directory: AofDirectory;
+  readonly writer: AofWriter;
+  readonly #parts: AofParts;
+  /** `waiting`: on as soon as a base is written. */
+  #state: "off" | "waiting" | "on" = "off";
+  #rewrite: Rewrite | undefined = undefined;
+  /** A rewrite begins as soon as the disk has the old file; which one it is. */
+  #preparation: symbol | undefined = undefined;
+  #isScheduled = false;
+  readonly #limit = new RewriteLimit();
+  #rewrites = 0;
+  #isLastRewriteOk = true;
+  #lastRewriteSeconds = -1;
+  /** Bytes of the files before the one being written. */
+  #earlierBytes = 0;
+  /** Bytes of all files when they were last rewritten. */
+  #baseBytes = 0;
+
+  constructor(parts: AofParts) {
+    this.#parts = parts;
+    this.directory = new AofDirectory(parts);
+    this.writer = new AofWriter({
+      core: parts.core,
+      clock: parts.clock,
+      log: parts.log,
+      settings: parts.settings,
+      confirmations: parts.confirmations,
+      position: () => parts.position(),
+      isBackgroundBusy: () => parts.isSnapshotBusy() || this.isRewriting,
+      noteLatency: parts.noteLatency,
+      fatal: parts.fatal,
+      onMissed: () => this.#isScheduled = true,
+      onProblem: parts.onProblem,
+      onSynced: parts.onSynced,
+    });
+  }
+
+  get isOn(): boolean {
+    return this.#state !== "off";
+  }
+
+  /** On as soon as a base is written. */
+  get isWaiting(): boolean {
+    return this.#state === "waiting";
+  }
+
+  get isRewriting(): boolean {
+    return this.#rewrite !== undefined || this.#preparation !== undefined;
+  }
+
+  /** Why writing commands are refused: `strerror` text. */
+  get problem(): string | undefined {
+    return this.#state === "off" ? undefined : this.writer.error?.message;
+  }
+
+  get figures(): AofFigures {
+    const { clock } = this.#parts;
+    const { writer } = this;
+    return {
+      isEnabled: this.isOn,
+      isRewriting: this.isRewriting,
+      isRewriteScheduled: this.#isScheduled,
+      lastRewriteSeconds: this.#lastRewriteSeconds,
+      currentRewriteSeconds: this.#rewrite === undefined
+        ? -1
+        : Math.floor((clock.nowMs() - this.#rewrite.startedMs) / 1000),
+      keysTotal: this.#rewrite?.base.keysTotal ?? 0,
+      keysDone: this.#rewrite?.base.keysDone ?? 0,
+      isLastRewriteOk: this.#isLastRewriteOk,
+      rewrites: this.#rewrites,
+      consecutiveFailures: this.#limit.failures,
+      isLastWriteOk: writer.error === undefined,
+      currentBytes: this.#currentBytes,
+      baseBytes: this.#baseBytes,
+      bufferedBytes: writer.bufferedBytes,
+      pendingSyncs: writer.pendingSyncs,
+      delayedSyncs: writer.delayedSyncs,
+    };
+  }
+
+  get #currentBytes(): number {
+    return this.#earlierBytes + (this.writer.file?.size ?? 0);
+  }
+
+  /** CONFIG RESETSTAT */
+  resetStatistics(): void {
+    this.#rewrites = 0;
+    this.#limit.failures = 0;
+    this.writer.delayedSyncs = 0;
+  }
+
+  // ----------------------------------------------------------------- starting
+
+  /**
+   * When all data are loaded: opens the file to append to, with a base of what
+   * there is if there was nothing to load. Throws `AofError`.
+   *
+   * @param unchecked what no checksum guards at the end of the last file
+   * @param isDamaged the files have what others could not read: a rewrite is due
+   */
+  open(unchecked: Unchecked | undefined, isDamaged = false): void {
+    const { files, core, log } = this.#parts;
+    const { directory } = this;
+    directory.make();
+    let { manifest } = directory;
+    if (manifest.isEmpty && this.#parts.hasBase) {
+      manifest = this.#firstBase(manifest);
+    } else this.writer.mustSign = true;
+    const isNew = manifest.incr.length === 0;
+    if (isNew) manifest = manifest.withIncr(directory.prefix);
+    const { name } = manifest.incr.at(-1)!;
+    let file: IncrFile;
+    try {
+      file = IncrFile.append(core, files, directory.path(name), unchecked);
+      // The process that wrote it may have been killed before it had it synced.
+      file.sync();
+    } catch (error) {
+      return this.#failOpen(name, error);
+    }
+    if (manifest !== directory.manifest) directory.persist(manifest);
+    this.#earlierBytes = this.#sizeOf(manifest) - file.size;
+    this.#baseBytes = manifest.base === undefined
+      ? 0
+      : Math.max(0, directory.sizeOf(manifest.base.name));
+    this.writer.switchTo(file);
+    this.#parts.effects.subscribe(this.writer);
+    this.#state = "on";
+    this.#isScheduled = isDamaged;
+    log.notice(
+      `${isNew ? "Creating" : "Opening"} AOF incr file ${name} on server start`,
+    );
+    directory.removeHistory();
+  }
+
+  #firstBase(manifest: Manifest): Manifest {
+    const { log, writeBase } = this.#parts;
+    const { directory } = this;
+    const next = manifest.withBase(directory.prefix, this.#suffix, 0);
+    const { name } = next.base!;
+    try {
+      writeBase(this.#baseOptions(name));
+    } catch (error) {
+      return this.#failOpen(name, error);
+    }
+    log.notice(`Creating AOF base file ${name} on server start`);
+    return next;
+  }
+
+  #failOpen(name: string, error: unknown): never {
+    const message = `Can't open the append-only file ${name}: ${
+      fileErrorText(error)
+    }`;
+    this.#parts.log.warning(message);
+    throw new AofError(message);
+  }
+
+  get #suffix(): "rdb" | "aof" {
+    return this.#parts.settings.aofUseRdbPreamble ? "rdb" : "aof";
+  }
+
+  #baseOptions(name: string): BaseOptions {
+    const { directory } = this;
+    return {
+      path: directory.path(name),
+      temporaryPath: (number) => directory.temporaryPath(number),
+      isRdb: name.endsWith(".rdb"),
+    };
+  }
+
+  #sizeOf({ files }: Manifest): number {
+    return files.reduce(
+      (sum, { name }) => sum + Math.max(0, this.directory.sizeOf(name)),
+      0,
+    );
+  }
+
+  /** `CONFIG SET appendonly yes`: false if it cannot be. Throws `AofError`. */
+  start(): boolean {
+    if (this.isOn) return true;
+    this.directory.lock();
+    try {
+      // Another server may have written there meanwhile.
+      this.directory.readManifest();
+      return this.#begin();
+    } finally {
+      if (!this.isOn) this.directory.unlock();
+    }
+  }
+
+  /** The first rewrite turns it on. */
+  #begin(): boolean {
+    const { log, isSnapshotBusy, isInTransaction } = this.#parts;
+    this.#state = "waiting";
+    if (isSnapshotBusy()) {
+      this.#isScheduled = true;
+      log.warning(
+        "AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.",
+      );
+    } else if (isInTransaction()) {
+      this.#isScheduled = true;
+      log.warning(
+        "AOF was enabled during a transaction. An AOF background was scheduled to start when possible.",
+      );
+    } else {
+      if (this.#rewrite !== undefined) {
+        // It does not gather what changes meanwhile.
+        log.warning(
+          "AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.",
+        );
+        this.#abortRewrite();
+      }
+      if (!this.#startRewrite()) {
+        this.#state = "off";
+        log.warning(
+          "Redis needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above logs for more info about the error.",
+        );
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** `CONFIG SET appendonly no` */
+  stop(): void {
+    if (!this.isOn) return;
+    this.#parts.effects.close();
+    this.#unsubscribe();
+    this.#abortRewrite();
+    if (this.#state === "waiting") this.#dropTemporary();
+    else this.writer.close();
+    this.#state = "off";
+    this.#isScheduled = false;
+    this.#earlierBytes = 0;
+    this.directory.unlock();
+  }
+
+  /** Everything is to be on the disk before the process ends; false if it is not. */
+  close(): boolean {
+    if (!this.isOn) return true;
+    this.#abortRewrite();
+    this.#parts.effects.close();
+    if (this.#state === "waiting") {
+      this.#dropTemporary();
+      return true;
+    }
+    return this.writer.close();
+  }
+
+  #unsubscribe(): void {
+    this.#parts.effects.unsubscribe(this.writer);
+  }
+
+  // ---------------------------------------------------------------- rewriting
+
+  /** BGREWRITEAOF */
+  rewrite(): RewriteStart {
+    if (this.isRewriting) return "running";
+    if (this.#parts.isSnapshotBusy() || this.#parts.isInTransaction()) {
+      this.#isScheduled = true;
+      // A rewrite that a client asks for does not wait because earlier ones failed.
+      this.#limit.failures = 0;
+      return "scheduled";
+    }
+    return this.#startRewrite() ? "started" : "failed";
+  }
+
+  /** To be called ten times a second or more. */
+  cron(): void {
+    this.writer.cron();
+    if (this.isRewriting || this.#parts.isSnapshotBusy()) return;
+    // A script that has been suspended is half done, and may be taken back.
+    if (this.#parts.isInTransaction()) return;
+    if (this.#isScheduled) {
+      if (!this.#isLimited()) this.#startRewrite();
+    } else if (this.#isGrown() && !this.#isLimited()) this.#startRewrite();
+  }
+
+  #isGrown(): boolean {
+    const { settings, log } = this.#parts;
+    const { autoAofRewritePercentage, autoAofRewriteMinSize } = settings;
+    const bytes = this.#currentBytes;
+    if (
+      this.#state !== "on" || autoAofRewritePercentage === 0 ||
+      bytes <= autoAofRewriteMinSize
+    ) return false;
+    const growth = Math.trunc(bytes * 100 / (this.#baseBytes || 1)) - 100;
+    if (growth < autoAofRewritePercentage) return false;
+    log.notice(
+      `Starting automatic rewriting of AOF on ${growth}% growth`,
+    );
+    return true;
+  }
+
+  #isLimited(): boolean {
+    const { clock, log } = this.#parts;
+    return this.#limit.isLimited(clock.nowMs(), (minutes) =>
+      log.warning(
+        `Background AOF rewrite has repeatedly failed and triggered the limit, will retry in ${minutes} minutes`,
+      ));
+  }
+
+  #startRewrite(): boolean {
+    if (this.#state !== "on" || this.writer.isSynced) {
+      return this.#beginRewrite();
+    }
+    const preparation = Symbol();
+    this.#preparation = preparation;
+    this.writer.settle().then(() => {
+      if (this.#preparation !== preparation) return;
+      this.#preparation = undefined;
+      if (this.#parts.isSnapshotBusy()) this.#isScheduled = true;
+      else if (!this.#beginRewrite()) this.#parts.onRewriteEnd();
+    });
+    return true;
+  }
+
+  #beginRewrite(): boolean {
+    const { log, clock } = this.#parts;
+    try {
+      this.directory.make();
+      // Effects from before belong to the old file.
+      this.#parts.effects.close();
+      if (!this.writer.flush(true)) throw this.writer.error;
+      this.writer.endFile();
+      this.#openNext();
+      const suffix = this.#suffix;
+      const { manifest, prefix } = this.directory;
+      const { name } = manifest.withBase(prefix, suffix, 0).base!;
+      const base = this.#parts.startBase(this.#baseOptions(name));
+      const rewrite = { base, suffix, startedMs: clock.nowMs() };
+      this.#rewrite = rewrite;
+      this.#rewrites++;
+      this.#isScheduled = false;
+      base.done.then(
+        () => this.#finish(rewrite),
+        (error) => this.#fail(rewrite, error),
+      );
+    } catch (error) {
+      if (!(error instanceof AofError)) {
+        log.warning(
+          `Can't rewrite append only file in background: ${
+            fileErrorText(error)
+          }`,
+        );
+      }
+      this.#isLastRewriteOk = false;
+      if (this.#state === "waiting") this.#dropTemporary();
+      return false;
+    }
+    log.notice("Background append only file rewriting started");
+    return true;
+  }
+
+  /** Effects go to another file from here on. */
+  #openNext(): void {
+    if (this.#state === "off") return;
+    const { core, files, log, effects } = this.#parts;
+    const { directory } = this;
+    const isWaiting = this.#state === "waiting";
+    const manifest = directory.manifest.withIncr(directory.prefix);
+    const name = isWaiting ? this.#temporaryName : manifest.incr.at(-1)!.name;
+    let file: IncrFile;
+    try {
+      file = IncrFile.create(core, files, directory.path(name));
+    } catch (error) {
+      return this.#failOpen(name, error);
+    }
+    if (!isWaiting) {
+      try {
+        directory.persist(manifest);
+      } catch (error) {
+        // It stays: the manifest on the disk may name it already.
+        file.close();
+        throw error;
+      }
+      this.#earlierBytes = this.#currentBytes;
+    }
+    log.notice(`Creating AOF incr file ${name} on background rewrite`);
+    this.writer.switchTo(file);
+    // No base will carry the signature, and the file will be the log's first.
+    if (!this.#parts.hasBase) this.writer.mustSign = true;
+    effects.subscribe(this.writer);
+  }
+
+  get #temporaryName(): string {
+    return `temp-${this.directory.prefix}.incr`;
+  }
+
+  /** While waiting to be on: drops what has gathered. */
+  #dropTemporary(): void {
+    this.#unsubscribe();
+    this.writer.discard();
+    const path = this.directory.path(this.#temporaryName);
+    this.#parts.log.notice(
+      `Removing the temp incr aof file ${path} in the background`,
+    );
+    this.directory.remove(path);
+  }
+
+  async #finish(rewrite: Rewrite): Promise<void> {
+    if (this.#rewrite !== rewrite) return;
+    const { log } = this.#parts;
+    log.notice("Background AOF rewrite terminated with success");
+    try {
+      await this.#switch(rewrite);
+    } catch (error) {
+      this.#fail(rewrite, error);
+      return;
+    }
+    if (this.#rewrite !== rewrite) return;
+    this.#endRewrite(rewrite);
+    this.#isLastRewriteOk = true;
+    this.#limit.failures = 0;
+    this.writer.forgetErrors();
+    log.notice("Background AOF rewrite finished successfully");
+  }
+
+  /**
+   * Puts the new base into the manifest and deletes what it supersedes, unless
+   * the rewrite is given up meanwhile. Throws `AofError`, `FileError`.
+   */
+  async #switch(rewrite: Rewrite): Promise<void> {
+    const { files } = this.#parts;
+    const { directory } = this;
+    const { prefix } = directory;
+    const isWaiting = this.#state === "waiting";
+    const isOn = this.#state !== "off";
+    const before = directory.manifest;
+    const kept = isOn ? 1 : 0;
+    const whole = isWaiting ? before.withIncr(prefix) : before;
+    const manifest = this.#parts.hasBase
+      ? whole.withBase(prefix, rewrite.suffix, kept)
+      : whole.withoutBase(kept);
+    await directory.prepare(manifest);
+    if (this.#rewrite !== rewrite) return;
+    if (isWaiting) {
+      files.rename(
+        directory.path(this.#temporaryName),
+        directory.path(manifest.incr.at(-1)!.name),
+      );
+    }
+    const settled = directory.activate(manifest);
+    if (isOn) {
+      const { base } = manifest;
+      this.#state = "on";
+      this.#earlierBytes = base === undefined
+        ? 0
+        : Math.max(0, directory.sizeOf(base.name));
+      this.#baseBytes = base === undefined ? 0 : this.#currentBytes;
+    }
+    await settled;
+    if (this.#rewrite === rewrite) await directory.removeHistoryInBackground();
+  }
+
+  #fail(rewrite: Rewrite, error: unknown): void {
+    if (this.#rewrite !== rewrite || error instanceof SnapshotAborted) return;
+    const { log } = this.#parts;
+    if (!(error instanceof AofError)) {
+      log.warning(
+        `Background AOF rewrite terminated with error: ${fileErrorText(error)}`,
+      );
+    }
+    this.#isLastRewriteOk = false;
+    this.#limit.failures++;
+    this.#endRewrite(rewrite);
+    if (this.#state === "waiting") {
+      this.#dropTemporary();
+      this.#isScheduled = true;
+    }
+  }
+
+  #endRewrite({ startedMs }: Rewrite): void {
+    this.#rewrite = undefined;
+    this.#lastRewriteSeconds = Math.floor(
+      (this.#parts.clock.nowMs() - startedMs) / 1000,
+    );
+    this.#parts.onRewriteEnd();
+  }
+
+  /** Another snapshot is wanted at once: the rewrite is begun again later. */
+  postponeRewrite(): void {
+    if (!this.isRewriting) return;
+    this.#abortRewrite();
+    if (this.#state === "waiting") this.#dropTemporary();
+    this.#isScheduled = true;
+  }
+
+  #abortRewrite(): void {
+    if (!this.isRewriting) return;
+    this.#parts.log.notice("Killing running AOF rewrite child");
+    this.#preparation = undefined;
+    const rewrite = this.#rewrite;
+    if (rewrite === undefined) return;
+    this.#rewrite = undefined;
+    rewrite.base.abort();
+    rewrite.base.done.catch(() => {});
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * A checkpoint: all that the store does not have yet, as it is at one moment,
+ * written as one batch. Graves and periods of the core (asm/keyspace/cold.ts)
+ * are settled when it is there, or has failed.
+ */
+
+import type { Core } from "../../core/mod.ts";
+import type { Snapshot } from "../snapshots/snapshot.ts";
+import { encodeMark, type Mark } from "./mark.ts";
+import type { Batch } from "./store.ts";
+
+/** Pending bytes that are worth a chunk. */
+const CHUNK_BYTES_MIN = 256 * 1024;
+
+/** Dependencies of a checkpoint. */
+export interface CheckpointParts {
+  readonly core: Core;
+  /** Begins the batch. */
+  begin(): Batch;
+  /** The mark that the store keeps for this moment. */
+  mark(): Mark;
+  /** Adds what belongs to no database. */
+  addServer(batch: Batch): void;
+  /** Calls back when nothing that was done may still be undone: mostly at once. */
+  readonly whenSettled: (callback: () => void) => void;
+  /** It is in the store; resolves when what it made superfluous is dropped. */
+  onStored(mark: Mark): Promise<void>;
+  /** It will never be. */
+  onFailed(): void;
+}
+
+/** See the top of the file. It is no file, but written like one. */
+export class Checkpoint {
+  readonly format = "store";
+  readonly #parts: CheckpointParts;
+  readonly #batch: Batch;
+  #mark: Mark | undefined = undefined;
+  #isOver = false;
+
+  constructor(parts: CheckpointParts) {
+    this.#parts = parts;
+    this.#batch = parts.begin();
+  }
+
+  writeHeader(): void {
+    this.#mark = this.#parts.mark();
+    this.#parts.addServer(this.#batch);
+  }
+
+  takePending(snapshot: Snapshot, all: boolean): void {
+    const bytes = snapshot.pendingBytes;
+    if (bytes === 0 || (!all && bytes < CHUNK_BYTES_MIN)) return;
+    this.#batch.add(snapshot.pending().slice());
+    snapshot.drop();
+  }
+
+  async takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
+    this.takePending(snapshot, all);
+    await this.#batch.ready();
+  }
+
+  writeEnd(): void {}
+
+  finish(): never {
+    throw new Error("a checkpoint cannot finish synchronously");
+  }
+
+  async finishLater(): Promise<void> {
+    const mark = this.#mark!;
+    await this.#batch.commit(encodeMark(mark));
+    await new Promise<void>((resolve) => {
+      this.#parts.whenSettled(() => {
+        this.#settle(true);
+        resolve();
+      });
+    });
+    await this.#parts.onStored(mark);
+  }
+
+  #settle(isWhole: boolean): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#parts.core.x.coldArrived(isWhole ? 1 : 0);
+  }
+
+  discard(): void {
+    if (this.#isOver) return;
+    // If it is on its way into the store already, it may arrive there: then what
+    // is in memory is written once more.
+    this.#batch.abandon().catch(() => {});
+    this.#parts.whenSettled(() => this.#settle(false));
+    this.#parts.onFailed();
+  }
+}

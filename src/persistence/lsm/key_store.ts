@@ -1,0 +1,403 @@
+/**
+ * The store as the floor of the key space: keys that are not in memory are
+ * fetched from here in the midst of a look-up, and checkpoints bring here what
+ * has changed (docs/internals/decisions/0022-key-space-over-store.md).
+ */
+
+import { FileError } from "../../base/file_error.ts";
+import type { ColdStore, Core } from "../../core/mod.ts";
+import type { Keyspace } from "../../keyspace/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import { blessedKeys } from "../snapshots/blessed.ts";
+import type { Documents } from "../snapshots/snapshot.ts";
+import { Checkpoint } from "./checkpoint.ts";
+import { DueKeys } from "./due_keys.ts";
+import { LsmCorruption } from "./errors.ts";
+import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
+import { problemText } from "../rdb/problems.ts";
+import { SlotCounts } from "./slot_counts.ts";
+import { allTimesRange, serverKey, spaceRange } from "./spaces.ts";
+import type { Batch, LsmStore } from "./store.ts";
+import { StoredKeys } from "./stored_keys.ts";
+
+const LIBRARIES = serverKey("libraries");
+const BLESSED = serverKey("blessed");
+
+/** Reading from the page cache takes a tenth of this. */
+const SLOW_FETCH_MS = 0.5;
+
+/** Dependencies of a key store. */
+export interface KeyStoreParts {
+  readonly core: Core;
+  readonly store: LsmStore;
+  readonly keyspace: Keyspace;
+  readonly documents: Documents;
+  /** Code of each library of functions. */
+  savedLibraries(): Uint8Array[];
+  /** Number of the log's file that is being written. */
+  logSequence(): number;
+  readonly whenSettled: (callback: () => void) => void;
+  warn(message: string): void;
+  monotonicMs(): number;
+}
+
+/** Hears how a checkpoint ends. */
+export interface CheckpointWaiter {
+  /** Called at the point in time that it is of. */
+  begun?(): void;
+  /** It is in the store, which is now exactly as it was when the checkpoint began. */
+  stored(mark: Mark): void;
+  failed(): void;
+}
+
+/** See the top of the file. */
+export class KeyStore implements ColdStore {
+  readonly store: LsmStore;
+  /** For commands that look at all keys. */
+  readonly stored: StoredKeys;
+  readonly #parts: KeyStoreParts;
+  readonly #core: Core;
+  readonly #seed: string;
+  /** Undefined without a cluster. */
+  readonly #slotCounts: SlotCounts | undefined;
+  /** Spaces whose keys nobody can see any more. */
+  readonly #abandoned = new Set<number>();
+  /** Spaces of the databases when the last checkpoint began. */
+  #spaces: readonly number[] = [];
+  /** Data are being taken over from a file: if that ends early, it begins anew. */
+  isImporting = false;
+  /**
+   * All data are being replaced, and would be of no use in part: after a restart
+   * the store has none, and the log goes on from there.
+   */
+  isReplacing = false;
+  readonly #due: DueKeys;
+  /** The last error of the disk that was logged: reads repeat it. */
+  #lastProblem = "";
+  #waiters: CheckpointWaiter[] = [];
+  /** Look-ups that asked the store. */
+  fetches = 0;
+  /** Of these, those that took so long that others should not have to wait. */
+  slowFetches = 0;
+
+  /**
+   * Puts the store below the databases, which must be empty.
+   *
+   * @param seed for the order of keys, if the store is new: 16 hexadecimal digits
+   * Throws `LsmUnusable`, `OutOfMemory`.
+   */
+  constructor(parts: KeyStoreParts, seed: string) {
+    const { core, store } = parts;
+    this.#parts = parts;
+    this.#core = core;
+    this.store = store;
+    this.stored = new StoredKeys(
+      core,
+      store,
+      (error) => this.#unreadable(error),
+    );
+    this.#due = new DueKeys(core, store, (error) => this.#unreadable(error));
+    this.#slotCounts = core.hasSlots ? new SlotCounts(core, store) : undefined;
+    const mark = decodeMark(store.mark);
+    this.#seed = mark?.seed ?? seed;
+    core.cold = this;
+    core.x.coldSeed(BigInt(`0x${this.#seed}`));
+    const nextSpace = mark?.nextSpace ?? 1;
+    if (core.x.coldBegin(nextSpace) === 0) throw new OutOfMemory();
+    if (mark?.isImporting) {
+      for (const { space } of mark.databases) this.#abandoned.add(space);
+    } else this.#place(mark?.databases ?? []);
+    for (const space of mark?.abandoned ?? []) this.#abandoned.add(space);
+    this.#spaces = this.#currentSpaces();
+  }
+
+  /** Makes the databases what the last checkpoint has, whatever they are. */
+  reset(): void {
+    if (this.#core.x.coldReset() === 0) throw new OutOfMemory();
+    const mark = decodeMark(this.store.mark);
+    if (mark?.isImporting === false) this.#place(mark.databases);
+    this.#due.reset();
+  }
+
+  #place(databases: readonly StoredDatabase[]): void {
+    const held = databases.filter(({ database }) =>
+      database < this.#parts.keyspace.databases
+    );
+    for (const { database, space, keys, volatileKeys, isEstimated } of held) {
+      this.#core.x.coldHolds(database, space, keys, volatileKeys);
+      if (isEstimated) this.#core.x.coldSetEstimated(database);
+    }
+    this.#slotCounts?.place(held);
+  }
+
+  /**
+   * Where the last checkpoint is not of a node of a cluster, but this is one: counts
+   * the keys of each slot, which reads all of the store. Before anything is loaded.
+   */
+  async countSlots(onBegun: () => void): Promise<void> {
+    const mark = decodeMark(this.store.mark);
+    const counts = this.#slotCounts;
+    if (mark?.isImporting !== false || counts?.areUnknown !== true) return;
+    onBegun();
+    await counts.count(mark.databases);
+    this.#place(mark.databases);
+  }
+
+  #currentSpaces(): number[] {
+    const { databases } = this.#parts.keyspace;
+    return Array.from({ length: databases }, (_, db) => this.spaceOf(db));
+  }
+
+  /** Number of the first file of the log that the store does not have; undefined if it has nothing. */
+  get logStart(): number | undefined {
+    const mark = decodeMark(this.store.mark);
+    return mark?.isImporting ? undefined : mark?.log;
+  }
+
+  forEachDatabase(visit: (db: number) => void): void {
+    for (let db = 0; db < this.#parts.keyspace.databases; db++) visit(db);
+  }
+
+  spaceOf(db: number): number {
+    return this.#core.x.coldSpace(db) >>> 0;
+  }
+
+  // ----------------------------------------------------------------- fetching
+
+  fetch(keyPtr: number, keyLength: number): number {
+    const core = this.#core;
+    const { monotonicMs } = this.#parts;
+    const startMs = monotonicMs();
+    let length = -1;
+    try {
+      this.store.visitNow(core.view(keyPtr, keyLength), (value) => {
+        length = value.length;
+        const room = core.x.coldRoom(length);
+        if (room === 0) throw new OutOfMemory();
+        core.u8.set(value, room >>> 0);
+      });
+    } catch (error) {
+      throw this.#unreadable(error);
+    }
+    this.fetches++;
+    if (monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
+    return length;
+  }
+
+  /** Reads what a look-up of a key will need; undefined if that is all there. */
+  warm(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+  ): Promise<void> | undefined {
+    const { x } = this.#core;
+    const length = x.coldWants(db, keyPtr, keyLength);
+    return length === 0
+      ? undefined
+      : this.store.warm(this.#core.view(x.coldKey(), length));
+  }
+
+  #unreadable(error: unknown): unknown {
+    if (error instanceof LsmCorruption) this.store.noteCorruption(error);
+    else if (!(error instanceof FileError)) return error;
+    else if (error.message !== this.#lastProblem) {
+      this.#lastProblem = error.message;
+      this.#parts.warn(`The LSM store cannot be read: ${error.message}`);
+    }
+    return new StoreUnreadable(
+      `ERR the key cannot be read from disk: ${error.message}`,
+    );
+  }
+
+  fetchDocument(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    textPtr: number,
+    textLength: number,
+  ): number {
+    const text = this.#core.bytes(textPtr, textLength);
+    const { documents } = this.#parts;
+    try {
+      return documents.storeText(db, keyPtr, keyLength, text) ?? 0;
+    } catch (error) {
+      // Nothing may be thrown through the core, which would be left fetching:
+      // it says itself what is wrong (`fetchFailed`).
+      if (error instanceof OutOfMemory) return 0;
+      throw error;
+    }
+  }
+
+  fetchFailed(problem: number): never {
+    if (problem === 0) throw new OutOfMemory();
+    throw new StoreUnreadable(
+      `ERR the key cannot be read from disk: ${problemText(problem)}`,
+    );
+  }
+
+  isFetchFailure(error: unknown): boolean {
+    return error instanceof StoreUnreadable || error instanceof OutOfMemory;
+  }
+
+  // -------------------------------------------------------------- checkpoints
+
+  /** Begins to write what has changed, as it is now; `BackgroundSave` does the rest. */
+  checkpoint(): Checkpoint {
+    const { core, whenSettled } = this.#parts;
+    let waiters: CheckpointWaiter[] = [];
+    const checkpoint = new Checkpoint({
+      core,
+      whenSettled,
+      begin: () => this.store.beginBatch(this.store.epoch + 1),
+      mark: () => this.#mark(),
+      addServer: (batch) => this.#addServer(batch),
+      onStored: (mark) => {
+        for (const waiter of waiters) waiter.stored(mark);
+        return this.#onStored(mark);
+      },
+      onFailed: () => {
+        for (const waiter of waiters) waiter.failed();
+      },
+    });
+    waiters = this.#waiters;
+    this.#waiters = [];
+    for (const waiter of waiters) waiter.begun?.();
+    return checkpoint;
+  }
+
+  /** Waits for the next checkpoint to begin, and to end. */
+  awaitNext(waiter: CheckpointWaiter): void {
+    this.#waiters.push(waiter);
+  }
+
+  /** Waits no longer for a checkpoint to begin. */
+  withdraw(waiter: CheckpointWaiter): void {
+    this.#waiters = this.#waiters.filter((one) => one !== waiter);
+  }
+
+  /** The next checkpoint cannot begin. */
+  disappoint(): void {
+    const waiters = this.#waiters;
+    this.#waiters = [];
+    for (const waiter of waiters) waiter.failed();
+  }
+
+  /** Somebody waits for a checkpoint that has not begun. */
+  get isAwaited(): boolean {
+    return this.#waiters.length > 0;
+  }
+
+  /** Databases that the next checkpoint has. An estimate of 0 keys may be wrong. */
+  #databasesWithKeys(): number[] {
+    const { keyspace } = this.#parts;
+    return this.isReplacing ? [] : Array.from(
+      { length: keyspace.databases },
+      (_, db) => db,
+    ).filter((db) => keyspace.size(db) > 0 || this.#core.x.coldIsEstimated(db));
+  }
+
+  #mark(): Mark {
+    const { x } = this.#core;
+    const { keyspace } = this.#parts;
+    const spaces = this.#currentSpaces();
+    for (const space of this.#spaces) {
+      if (!spaces.includes(space)) this.#abandoned.add(space);
+    }
+    this.#spaces = spaces;
+    return {
+      seed: this.#seed,
+      log: this.#parts.logSequence(),
+      databases: this.#databasesWithKeys().map((database) => ({
+        database,
+        space: spaces[database],
+        keys: keyspace.size(database),
+        volatileKeys: keyspace.volatileSize(database),
+        ...x.coldIsEstimated(database) ? { isEstimated: true } : {},
+      })),
+      nextSpace: x.coldNextSpace() >>> 0,
+      abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
+      isImporting: this.isImporting,
+    };
+  }
+
+  #addServer(batch: Batch): void {
+    batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
+    batch.put(BLESSED, blessedKeys(this.#core, "rdb"));
+    this.#slotCounts?.addTo(batch, this.#databasesWithKeys());
+  }
+
+  /** Code of each library of functions that the store has. Throws `StoreUnreadable`. */
+  libraries(): Uint8Array<ArrayBuffer>[] {
+    try {
+      const value = this.store.getNow(LIBRARIES);
+      return value === null ? [] : splitParts(value);
+    } catch (error) {
+      throw this.#unreadable(error);
+    }
+  }
+
+  /**
+   * Has the keys blessed that were so at the last checkpoint. Throws
+   * `StoreUnreadable` and `OutOfMemory`.
+   */
+  blessKeys(): void {
+    const core = this.#core;
+    try {
+      const value = this.store.getNow(BLESSED);
+      if (value === null || value.length === 0) return;
+      const ptr = core.putBytes(value);
+      const isDone = ptr !== 0 && core.x.blessedRead(ptr, value.length) !== 0;
+      if (!isDone) throw new OutOfMemory();
+    } catch (error) {
+      throw this.#unreadable(error);
+    }
+  }
+
+  /** Drops what nobody can see any more, and times that are over. */
+  async #onStored({ abandoned }: Mark): Promise<void> {
+    for (const space of abandoned) {
+      // Unless that is so only if the server ends now.
+      if (!this.#abandoned.has(space)) continue;
+      const keys = spaceRange(space);
+      await this.store.dropRange(keys.from, keys.to);
+      const times = allTimesRange(space);
+      await this.store.dropRange(times.from, times.to);
+      this.#abandoned.delete(space);
+    }
+    await this.#due.dropHandled();
+  }
+
+  // ------------------------------------------------------------------- expiry
+
+  /**
+   * Brings keys into memory of which something expires by now, where they go as
+   * all others do; true while there are more.
+   */
+  fetchDue(nowMs: number, isTimeUp: () => boolean): boolean {
+    return this.#due.fetch(this.#parts.keyspace.databases, nowMs, isTimeUp);
+  }
+}
+
+function joinParts(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const total = parts.reduce((sum, { length }) => sum + 4 + length, 0);
+  const bytes = new Uint8Array(total);
+  const view = new DataView(bytes.buffer);
+  let at = 0;
+  for (const part of parts) {
+    view.setUint32(at, part.length);
+    bytes.set(part, at + 4);
+    at += 4 + part.length;
+  }
+  return bytes;
+}
+
+function splitParts(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer>[] {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const parts: Uint8Array<ArrayBuffer>[] = [];
+  for (let at = 0; at < bytes.length;) {
+    const end = at + 4 + view.getUint32(at);
+    parts.push(bytes.slice(at + 4, end));
+    at = end;
+  }
+  return parts;
+}

@@ -1,0 +1,76 @@
+/** Data on disk: snapshots, logs and the tables of the LSM store. @module */
+export {
+  BackgroundExport,
+  checkStore,
+  KeyStore,
+  type Line,
+  LocalTables,
+  LsmCorruption,
+  type LsmEnvironment,
+  LsmStore,
+  LsmUnusable,
+  RemoteTables,
+  repairReport,
+  repairStore,
+  restore,
+  serveTables,
+  StoredKeys,
+  WholeFile,
+} from "./lsm/mod.ts";
+export type { CommandOutput, KeyFilter, LsmStatistics } from "./lsm/mod.ts";
+export { StoreUnreadable } from "../keyspace/mod.ts";
+
+export { blessedKeys } from "./snapshots/blessed.ts";
+export {
+  findUnfitKey,
+  FORMS,
+  Snapshot,
+  SnapshotAborted,
+  Snapshots,
+  UnfitKey,
+  type UnfitKind,
+} from "./snapshots/snapshot.ts";
+export type {
+  Documents,
+  RdbForm,
+  SnapshotAccess,
+  SnapshotFormat,
+} from "./snapshots/snapshot.ts";
+export type { ReplicationPosition } from "./rdb/bytes.ts";
+export type { FrameOptions, RecordOutput } from "./rdb/frame.ts";
+export { BareStream, type RdbSink, RdbStream } from "./rdb/stream.ts";
+export { RdbFile, removeAbandoned, temporaryName } from "./rdb/file.ts";
+export type { RdbFileOptions } from "./rdb/file.ts";
+export { fileSource, RdbError, RdbLoad } from "./rdb/load.ts";
+export { noData } from "./rdb/no_data.ts";
+export type { RdbLoadOptions, RdbSource } from "./rdb/load.ts";
+export { lastProblemText, PROBLEM_MEMORY } from "./rdb/problems.ts";
+export { BackgroundSave, writeNow } from "./rdb/save.ts";
+export type { SaveParts, SnapshotFile, SnapshotOutput } from "./rdb/save.ts";
+export {
+  Aof,
+  AofChecker,
+  AofDirectory,
+  AofError,
+  CommandFile,
+  loadAof,
+  Manifest,
+  Provenance,
+  sizeToLoad,
+} from "./aof/mod.ts";
+export type {
+  AofFigures,
+  AofLog,
+  AofParts,
+  AofSettings,
+  BaseFile,
+  BaseOptions,
+  LoadParts,
+  LoadResult,
+  LogRunner,
+  Repair,
+  RewriteStart,
+  RunFailure,
+  RunStop,
+  UnsignedLog,
+} from "./aof/mod.ts";

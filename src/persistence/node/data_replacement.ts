@@ -1,0 +1,313 @@
+/**
+ * All data replaced by an RDB that a master sends, between turns: in place of the
+ * old data, or beside them until it is whole. A replica never has half of it.
+ */
+
+import { fileErrorText } from "../../base/file_error.ts";
+import { FREE_BATCH, SLICE_MS } from "../../base/limits.ts";
+import type { Keyspace } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import { Libraries } from "../../scripting/mod.ts";
+import type { RdbLoad, RdbSource, ReplicationPosition } from "../mod.ts";
+import type { LoadingParts, RdbLoading } from "./rdb_loading.ts";
+
+/** Bytes from a socket. */
+export interface ReplicaSource extends RdbSource {
+  /** Resolves when `read` has something to give, or the end. */
+  whenReadable(): Promise<void>;
+}
+
+/** How data are replaced. */
+export interface ReplaceOptions {
+  /**
+   * `replace`: the old data go first. `keep`: they stay until the new ones are
+   * whole, in case these never are. `serve`: clients are served the old data
+   * meanwhile, too; else they are answered `-LOADING`.
+   */
+  readonly oldData: "replace" | "keep" | "serve";
+  /** Gives the new data up, at any time. */
+  readonly signal: AbortSignal;
+  /** Called again and again while work goes on: the master wants to hear from its replica. */
+  onProgress(): void;
+}
+
+/**
+ * End of a replacement. Unless new data are loaded, the old ones are there, or after
+ * `replace` none. Then the append-only file still has the old ones, and is off until
+ * a replacement succeeds, or `AppendOnly.resume` is called as the server will take
+ * no data from a master.
+ */
+export type ReplaceResult =
+  | {
+    readonly kind: "loaded";
+    /** As the RDB tells. */
+    readonly position: ReplicationPosition | undefined;
+    /** Bytes behind the RDB that were read already. */
+    readonly rest: Uint8Array<ArrayBuffer>;
+  }
+  | { readonly kind: "failed"; readonly reason: string }
+  | { readonly kind: "aborted" };
+
+/** Parts of the server that have to do with all data. */
+export interface ReplacementParts extends LoadingParts {
+  readonly keyspace: Keyspace;
+  readonly watches: { touchDatabase(db: number, replacedBy?: number): void };
+  readonly tracking: { flushed(): void };
+  readonly hotKeys: { flushed(): void };
+  readonly touched: LoadingParts["touched"] & {
+    databaseTouched(db: number): void;
+  };
+  readonly appendOnly: { suspend(): void; resume(): void };
+  readonly scripting: LoadingParts["scripting"] & { readonly isBusy: boolean };
+  settleTouched(current: undefined): void;
+  /** Calls back when nothing is under way that may be taken back. */
+  readonly whenSettled: (callback: () => void) => void;
+}
+
+/** Dependencies of a replacement. */
+export interface DataReplacementParts {
+  readonly server: ReplacementParts;
+  readonly loading: RdbLoading;
+  /** Gives up what is being written of the old data, which may not outlive them. */
+  giveUpSnapshots(): void;
+}
+
+class Aborted extends Error {}
+
+/** See the top of the file. One at a time. */
+export class DataReplacement {
+  readonly #parts: ReplacementParts;
+  readonly #loading: RdbLoading;
+  readonly #giveUpSnapshots: () => void;
+  readonly #source: ReplicaSource;
+  readonly #options: ReplaceOptions;
+  /** The new data are loaded beside the old ones. */
+  readonly #isAside: boolean;
+  readonly #libraries: Libraries;
+  /** Data have been touched: there is something to give up. */
+  #hasBegun = false;
+  /** Ends a wait for the source. */
+  #wake: () => void = () => {};
+
+  constructor(
+    { server, loading, giveUpSnapshots }: DataReplacementParts,
+    source: ReplicaSource,
+    options: ReplaceOptions,
+  ) {
+    this.#parts = server;
+    this.#loading = loading;
+    this.#giveUpSnapshots = giveUpSnapshots;
+    this.#source = source;
+    this.#options = options;
+    this.#isAside = options.oldData !== "replace" &&
+      server.engine === undefined;
+    this.#libraries = this.#isAside
+      ? new Libraries()
+      : server.scripting.libraries;
+    if (options.oldData !== "replace" && !this.#isAside) {
+      server.log.storage.notice(
+        "The LSM engine cannot keep the old and new data side by side; deleting the old data first",
+      );
+    }
+  }
+
+  /** Never rejects for what the source gives, or does not. */
+  async run(): Promise<ReplaceResult> {
+    while (this.#isScriptBusy) {
+      await this.#nextRound();
+      if (this.#options.signal.aborted) return { kind: "aborted" };
+    }
+    return await this.#load();
+  }
+
+  async #load(): Promise<ReplaceResult> {
+    const { signal, oldData } = this.#options;
+    const wake = () => this.#wake();
+    signal.addEventListener("abort", wake);
+    const { scripting } = this.#parts;
+    const isServing = this.#isAside && oldData === "serve";
+    const load = this.#loading.begin(this.#source, {
+      replaces: false,
+      // The master removes them.
+      dropsExpired: false,
+      isSpare: this.#isAside,
+      loadLibrary: (code) => scripting.loadSaved(code, false, this.#libraries),
+      loadLibraryParts: (parts) =>
+        scripting.loadSavedParts(parts, false, this.#libraries),
+    }, isServing);
+    let result: ReplaceResult | undefined;
+    try {
+      result = await this.#replace(load);
+    } finally {
+      signal.removeEventListener("abort", wake);
+      const isChanged = this.#hasBegun && !this.#isAside ||
+        result?.kind === "loaded";
+      this.#loading.end(load, isChanged);
+    }
+    if (result.kind === "loaded") {
+      // No file has these data yet.
+      this.#parts.core.x.dirtyAdd(1);
+      this.#parts.appendOnly.resume();
+    }
+    this.#serveWaiting();
+    return result;
+  }
+
+  async #replace(load: RdbLoad): Promise<ReplaceResult> {
+    const { log } = this.#parts;
+    try {
+      await this.#begin();
+      log.storage.notice("MASTER <-> REPLICA sync: Loading DB in memory");
+      await this.#loading.run(load, () => this.#pause(load));
+      const { position, rest } = load;
+      while (this.#isUnsettled) await this.#settle();
+      this.#checkAborted();
+      if (this.#isAside) this.#swap();
+      else await this.#parts.engine?.maintenance.endReplacement();
+      return { kind: "loaded", position, rest };
+    } catch (error) {
+      const isAborted = error instanceof Aborted;
+      if (!isAborted) this.#loading.logFailed(error);
+      await this.#giveUp();
+      return isAborted ? { kind: "aborted" } : {
+        kind: "failed",
+        reason: fileErrorText(error),
+      };
+    }
+  }
+
+  async #begin(): Promise<void> {
+    const { core, log, engine, appendOnly } = this.#parts;
+    while (this.#isUnsettled) await this.#settle();
+    this.#checkAborted();
+    this.#hasBegun = true;
+    this.#giveUpSnapshots();
+    if (this.#isAside) {
+      if (core.x.sparesBegin() === 0) throw new OutOfMemory();
+      return;
+    }
+    log.storage.notice("MASTER <-> REPLICA sync: Flushing old data");
+    // The file keeps the old data until it begins anew with the new ones.
+    appendOnly.suspend();
+    engine?.maintenance.beginReplacement();
+    this.#flush();
+    if (this.#parts.config.values.replicaLazyFlush) return;
+    await this.#free();
+  }
+
+  /** Frees what was flushed, so that old and new data are never there together. */
+  async #free(): Promise<void> {
+    const { core: { x }, clock } = this.#parts;
+    let sliceMs = clock.monotonicMs();
+    while (x.retiredFree(FREE_BATCH) !== 0) {
+      if (clock.monotonicMs() - sliceMs < SLICE_MS) continue;
+      await this.#giveWay();
+      sliceMs = clock.monotonicMs();
+    }
+  }
+
+  /** Empties everything, and tells those who know keys. */
+  #flush(): void {
+    const { keyspace, watches, tracking } = this.#parts;
+    for (let db = 0; db < keyspace.databases; db++) watches.touchDatabase(db);
+    tracking.flushed();
+    this.#parts.hotKeys.flushed();
+    this.#libraries.clear();
+    for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
+    this.#parts.settleTouched(undefined);
+  }
+
+  /** The new data take the place of the old ones, which are freed by and by. */
+  #swap(): void {
+    const { core, keyspace, log, scripting, watches } = this.#parts;
+    log.storage.notice(
+      "MASTER <-> REPLICA sync: Swapping active DB with loaded DB",
+    );
+    this.#giveUpSnapshots();
+    this.#parts.appendOnly.suspend();
+    const { databases } = keyspace;
+    for (let db = 0; db < databases; db++) {
+      watches.touchDatabase(db, databases + db);
+    }
+    core.x.sparesSwap();
+    scripting.libraries.become(this.#libraries);
+    this.#parts.tracking.flushed();
+    core.x.sparesEnd();
+    log.storage.notice(
+      "MASTER <-> REPLICA sync: Discarding old DB in background",
+    );
+  }
+
+  /** Nothing stays of what was loaded. */
+  async #giveUp(): Promise<void> {
+    if (!this.#hasBegun) return;
+    const { core, log, engine } = this.#parts;
+    while (this.#isUnsettled) await this.#settle();
+    if (this.#isAside) {
+      core.x.sparesEnd();
+      log.storage.notice(
+        "MASTER <-> REPLICA sync: Discarding temporary DB in background",
+      );
+      return;
+    }
+    this.#flush();
+    try {
+      await engine?.maintenance.endReplacement();
+    } catch (error) {
+      log.storage.warning(
+        `The LSM store may still contain old data: ${fileErrorText(error)}`,
+      );
+    }
+  }
+
+  /** Clients that wait for keys look at those there are now. */
+  #serveWaiting(): void {
+    const { keyspace, touched } = this.#parts;
+    for (let db = 0; db < keyspace.databases; db++) touched.databaseTouched(db);
+    this.#parts.settleTouched(undefined);
+  }
+
+  // ---------------------------------------------------------- between slices
+
+  /** After each slice of loading: returns when another may follow. Throws `Aborted`. */
+  async #pause(load: RdbLoad): Promise<void> {
+    this.#options.onProgress();
+    this.#parts.keyspace.freeRetired(FREE_BATCH);
+    if (load.isWaiting && !this.#options.signal.aborted) {
+      await new Promise<void>((resolve, reject) => {
+        this.#wake = resolve;
+        this.#source.whenReadable().then(resolve, reject);
+      });
+    }
+    while (this.#isUnsettled) await this.#settle();
+    this.#checkAborted();
+  }
+
+  async #giveWay(): Promise<void> {
+    await this.#nextRound();
+    this.#checkAborted();
+  }
+
+  #nextRound(): Promise<void> {
+    this.#options.onProgress();
+    return new Promise((resolve) => this.#parts.afterWaitingEvents(resolve));
+  }
+
+  #checkAborted(): void {
+    if (this.#options.signal.aborted) throw new Aborted();
+  }
+
+  /** A script that goes on can only be ended while clients are not answered `-LOADING`. */
+  get #isScriptBusy(): boolean {
+    return this.#parts.scripting.isBusy || this.#loading.isBusy;
+  }
+
+  /** A script that is half done may be taken back, and must not take our keys along. */
+  get #isUnsettled(): boolean {
+    return this.#parts.core.x.undoIsOpen() !== 0;
+  }
+
+  #settle(): Promise<void> {
+    return new Promise((resolve) => this.#parts.whenSettled(resolve));
+  }
+}

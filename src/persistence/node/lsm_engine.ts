@@ -1,0 +1,367 @@
+/**
+ * The LSM engine as part of the server: when checkpoints are made, what goes out
+ * of memory, and who waits meanwhile. The log that belongs to it is an
+ * append-only file without a base (src/persistence/node/append_only.ts).
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { Client } from "../../commands/client.ts";
+import type { Lifecycle } from "../../commands/services.ts";
+import type { Config } from "../../config/mod.ts";
+import {
+  COLD_EVICT_DONE as EVICTED,
+  COLD_EVICT_NONE as NOBODY,
+  type Core,
+  EVICT_LFU as LFU,
+  EVICT_LRU as LRU,
+  EVICT_RANDOM as RANDOM,
+} from "../../core/mod.ts";
+import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type {
+  ColdKeys,
+  EvictionResult,
+  EvictionSettings,
+  Keyspace,
+  StorageEngine,
+} from "../../keyspace/mod.ts";
+import type { Trace } from "../../monitoring/stats/trace.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import {
+  BackgroundSave,
+  type BaseFile,
+  KeyStore,
+  type LsmEnvironment,
+  LsmStore,
+  type SaveParts,
+} from "../mod.ts";
+import { HeldClients } from "../../server/clients/held_clients.ts";
+import type { CheckpointLog } from "./checkpoint_log.ts";
+import type { LibraryKeeper } from "./library_keeper.ts";
+import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
+import { Prefetch } from "./prefetch.ts";
+
+/** Memory that is freed beyond what is wanted, so that not every command has to. */
+const SLACK_BYTES = 1024 * 1024;
+/** Keys in a row that must stay before a checkpoint is due. */
+const DIRTY_PICKS_MAX = 64;
+/** Share by which reads may exceed the memory for data while a checkpoint is due. */
+const OVERSHOOT_SHARE = 1 / 64;
+/** Pause after a checkpoint that failed, before the engine starts another. */
+const CHECKPOINT_RETRY_MS = 1000;
+/** Shares of `maxmemory` that the log, or deleted keys, may take up before a checkpoint. */
+const LOG_SHARE = 1 / 4;
+const GRAVES_SHARE = 1 / 16;
+/** Memory that Deno takes with an empty data set, and garbage. */
+const PROCESS_BYTES = 128 * 1024 * 1024;
+/** Of the memory that the core has, so much is in use where keys come and go. */
+const ALLOCATED_SHARE = 0.9;
+/** One gathers here, one is sorted in the worker, and becomes a table there. */
+const BATCHES_ON_THE_WAY = 3;
+/** The least of `maxmemory` that is for data. */
+const DATA_SHARE_MIN = 1 / 2;
+/** Share of `maxmemory` that may gather in memory for a table, and its bounds. */
+const BATCH_SHARE = 1 / 8;
+const BATCH_BYTES_MIN = 8 * 1024 * 1024;
+const BATCH_BYTES_MAX = 32 * 1024 * 1024;
+/**
+ * Keys in the order of a hash touch all tables of the next level, whose cost is
+ * the same for few tables and many: so more of them gather first. A look-up asks
+ * each for its filter only.
+ */
+const LEVEL_0 = { level0Compact: 8, level0Slow: 16, level0Stop: 24 };
+
+/**
+ * Keys are in the order of a hash, so a block is read for one of them: a small
+ * one. With the cache's header it just fits a block of the allocator.
+ */
+const BLOCK_BYTES = 4 * 1024 - 32;
+
+/** Parts of the server that the engine uses. */
+export interface LsmEngineParts {
+  readonly core: Core;
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly log: Logs;
+  readonly trace: Trace;
+  readonly json: JsonDocuments;
+  readonly keyspace: Keyspace;
+  readonly lifecycle: Lifecycle;
+  readonly debug: { readonly activeExpire: boolean };
+  readonly turns: { readonly nowMs: number };
+  readonly scripting: LibraryKeeper;
+  readonly appendOnly: CheckpointLog;
+  readonly persistence: { readonly isLoading: boolean; saveParts(): SaveParts };
+  /** The engine, once it is open. */
+  engine: LsmEngine | undefined;
+  limitLane(bytes: number): void;
+  updateLane(): void;
+  readonly whenSettled: (callback: () => void) => void;
+}
+
+export interface EngineOptions {
+  /** For the order of keys, if the store is new: 16 hexadecimal digits. */
+  readonly seed: string;
+  /** Tables that look-ups keep open. */
+  readonly tablesMax: number;
+}
+
+/** Replaces a `maxmemory` of 0: the engine sizes its cache and its log by that limit. */
+export function ensureMemoryLimit(config: Config, log: Logs): void {
+  if (config.values.maxmemory !== 0) return;
+  log.server.notice(
+    "maxmemory is not set, so the LSM engine keeps up to 3 GB in memory.",
+  );
+  config.assign("maxmemory", ["3gb"]);
+}
+
+/** Bytes that gather in memory before they are written as a table. */
+function batchBytes(maxmemory: number): number {
+  return Math.min(
+    BATCH_BYTES_MAX,
+    Math.max(BATCH_BYTES_MIN, maxmemory * BATCH_SHARE),
+  );
+}
+
+/** See the top of the file. */
+export class LsmEngine implements StorageEngine {
+  readonly keys: KeyStore;
+  readonly prefetch: Prefetch;
+  readonly maintenance: LsmMaintenance;
+  readonly #parts: LsmEngineParts;
+  /** Clients whose command waits until there is room. */
+  readonly #stalled = new HeldClients();
+  memoryMax = 0;
+  #evicted = 0;
+  #stalls = 0;
+  /** Earliest start of a checkpoint after one that failed, on the monotonic clock. */
+  #retryMs = 0;
+
+  private constructor(parts: LsmEngineParts, keys: KeyStore) {
+    this.#parts = parts;
+    this.keys = keys;
+    this.prefetch = new Prefetch(parts, keys);
+    this.#shareMemory();
+    this.maintenance = new LsmMaintenance({
+      server: parts,
+      keys,
+      memoryMax: () => this.memoryMax,
+      startCheckpoint: () => this.startCheckpoint(),
+      evictSome: () => {
+        this.evict(parts.config.values, () => false);
+      },
+      evictAll: () => this.evictAll(),
+      figures: () => ({ evicted: this.#evicted, stalls: this.#stalls }),
+    });
+  }
+
+  /**
+   * Opens the store in a directory and puts it below the databases, which must
+   * be empty. Rejects with `LsmCorruption`, `LsmUnusable`, `FileError`.
+   */
+  static async open(
+    parts: LsmEngineParts,
+    environment: LsmEnvironment,
+    { seed, tablesMax }: EngineOptions,
+  ): Promise<LsmEngine> {
+    const { values } = parts.config;
+    const store = await LsmStore.open(environment, values.lsmDir, {
+      cacheBytes: values.lsmBlockCacheSize,
+      blockBytes: BLOCK_BYTES,
+      batchBytes: batchBytes(values.maxmemory),
+      openFilesMax: tablesMax,
+      ...LEVEL_0,
+    });
+    store.followMerges((done) => parts.trace.follow("compaction", done));
+    const { core, keyspace, json, scripting, appendOnly, log } = parts;
+    logProblems(store, log);
+    const keys = new KeyStore({
+      core,
+      store,
+      keyspace,
+      documents: json,
+      savedLibraries: () => scripting.savedLibraries(),
+      logSequence: () => appendOnly.logSequence,
+      whenSettled: parts.whenSettled,
+      warn: (message) => log.storage.warning(message),
+      monotonicMs: () => parts.clock.monotonicMs(),
+    }, seed);
+    await keys.countSlots(() =>
+      log.storage.notice(
+        "Counting the keys in each slot; this scans the whole LSM store",
+      )
+    );
+    const engine = new LsmEngine(parts, keys);
+    keyspace.engine = engine;
+    parts.engine = engine;
+    parts.limitLane(0);
+    return engine;
+  }
+
+  /**
+   * `maxmemory` is for everything that the process has in memory: what is left by
+   * the runtime, the store's cache and batches on their way is for data.
+   */
+  #shareMemory(): void {
+    const { maxmemory } = this.#parts.config.values;
+    const taken = PROCESS_BYTES + this.keys.store.memoryBytes +
+      BATCHES_ON_THE_WAY * batchBytes(maxmemory);
+    const memoryMax = Math.min(
+      Math.max(
+        maxmemory * DATA_SHARE_MIN,
+        (maxmemory - taken) * ALLOCATED_SHARE,
+      ),
+      this.#parts.keyspace.capacity.heapBytesMax * ALLOCATED_SHARE,
+    );
+    if (memoryMax === this.memoryMax) return;
+    this.memoryMax = memoryMax;
+    this.#parts.limitLane(0);
+  }
+
+  // -------------------------------------------------------------- checkpoints
+
+  /** Begins a checkpoint: the base of the log, as it were. Throws `OutOfMemory`. */
+  startCheckpoint(): BaseFile {
+    return new BackgroundSave(
+      this.#parts.persistence.saveParts(),
+      this.keys.checkpoint(),
+      "none",
+    );
+  }
+
+  /**
+   * Makes room by writing what has changed, unless that is under way. False if
+   * checkpoints fail: then there is none to wait for.
+   */
+  #needCheckpoint(): boolean {
+    const { appendOnly, clock, persistence } = this.#parts;
+    if (appendOnly.isRewriting || persistence.isLoading) return true;
+    const nowMs = clock.monotonicMs();
+    if (!appendOnly.figures.isLastRewriteOk && nowMs < this.#retryMs) {
+      return false;
+    }
+    this.#retryMs = nowMs + CHECKPOINT_RETRY_MS;
+    return appendOnly.rewrite() !== "failed";
+  }
+
+  /** To be called by the cron. */
+  cron(isTimeUp: () => boolean): boolean {
+    const parts = this.#parts;
+    const { x } = parts.core;
+    if (x.coldIsLost() !== 0) {
+      parts.lifecycle.crash(
+        "out of memory recording the deletion of a key",
+        undefined,
+      );
+    }
+    this.prefetch.cron(parts.turns.nowMs);
+    this.#shareMemory();
+    this.maintenance.cron();
+    // A checkpoint that was only scheduled, or was aborted, reports no end.
+    if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
+    const { maxmemory, lsmChurn } = parts.config.values;
+    if (
+      lsmChurn ||
+      parts.appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
+      x.coldGravesBytes() > maxmemory * GRAVES_SHARE
+    ) this.#needCheckpoint();
+    return parts.debug.activeExpire && !parts.keyspace.isExpiryPaused &&
+      this.keys.fetchDue(parts.turns.nowMs, isTimeUp);
+  }
+
+  // ----------------------------------------------------------------- eviction
+
+  evict(
+    settings: EvictionSettings,
+    isTimeUp: () => boolean,
+    memoryMax: number = this.memoryMax,
+  ): EvictionResult {
+    const { x } = this.#parts.core;
+    const { maxmemoryPolicy, maxmemorySamples } = settings;
+    if (x.memoryUsed() <= memoryMax) return "ok";
+    const how = maxmemoryPolicy.endsWith("lfu")
+      ? LFU
+      : maxmemoryPolicy.endsWith("random")
+      ? RANDOM
+      : LRU;
+    let dirtyPicks = 0;
+    for (let picks = 1;; picks++) {
+      const result = x.coldEvict(
+        how,
+        0,
+        maxmemorySamples,
+        this.#parts.turns.nowMs,
+      );
+      if (result === NOBODY) return "fail";
+      if (result === EVICTED) {
+        dirtyPicks = 0;
+        this.#evicted++;
+        if (x.memoryUsed() <= memoryMax - SLACK_BYTES) return "ok";
+      } else if (++dirtyPicks === DIRTY_PICKS_MAX) {
+        const isRoomComing = this.#needCheckpoint();
+        this.#evictAtRandom(memoryMax * (1 + OVERSHOOT_SHARE));
+        if (x.memoryUsed() <= memoryMax) return "ok";
+        return isRoomComing ? "stalled" : "fail";
+      }
+      if ((picks & 15) === 0 && isTimeUp()) {
+        return x.memoryUsed() <= memoryMax ? "ok" : "running";
+      }
+    }
+  }
+
+  /**
+   * Reads do not wait for a checkpoint, and fetch more keys meanwhile. While the policy
+   * picks only keys that must stay, any others make room for those.
+   */
+  #evictAtRandom(bytesMax: number): void {
+    const { core: { x }, turns: { nowMs } } = this.#parts;
+    for (let misses = 0; misses < DIRTY_PICKS_MAX; misses++) {
+      if (x.memoryUsed() <= bytesMax) return;
+      if (x.coldEvict(RANDOM, 0, 1, nowMs) !== EVICTED) continue;
+      this.#evicted++;
+      misses = 0;
+    }
+  }
+
+  coldKeysOf(
+    db: number,
+    slot: number,
+    count: number,
+    next?: number,
+    isForRemoval?: boolean,
+  ): ColdKeys {
+    return this.keys.stored.coldKeysOf(db, slot, count, next, isForRemoval);
+  }
+
+  /** Takes all keys out of memory that the store has; how many. */
+  evictAll(): number {
+    const { keyspace, core, turns: { nowMs } } = this.#parts;
+    let evicted = 0;
+    for (let db = 0; db < keyspace.databases; db++) {
+      evicted += core.x.coldEvictAll(db, nowMs) >>> 0;
+    }
+    return evicted;
+  }
+
+  // ------------------------------------------------------------------- stalls
+
+  /** A client's command waits until a checkpoint has made room. */
+  add(client: Client): void {
+    this.#stalls++;
+    this.#stalled.add(client);
+  }
+
+  /**
+   * To be called when a checkpoint has ended and the next one can begin: a client
+   * that still finds no room starts it.
+   */
+  resumeStalled(): void {
+    // From its end, so that a checkpoint that fails slowly is followed by errors, too.
+    this.#retryMs = this.#parts.clock.monotonicMs() + CHECKPOINT_RETRY_MS;
+    this.#stalled.resumeAll();
+  }
+
+  /** The client is gone. */
+  forget(client: Client): void {
+    this.#stalled.delete(client);
+  }
+}

@@ -1,0 +1,373 @@
+/**
+ * Loading RDB files, by themselves or at the beginning of an append-only file,
+ * and what is told of loading meanwhile.
+ */
+
+import { toText } from "../../base/byte_string.ts";
+import { fileErrorText } from "../../base/file_error.ts";
+import type { Clock, Files } from "../../base/interfaces.ts";
+import type { PersistenceFigures } from "../../commands/services.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import {
+  fileSource,
+  RdbError,
+  RdbLoad,
+  type RdbLoadOptions,
+  type RdbSource,
+  type ReplicationPosition,
+} from "../mod.ts";
+import type { LibraryKeeper } from "./library_keeper.ts";
+import { LoadingLog } from "./loading_log.ts";
+import type { LsmEngine } from "./lsm_engine.ts";
+
+/** How long loading goes on between two looks at clients. */
+const LOAD_SLICE_MS = 5;
+/** The same where clients are served meanwhile. */
+const ASIDE_SLICE_MS = 1;
+/**
+ * So many bytes are loaded at once whatever the clock says, as other processes may have
+ * had the time: clients need not hear of loading that is over in a moment.
+ */
+const LOAD_SLICE_BYTES_MIN = 64 * 1024;
+
+/** Parts of the server that loading uses. */
+export interface LoadingParts {
+  readonly core: Core;
+  readonly config: Config;
+  readonly files: Files;
+  readonly clock: Clock;
+  readonly log: Logs;
+  readonly json: JsonDocuments;
+  readonly effects: { close(): void };
+  readonly turns: { tick(): void };
+  readonly scripting: LibraryKeeper;
+  readonly engine: LsmEngine | undefined;
+  /** Keys past their time stay until the master removes them. */
+  readonly followsMaster: boolean;
+  readonly touched: { unheard<T>(change: () => T): T };
+  /** Loading closes the fast lane. */
+  updateLane(): void;
+  readonly afterWaitingEvents: (callback: () => void) => void;
+}
+
+/** How far a file is loaded. */
+interface LoadProgress {
+  readonly startedSeconds: number;
+  readonly totalBytes: number;
+  readonly loadedBytes: number;
+  readonly usedMemoryBytes: number;
+}
+
+/** See the top of the file. */
+export class RdbLoading {
+  /** Where the file loaded last says that replication stood. */
+  position: ReplicationPosition | undefined = undefined;
+  readonly #parts: LoadingParts;
+  readonly #onLoaded: () => void;
+  #load: RdbLoad | undefined = undefined;
+  /** Clients are served other data meanwhile. */
+  #isAside = false;
+  #loadStartSeconds = 0;
+  /** An append-only file being loaded. */
+  #logLoading: LoadProgress | undefined = undefined;
+  /** The base of that file, if it is an RDB. */
+  #base: RdbLoad | undefined = undefined;
+  readonly #progress: LoadingLog;
+  #lastLoadedKeys = 0;
+  #lastExpiredKeys = 0;
+
+  /** `onLoaded` is told when loading has ended, however it did. */
+  constructor(parts: LoadingParts, onLoaded: () => void) {
+    this.#parts = parts;
+    this.#onLoaded = onLoaded;
+    this.#progress = new LoadingLog(parts.log.storage, parts.clock);
+  }
+
+  /** Clients are not served, as the data are not whole. */
+  get isLoading(): boolean {
+    return this.isBusy && !this.#isAside;
+  }
+
+  /** Something is being loaded, whether clients are served or not. */
+  get isBusy(): boolean {
+    return this.#load !== undefined || this.#logLoading !== undefined;
+  }
+
+  figures(): Pick<
+    PersistenceFigures,
+    "lastExpiredKeys" | "lastLoadedKeys" | "loading"
+  > {
+    const load = this.#load;
+    const loading = this.#logLoading ?? load;
+    const startedSeconds = this.#logLoading?.startedSeconds ??
+      this.#loadStartSeconds;
+    return {
+      lastExpiredKeys: load?.expiredKeys ?? this.#lastExpiredKeys,
+      lastLoadedKeys: load?.loadedKeys ?? this.#lastLoadedKeys,
+      loading: loading === undefined ? undefined : {
+        startedSeconds,
+        isAside: this.#isAside,
+        totalBytes: loading.totalBytes,
+        loadedBytes: loading.loadedBytes,
+        usedMemoryBytes: loading.usedMemoryBytes,
+        elapsedSeconds: this.#nowSeconds() - startedSeconds,
+      },
+    };
+  }
+
+  #nowSeconds(): number {
+    return Math.floor(this.#parts.clock.nowMs() / 1000);
+  }
+
+  // --------------------------------------------------------------- RDB files
+
+  #options(replaces: boolean): RdbLoadOptions {
+    const { config: { values }, json, log, scripting } = this.#parts;
+    return {
+      documents: json,
+      replaces,
+      dropsExpired: !this.#parts.followsMaster,
+      checks: values.rdbchecksum,
+      log: (level, message) => log.storage.log(level, message),
+      loadLibrary: (code) => scripting.loadSaved(code, replaces),
+      loadLibraryParts: (parts) => scripting.loadSavedParts(parts, replaces),
+    };
+  }
+
+  /** Opens the file; undefined if there is none. */
+  #open(replaces: boolean): RdbLoad | undefined {
+    const { files, config } = this.#parts;
+    const { dbfilename } = config.values;
+    if (files.stat(dbfilename) === null) return undefined;
+    const source = fileSource(files, dbfilename);
+    return this.begin(source, this.#options(replaces), false);
+  }
+
+  /** Begins to load an RDB; `end` must follow. With `isAside`, clients are served meanwhile. */
+  begin(
+    source: RdbSource,
+    options: Partial<RdbLoadOptions>,
+    isAside: boolean,
+  ): RdbLoad {
+    const load = new RdbLoad(this.#parts.core, source, {
+      ...this.#options(false),
+      ...options,
+    });
+    this.#load = load;
+    this.#isAside = isAside;
+    this.#loadStartSeconds = this.#nowSeconds();
+    this.#parts.updateLane();
+    return load;
+  }
+
+  /** Clients have the data there are now, which may be the same as before. */
+  end(load: RdbLoad, isChanged = true): void {
+    this.#lastLoadedKeys = load.loadedKeys;
+    this.#lastExpiredKeys = load.expiredKeys;
+    load.close();
+    this.#load = undefined;
+    this.#isAside = false;
+    this.#progress.end();
+    if (isChanged) this.#onLoaded();
+    this.#parts.updateLane();
+  }
+
+  #noteLoaded(load: RdbLoad): void {
+    this.#parts.effects.close();
+    this.position = load.position;
+    this.#parts.log.storage.notice(
+      `Done loading RDB, keys loaded: ${load.loadedKeys}, keys expired: ${load.expiredKeys}, empty keys skipped: ${load.emptyKeys}.`,
+    );
+  }
+
+  /** Says in the log what is wrong with an RDB. */
+  logFailed(error: unknown): void {
+    const { log } = this.#parts;
+    if (!(error instanceof RdbError)) {
+      log.storage.warning(
+        `Error reading the RDB file: ${fileErrorText(error)}`,
+      );
+      return;
+    }
+    const { message, offset } = error;
+    log.storage.warning(
+      `Internal error in RDB reading offset ${offset} -> ${message}`,
+    );
+    log.storage.warning("--- RDB ERROR DETECTED ---");
+    log.storage.warning(`[offset ${offset}] ${message}`);
+    this.#logKey(error);
+  }
+
+  #logKey({ key }: RdbError): void {
+    const { hideUserDataFromLog } = this.#parts.config.values;
+    if (key === undefined || hideUserDataFromLog) return;
+    this.#parts.log.storage.warning(
+      `[additional info] Reading key '${toText(key)}'`,
+    );
+  }
+
+  /**
+   * Loads the file, if there is one, while clients are answered `-LOADING`;
+   * false if it cannot be loaded, and the log says why.
+   */
+  async loadAtStart(): Promise<boolean> {
+    const { log, clock } = this.#parts;
+    const startMs = clock.monotonicMs();
+    let load: RdbLoad | undefined;
+    try {
+      load = this.#open(false);
+      if (load === undefined) return true;
+      await this.run(load);
+    } catch (error) {
+      this.logFailed(error);
+      log.storage.warning(
+        error instanceof RdbError
+          ? "Terminating server after rdb file reading failure."
+          : "Fatal error loading the DB, check server logs. Exiting.",
+      );
+      return false;
+    } finally {
+      if (load !== undefined) this.end(load);
+    }
+    const seconds = (clock.monotonicMs() - startMs) / 1000;
+    const { loadedKeys, expiredKeys, totalBytes } = load;
+    log.storage.notice(
+      `DB loaded from disk: ${
+        seconds.toFixed(3)
+      } seconds (${loadedKeys} keys, ${totalBytes} bytes, ${expiredKeys} keys expired)`,
+    );
+    return true;
+  }
+
+  /**
+   * A slice, of which nobody is told: it adds no keys that clients knew, and does not
+   * count as a change.
+   */
+  #step(load: RdbLoad, isTimeUp: () => boolean): boolean {
+    const { core: { x }, touched } = this.#parts;
+    const dirty = x.dirtyCount();
+    try {
+      return touched.unheard(() => load.step(isTimeUp));
+    } finally {
+      x.dirtyAdd(dirty - x.dirtyCount());
+    }
+  }
+
+  /** Loads all of it, and calls `pause` between slices; rejects with its errors, too. */
+  async run(
+    load: RdbLoad,
+    pause: () => Promise<void> = () => Promise.resolve(),
+  ): Promise<void> {
+    const { clock, config } = this.#parts;
+    const { loadingProcessEventsIntervalBytes } = config.values;
+    const sliceMsMax = this.#isAside ? ASIDE_SLICE_MS : LOAD_SLICE_MS;
+    const sliceBytesMin = this.#isAside ? 0 : LOAD_SLICE_BYTES_MIN;
+    let sliceMs = clock.monotonicMs();
+    let keys = 0;
+    let bytes = 0;
+    const isTimeUp = () => {
+      const sliceBytes = load.loadedBytes - bytes;
+      return sliceBytes >= loadingProcessEventsIntervalBytes ||
+        (sliceBytes >= sliceBytesMin &&
+          clock.monotonicMs() - sliceMs >= sliceMsMax);
+    };
+    while (this.#step(load, isTimeUp)) {
+      const delay = config.values.keyLoadDelay / 1000 *
+        (load.loadedKeys - keys);
+      keys = load.loadedKeys;
+      bytes = load.loadedBytes;
+      this.#progress.note(bytes, load.totalBytes);
+      // Keys that have expired meanwhile.
+      this.#parts.effects.close();
+      await this.#giveWay(delay);
+      await this.#parts.engine?.maintenance.makeRoom();
+      // Looked at here, as somebody may have had a turn since `pause` did.
+      do await pause(); while (this.#parts.core.x.undoIsOpen() !== 0);
+      this.#parts.turns.tick();
+      sliceMs = clock.monotonicMs();
+    }
+    this.#noteLoaded(load);
+  }
+
+  #giveWay(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      if (delayMs >= 1) setTimeout(resolve, delayMs);
+      else this.#parts.afterWaitingEvents(resolve);
+    });
+  }
+
+  /** Loads the file now; false if it cannot be loaded, and the log says why. */
+  loadNow(replaces: boolean): boolean {
+    let load: RdbLoad | undefined;
+    try {
+      load = this.#open(replaces);
+      while (load?.step(() => false));
+      if (load !== undefined) this.#noteLoaded(load);
+    } catch (error) {
+      this.logFailed(error);
+      return false;
+    } finally {
+      if (load !== undefined) this.end(load);
+    }
+    return true;
+  }
+
+  // ------------------------------------------------------- append-only files
+
+  /** See `BaseWriter.loadBase`. */
+  *loadBase(path: string): Generator<number, number> {
+    const { core, files, clock, log } = this.#parts;
+    const load = new RdbLoad(core, fileSource(files, path), {
+      ...this.#options(false),
+      // Keys past their time are removed by the commands that follow.
+      dropsExpired: false,
+    });
+    this.#base = load;
+    const before = this.#logLoading?.loadedBytes ?? 0;
+    try {
+      let sliceMs = clock.monotonicMs();
+      while (load.step(() => clock.monotonicMs() - sliceMs >= LOAD_SLICE_MS)) {
+        yield before + load.loadedBytes;
+        sliceMs = clock.monotonicMs();
+      }
+      this.#noteLoaded(load);
+      return load.loadedBytes;
+    } catch (error) {
+      if (error instanceof RdbError) {
+        log.storage.warning(
+          `Internal error in RDB reading at offset ${error.offset}`,
+        );
+        this.#logKey(error);
+      }
+      throw error;
+    } finally {
+      this.#lastLoadedKeys = load.loadedKeys;
+      this.#lastExpiredKeys = load.expiredKeys;
+      load.close();
+    }
+  }
+
+  /** An append-only file is being loaded, so far. */
+  noteLog(loadedBytes: number, totalBytes: number): void {
+    const startedSeconds = this.#logLoading?.startedSeconds ??
+      this.#nowSeconds();
+    this.#logLoading = {
+      loadedBytes,
+      totalBytes,
+      startedSeconds,
+      usedMemoryBytes: this.#base?.usedMemoryBytes ?? 0,
+    };
+    this.#progress.note(loadedBytes, totalBytes);
+  }
+
+  /** The append-only file is loaded. */
+  noteLogEnd(): void {
+    this.#logLoading = undefined;
+    this.#base = undefined;
+    this.#progress.end();
+    this.#onLoaded();
+  }
+}

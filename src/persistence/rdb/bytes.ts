@@ -1,0 +1,142 @@
+/** The parts of an RDB file that are not keys (docs/internals/formats/rdb.md). */
+
+import {
+  OPCODE_AUX,
+  OPCODE_EOF,
+  OPCODE_FUNCTION_2,
+  OPCODE_RESIZEDB,
+  OPCODE_SELECTDB,
+} from "../../core/mod.ts";
+import { SIGNATURE, SIGNATURE_AUX } from "../../base/semantics.ts";
+import { REDIS_VERSION } from "../../base/version.ts";
+import type { RdbForm } from "../snapshots/snapshot.ts";
+
+/**
+ * Versions of the format: what Redis 7.0 reads, which is what our files have
+ * though they may hold more, and what Redis 7.4 and 8.8 write. An older Redis refuses
+ * these, whatever is in the file, so that a replica shows by loading one what it knows.
+ */
+const VERSIONS: Readonly<Record<RdbForm, string>> = {
+  "aikv": "REDIS0010",
+  "redis-7.0": "REDIS0010",
+  "redis-7.4": "REDIS0012",
+  "redis-8.8": "REDIS0014",
+  "valkey-9.0": "VALKEY080",
+};
+
+/** A place in the history of changes that masters and replicas share. */
+export interface ReplicationPosition {
+  /** 40 hexadecimal digits: which history it is. */
+  readonly id: string;
+  /** Bytes of the stream of changes up to here. */
+  readonly offset: number;
+  /** Database that the stream has selected; -1 where it says so again itself. */
+  readonly db: number;
+}
+
+/** Contents of a file's header. */
+export interface RdbHeader {
+  /** The reader; AiKv where nothing is said. */
+  readonly form?: RdbForm;
+  /** Unix time. */
+  readonly createdSeconds: number;
+  readonly usedMemoryBytes: number;
+  /** Where in the history of changes the data stand. */
+  readonly replication?: ReplicationPosition;
+  /** It is the base of an append-only file. */
+  readonly isAofBase: boolean;
+  /** Source texts of function libraries. */
+  readonly libraries: readonly Uint8Array[];
+  /** Keys by database, and those of them that expire. */
+  readonly databaseKeys: readonly number[];
+  readonly volatileKeys: readonly number[];
+}
+
+/** A length as RDB has it. */
+export function lengthBytes(value: number): number[] {
+  if (value < 64) return [value];
+  if (value < 16384) return [0x40 | value >> 8, value & 255];
+  const high = Math.floor(value / 2 ** 32);
+  const word = (word: number) => [
+    word >>> 24,
+    word >>> 16 & 255,
+    word >>> 8 & 255,
+    word & 255,
+  ];
+  if (high === 0) return [0x80, ...word(value)];
+  return [0x81, ...word(high), ...word(value % 2 ** 32)];
+}
+
+class Bytes {
+  readonly #parts: Uint8Array[] = [];
+
+  add(...bytes: number[]): this {
+    this.#parts.push(Uint8Array.from(bytes));
+    return this;
+  }
+
+  string(bytes: Uint8Array): this {
+    this.#parts.push(Uint8Array.from(lengthBytes(bytes.length)), bytes);
+    return this;
+  }
+
+  aux(name: string, value: string | number): this {
+    const encoder = new TextEncoder();
+    return this.add(OPCODE_AUX).string(encoder.encode(name))
+      .string(encoder.encode(String(value)));
+  }
+
+  join(): Uint8Array<ArrayBuffer> {
+    const length = this.#parts.reduce((sum, part) => sum + part.length, 0);
+    const all = new Uint8Array(length);
+    let at = 0;
+    for (const part of this.#parts) {
+      all.set(part, at);
+      at += part.length;
+    }
+    return all;
+  }
+}
+
+/** All that stands before the keys. */
+export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
+  const bytes = new Bytes()
+    .add(...new TextEncoder().encode(VERSIONS[header.form ?? "aikv"]))
+    .aux("redis-ver", REDIS_VERSION)
+    .aux("redis-bits", 64)
+    .aux("ctime", header.createdSeconds)
+    .aux("used-mem", header.usedMemoryBytes);
+  const { replication } = header;
+  if (replication !== undefined) {
+    bytes.aux("repl-stream-db", replication.db)
+      .aux("repl-id", replication.id)
+      .aux("repl-offset", replication.offset);
+  }
+  bytes.aux("aof-base", header.isAofBase ? 1 : 0);
+  if (header.isAofBase) bytes.aux(SIGNATURE_AUX, SIGNATURE);
+  for (const library of header.libraries) {
+    bytes.add(OPCODE_FUNCTION_2).string(library);
+  }
+  for (const [db, keys] of header.databaseKeys.entries()) {
+    if (keys === 0) continue;
+    bytes.add(OPCODE_SELECTDB, ...lengthBytes(db))
+      .add(OPCODE_RESIZEDB, ...lengthBytes(keys))
+      .add(...lengthBytes(header.volatileKeys[db]));
+  }
+  return bytes.join();
+}
+
+/** The bytes in front of a database's keys. */
+export function selectBytes(db: number): Uint8Array<ArrayBuffer> {
+  return Uint8Array.of(OPCODE_SELECTDB, ...lengthBytes(db));
+}
+
+/** The bytes behind all keys; the checksum covers them. */
+export const END_BYTES = Uint8Array.of(OPCODE_EOF);
+
+/** The checksum, lowest byte first; 0: there is none. */
+export function checksumBytes(crc: bigint): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(8);
+  new DataView(bytes.buffer).setBigUint64(0, BigInt.asUintN(64, crc), true);
+  return bytes;
+}

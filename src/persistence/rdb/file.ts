@@ -1,0 +1,193 @@
+/**
+ * Writing RDB files. A file is written beside the place where it is to be, and
+ * takes that place when all of it is on the disk.
+ */
+
+import type { Files, OpenFile } from "../../base/interfaces.ts";
+import type { Core } from "../../core/mod.ts";
+import { CopyBuffer } from "../snapshots/copy_buffer.ts";
+import type { RdbForm, Snapshot } from "../snapshots/snapshot.ts";
+import {
+  type FrameOptions,
+  isWorthWriting,
+  type KeyCounts,
+  RdbFrame,
+  type RecordOutput,
+  takePieces,
+} from "./frame.ts";
+import type { SnapshotFile } from "./save.ts";
+
+/** Written bytes after which the disk is told to begin (Redis: REDIS_AUTOSYNC_BYTES). */
+const SYNC_BYTES = 4 * 1024 * 1024;
+
+/** Dependencies of an RDB file under way. */
+export interface RdbFileOptions extends FrameOptions {
+  /** Where it is to be in the end, in the current directory. */
+  readonly path: string;
+  /** Name of the file until it is whole. */
+  readonly temporaryPath: string;
+  /** `rdb-save-incremental-fsync` */
+  readonly syncsIncrementally: boolean;
+}
+
+/** Name of a file on its way in the current directory: of a process, and its number there. */
+export function temporaryName(
+  processId: number,
+  number: number | `${"sync" | "received"}-${number}`,
+): string {
+  return `temp-${processId}-${number}.rdb`;
+}
+
+const TEMPORARY_NAME = /^temp-\d+-((sync|received)-)?\d+\.rdb$/;
+
+/**
+ * Removes files that killed processes have left half written: they take up room,
+ * for ever. Those of living ones, which may share the directory, are locked.
+ */
+export function removeAbandoned(files: Files): void {
+  for (const name of files.readDirectory(".")) {
+    if (!TEMPORARY_NAME.test(name)) continue;
+    try {
+      const file = files.open(name, { mode: "append" });
+      try {
+        if (file.tryLock()) files.remove(name);
+      } finally {
+        file.close();
+      }
+    } catch {
+      // It may be gone, or somebody else's.
+    }
+  }
+}
+
+/** An RDB file being written. Methods throw `FileError`. */
+export class RdbFile implements SnapshotFile, RecordOutput {
+  readonly format = "rdb";
+  readonly form: RdbForm;
+  readonly #core: Core;
+  readonly #files: Files;
+  readonly #options: RdbFileOptions;
+  readonly #file: OpenFile;
+  readonly #frame: RdbFrame;
+  readonly #copy = new CopyBuffer();
+  #unsyncedBytes = 0;
+  #syncing: Promise<void> | undefined = undefined;
+  #syncError: unknown = undefined;
+  #isClosed = false;
+
+  /** Creates the temporary file. */
+  constructor(core: Core, files: Files, options: RdbFileOptions) {
+    this.#core = core;
+    this.#files = files;
+    this.#options = options;
+    this.#frame = new RdbFrame(core, options);
+    this.form = options.form;
+    this.#file = files.open(options.temporaryPath, { mode: "truncate" });
+    try {
+      this.#file.tryLock();
+    } catch {
+      // Where files cannot be locked, nobody takes it for abandoned.
+    }
+  }
+
+  fix(): void {
+    this.#frame.fix();
+  }
+
+  writeHeader(counts: KeyCounts, libraries?: readonly Uint8Array[]): void {
+    this.#file.write(this.#frame.header(counts, libraries));
+  }
+
+  write(bytes: Uint8Array<ArrayBuffer>): void {
+    this.#file.write(this.#frame.own(bytes));
+  }
+
+  /** Writes what the snapshot has pending; a little is left for later unless `all` is wanted. */
+  takePending(snapshot: Snapshot, all: boolean): void {
+    if (!isWorthWriting(snapshot, all)) return;
+    for (let piece; (piece = snapshot.takePiece()) !== undefined;) {
+      this.add(piece.ptr, piece.length);
+    }
+  }
+
+  /** `takePending` while the process goes on. */
+  takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
+    return takePieces(snapshot, all, this);
+  }
+
+  /** Writes records that stand in the core. */
+  add(ptr: number, length: number): void {
+    this.#frame.sum(ptr, length);
+    this.#file.write(this.#core.view(ptr, length));
+    this.#noteWritten(length);
+  }
+
+  async addLater(ptr: number, length: number): Promise<void> {
+    this.#frame.sum(ptr, length);
+    await this.#file.writeInBackground(
+      this.#copy.of(this.#core.view(ptr, length)),
+    );
+    this.#noteWritten(length);
+  }
+
+  #noteWritten(bytes: number): void {
+    this.#unsyncedBytes += bytes;
+    if (this.#options.syncsIncrementally && !this.#isClosed) this.#syncSome();
+  }
+
+  /** Has the disk take what is written, one request at a time, so that the last one is short. */
+  #syncSome(): void {
+    if (this.#syncError !== undefined) throw this.#syncError;
+    if (this.#syncing !== undefined || this.#unsyncedBytes < SYNC_BYTES) return;
+    this.#unsyncedBytes = 0;
+    this.#syncing = this.#file.syncInBackground().then(
+      () => void (this.#syncing = undefined),
+      (error) => {
+        this.#syncing = undefined;
+        this.#syncError = error;
+      },
+    );
+  }
+
+  /** Writes the end of the file. */
+  writeEnd(): void {
+    this.#file.write(this.#frame.end());
+  }
+
+  /** Returns when the file is on the disk and where it is to be. */
+  finish(): void {
+    const { temporaryPath, path } = this.#options;
+    this.#file.sync();
+    this.#close();
+    this.#files.rename(temporaryPath, path);
+    this.#files.syncDirectory(".");
+  }
+
+  /** `finish` while the process goes on; nothing more happens once it was discarded. */
+  async finishLater(): Promise<void> {
+    const { temporaryPath, path } = this.#options;
+    await this.#syncing;
+    if (this.#syncError !== undefined) throw this.#syncError;
+    await this.#file.syncInBackground();
+    if (this.#isClosed) return;
+    this.#close();
+    await this.#files.renameInBackground(temporaryPath, path);
+    await this.#files.syncDirectoryInBackground(".");
+  }
+
+  #close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#file.close();
+  }
+
+  /** Gives the file up. */
+  discard(): void {
+    try {
+      this.#close();
+      this.#files.remove(this.#options.temporaryPath);
+    } catch {
+      // A file that cannot be removed now is overwritten next time.
+    }
+  }
+}

@@ -1,0 +1,395 @@
+/**
+ * Snapshots: what the data was at one point in time, serialised between turns
+ * while they go on changing. There is no fork: every entry carries the number
+ * of the snapshot that has it already, and a key is serialised before it is
+ * first changed (asm/keyspace/snapshot.ts; decision 0017).
+ */
+
+import {
+  ACCESS_FREQUENCY,
+  ACCESS_IDLE,
+  ACCESS_NONE,
+  type Core,
+  FORM_AIKV,
+  FORM_REDIS_7_0,
+  FORM_REDIS_7_4,
+  FORM_REDIS_8_8,
+  FORM_VALKEY_9_0,
+  FORMAT_COMMANDS,
+  FORMAT_RDB,
+  FORMAT_STORE,
+  SLOT_COUNT,
+} from "../../core/mod.ts";
+import { toText } from "../../base/byte_string.ts";
+import { OutOfMemory, TYPE_SET } from "../../keyspace/mod.ts";
+
+/**
+ * The form in which keys are written: records of RDB, the commands that make them, or,
+ * of those that the LSM store does not have yet, its entries.
+ */
+export type SnapshotFormat = "rdb" | "commands" | "store";
+
+/** How the records tell of accesses: when a key was last used, how often, or not at all. */
+export type SnapshotAccess = "none" | "idle" | "frequency";
+
+/**
+ * Readers of an RDB. To a Redis, documents are strings of their text, and no member
+ * of a set may expire. Redis 7.4 and Valkey know no arrays, and Redis 7.0 no hash
+ * fields that expire: there must be none.
+ */
+export type RdbForm =
+  | "aikv"
+  | "redis-8.8"
+  | "redis-7.4"
+  | "redis-7.0"
+  | "valkey-9.0";
+
+const FORMATS: Readonly<Record<SnapshotFormat, number>> = {
+  rdb: FORMAT_RDB,
+  commands: FORMAT_COMMANDS,
+  store: FORMAT_STORE,
+};
+const ACCESS: Readonly<Record<SnapshotAccess, number>> = {
+  none: ACCESS_NONE,
+  idle: ACCESS_IDLE,
+  frequency: ACCESS_FREQUENCY,
+};
+
+/** Readers as the core numbers them. */
+export const FORMS: Readonly<Record<RdbForm, number>> = {
+  "aikv": FORM_AIKV,
+  "redis-8.8": FORM_REDIS_8_8,
+  "redis-7.4": FORM_REDIS_7_4,
+  "redis-7.0": FORM_REDIS_7_0,
+  "valkey-9.0": FORM_VALKEY_9_0,
+};
+
+/** Values that some reader of an RDB cannot hold, by how errors name them. */
+export type UnfitKind = "hash" | "set" | "array" | "vectorset";
+
+const UNFIT: Readonly<Record<UnfitKind, (place: string) => string>> = {
+  hash: (place) =>
+    `the hash ${place} has fields that expire, which Redis 7.0 does not support`,
+  set: (place) =>
+    `the set ${place} has members that expire, which Redis cannot load in AiKv's format`,
+  array: () => "the data contains arrays, which require Redis 8.8",
+  vectorset: () => "the data contains vector sets, which require Redis 8.0",
+};
+
+/** A key that the reader of an RDB cannot hold; the name of an array or a vector set is not known. */
+export class UnfitKey extends Error {
+  readonly db: number;
+  /** A byte string. */
+  readonly key: string;
+  readonly kind: UnfitKind;
+
+  constructor(db: number, key: string, kind: UnfitKind) {
+    super(UNFIT[kind](`'${toText(key)}' in database ${db}`));
+    this.name = "UnfitKey";
+    this.db = db;
+    this.key = key;
+    this.kind = kind;
+  }
+}
+
+/** A key in memory that the reader cannot hold; undefined if there is none. */
+export function findUnfitKey(
+  core: Core,
+  databases: number,
+  form: RdbForm,
+): UnfitKey | undefined {
+  if (form === "aikv") return undefined;
+  const { x } = core;
+  if (form !== "redis-8.8") {
+    if (x.arrayTotal() > 0) return new UnfitKey(0, "", "array");
+    if (x.vectorSetTotal() > 0) return new UnfitKey(0, "", "vectorset");
+  }
+  for (let db = 0; db < databases; db++) {
+    // Members of sets expire since Redis 8.12, whose form is not written here.
+    const entry = form === "redis-7.0"
+      ? x.fieldExpiresAny(db)
+      : x.memberExpiresAny(db);
+    if (entry === 0) continue;
+    return new UnfitKey(
+      db,
+      core.text(x.entryKey(entry), x.entryKeyLength(entry)),
+      x.entryType(entry) === TYPE_SET ? "set" : "hash",
+    );
+  }
+  return undefined;
+}
+
+/** The owner of JSON documents, of which the core knows no more than that they are there. */
+export interface Documents {
+  /** Writes those that the snapshot waits for, which is broken if that cannot be. */
+  settle(): void;
+  /**
+   * The key holds the document of a text, or of CBOR, whatever it held before. Returns
+   * its entry, or undefined if the bytes are none. Throws `OutOfMemory`.
+   */
+  storeText(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    text: Uint8Array,
+    encoding?: "json" | "cbor",
+  ): number | undefined;
+}
+
+/**
+ * Keys that a database has now, and how many of them expire: of those in some slots
+ * the latter is not known, but bounded.
+ */
+export function countKeys(
+  { x }: Core,
+  db: number,
+  slots: readonly number[] | undefined,
+): { readonly keys: number; readonly volatileKeys: number } {
+  const all = (x.databaseKeys(db) >>> 0) + x.coldKeys(db);
+  const volatileKeys = (x.databaseVolatileKeys(db) >>> 0) +
+    x.coldVolatileKeys(db);
+  if (slots === undefined || all === 0) return { keys: all, volatileKeys };
+  const keys = slots.reduce((sum, slot) => sum + x.slotKeys(db, slot), 0);
+  return { keys, volatileKeys: Math.min(keys, volatileKeys) };
+}
+
+/** Puts a set of slots where `snapshotBegin` finds it; 0 for all keys. Throws `OutOfMemory`. */
+export function putSlots(
+  core: Core,
+  slots: readonly number[] | undefined,
+): number {
+  if (slots === undefined) return 0;
+  const table = core.scratch(SLOT_COUNT);
+  if (table === 0) throw new OutOfMemory();
+  const bytes = core.view(table, SLOT_COUNT).fill(0);
+  for (const slot of slots) bytes[slot] = 1;
+  return table;
+}
+
+/** The most bytes that `takePiece` hands out. */
+const PIECE_BYTES = 1024 * 1024;
+
+/** Buckets walked over between two looks at the clock: some hundred keys. */
+const POSITIONS_A_STEP = 16;
+
+/** A point in time being serialised. There is at most one at a time. */
+export class Snapshot {
+  readonly format: SnapshotFormat;
+  /** Keys there were, expired ones included. */
+  readonly keysTotal: number;
+  /** Keys of each database there were, in memory or not. */
+  readonly databaseKeys: readonly number[];
+  /** Of these, keys that expire. */
+  readonly volatileKeys: readonly number[];
+  readonly #core: Core;
+  readonly #documents: Documents;
+  readonly #onClose: () => void;
+  #isClosed = false;
+  /** Pending records of RDB that the core has had no room for; they come before its own. */
+  readonly #spilled: Uint8Array<ArrayBuffer>[] = [];
+  #spilledBytes = 0;
+  /** Bytes at the start of the core's output that `takePiece` has handed out. */
+  #takenBytes = 0;
+
+  /** @ignore */
+  constructor(
+    core: Core,
+    documents: Documents,
+    databases: number,
+    format: SnapshotFormat,
+    access: SnapshotAccess,
+    form: RdbForm,
+    slots: readonly number[] | undefined,
+    onClose: () => void,
+  ) {
+    const { x } = core;
+    this.format = format;
+    this.#core = core;
+    this.#documents = documents;
+    this.#onClose = onClose;
+    const counts = Array.from(
+      { length: databases },
+      (_, db) => countKeys(core, db, slots),
+    );
+    this.databaseKeys = counts.map(({ keys }) => keys);
+    this.volatileKeys = counts.map(({ volatileKeys }) => volatileKeys);
+    x.rdbOutReset();
+    const isBegun = x.snapshotBegin(
+      FORMATS[format],
+      ACCESS[access],
+      FORMS[form],
+      putSlots(core, slots),
+    );
+    if (isBegun === 0) throw new OutOfMemory();
+    this.keysTotal = x.snapshotTotal();
+    core.spill = (ptr, length) => {
+      this.#spill(x.rdbOutData() + this.#takenBytes, this.#coreBytes);
+      this.#takenBytes = 0;
+      this.#spill(ptr, length);
+    };
+  }
+
+  #spill(ptr: number, length: number): void {
+    const bytes = this.#core.bytes(ptr, length);
+    const pieceBytes = Math.min(PIECE_BYTES, this.#core.x.memoryBufferMax());
+    for (let at = 0; at < bytes.length; at += pieceBytes) {
+      this.#spilled.push(bytes.subarray(at, at + pieceBytes));
+    }
+    this.#spilledBytes += bytes.length;
+  }
+
+  /** Keys serialised so far. */
+  get keysDone(): number {
+    return this.#core.x.snapshotDone();
+  }
+
+  /** Bytes of keys that were serialised early, because somebody was about to use them. */
+  get keptBytes(): number {
+    return this.#core.x.snapshotKept();
+  }
+
+  /**
+   * Serialises keys until the time is up, some at least; true while more remain.
+   * Throws `OutOfMemory`: the snapshot is of no use then, and to be closed.
+   */
+  step(isTimeUp: () => boolean, positions = POSITIONS_A_STEP): boolean {
+    const { x } = this.#core;
+    if (this.pendingBytes === 0) this.drop();
+    for (;;) {
+      const result = x.snapshotStep(positions);
+      this.#documents.settle();
+      if (result < 0) throw new OutOfMemory();
+      if (result === 0) return false;
+      if (isTimeUp() || this.pendingBytes > x.memoryBufferMax()) return true;
+    }
+  }
+
+  /**
+   * Has documents written that are to be: everything that was there before a change
+   * stands before whoever takes what is pending now.
+   */
+  settle(): void {
+    this.#documents.settle();
+  }
+
+  /** The next keys written as commands begin with their database: somebody else writes between them. */
+  unselect(): void {
+    this.#core.x.snapshotUnselect();
+  }
+
+  /** Bytes serialised and not taken yet, those of keys that were about to change included. */
+  get pendingBytes(): number {
+    return this.#spilledBytes + this.#coreBytes;
+  }
+
+  get #coreBytes(): number {
+    return (this.#core.x.rdbOutLength() >>> 0) - this.#takenBytes;
+  }
+
+  /**
+   * Takes the next pending bytes, which stand in the core until it changes anything;
+   * undefined if there are none. Throws `OutOfMemory`.
+   */
+  takePiece(): { readonly ptr: number; readonly length: number } | undefined {
+    // The core's output may be the next snapshot's by now.
+    if (this.#isClosed) return undefined;
+    const core = this.#core;
+    const spilled = this.#spilled.shift();
+    if (spilled !== undefined) {
+      this.#spilledBytes -= spilled.length;
+      const ptr = core.putBytes(spilled);
+      if (ptr === 0) throw new OutOfMemory();
+      return { ptr, length: spilled.length };
+    }
+    const length = Math.min(PIECE_BYTES, this.#coreBytes);
+    if (length === 0) return undefined;
+    const ptr = core.x.rdbOutData() + this.#takenBytes;
+    this.#takenBytes += length;
+    return { ptr, length };
+  }
+
+  /**
+   * The pending bytes of a format that is never spilled, which RDB may be; valid until
+   * the core is called again. `drop` must follow.
+   */
+  pending(): Uint8Array<ArrayBuffer> {
+    const { x } = this.#core;
+    return this.#core.view(x.rdbOutData(), x.rdbOutLength());
+  }
+
+  /** The CRC-32C of what came before, continued over what is pending. */
+  pendingCrc32c(crc: number): number {
+    const { x } = this.#core;
+    return x.crc32c(crc, x.rdbOutData(), x.rdbOutLength());
+  }
+
+  /** Forgets what was pending. */
+  drop(): void {
+    this.#core.x.rdbOutReset();
+    this.#takenBytes = 0;
+    this.#spilled.length = 0;
+    this.#spilledBytes = 0;
+  }
+
+  /** Ends it, whole or not: from then on changing keys costs nothing again. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#core.x.snapshotEnd();
+    this.#core.spill = undefined;
+    this.drop();
+    this.#onClose();
+  }
+}
+
+/** Makes snapshots. */
+export class Snapshots {
+  readonly #core: Core;
+  readonly #documents: Documents;
+  readonly #databases: number;
+  #current: Snapshot | undefined = undefined;
+
+  constructor(core: Core, documents: Documents, databases: number) {
+    this.#core = core;
+    this.#documents = documents;
+    this.#databases = databases;
+  }
+
+  /** The one under way. */
+  get current(): Snapshot | undefined {
+    return this.#current;
+  }
+
+  /**
+   * Fixes the point in time: now, between commands. There must be none under
+   * way. In a cluster it may be of the keys of some slots only. Throws `OutOfMemory`.
+   */
+  begin(
+    format: SnapshotFormat,
+    access: SnapshotAccess,
+    form: RdbForm = "aikv",
+    slots?: readonly number[],
+  ): Snapshot {
+    if (this.#current !== undefined) {
+      throw new Error("a snapshot is already in progress");
+    }
+    this.#current = new Snapshot(
+      this.#core,
+      this.#documents,
+      this.#databases,
+      format,
+      access,
+      form,
+      slots,
+      () => this.#current = undefined,
+    );
+    return this.#current;
+  }
+}
+
+/** A snapshot that was given up on purpose. */
+export class SnapshotAborted extends Error {
+  constructor() {
+    super("the snapshot was aborted");
+  }
+}

@@ -1,0 +1,477 @@
+/**
+ * The server as a replica: whose data it has, the link to its master, and what
+ * changes with the role.
+ */
+
+import type { Trace } from "../../monitoring/stats/trace.ts";
+import { strict as assert } from "node:assert";
+import { ConnectError } from "../../base/connect_error.ts";
+import type { Clock, Network, Stream } from "../../base/interfaces.ts";
+import { VALKEY_VERSION } from "../../base/version.ts";
+import { Client } from "../../commands/client.ts";
+import * as errors from "../../commands/errors.ts";
+import type { MasterFigures } from "../../commands/services.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Effects } from "../../effects/mod.ts";
+import type { Keyspace } from "../../keyspace/mod.ts";
+import {
+  type Copy,
+  type Direction,
+  type Introduction,
+  LinkLost,
+  type Log,
+  type MasterAddress,
+  MasterLink,
+  type MasterLinkOptions,
+  type Position,
+  ReconnectBackoff,
+  type Replicas,
+  type ReplicationStream,
+  type Takeover,
+  type Transfer,
+} from "../protocol/mod.ts";
+import type { ReplicationPosition } from "../../persistence/mod.ts";
+import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
+import { silentPort } from "../../server/execution/apply.ts";
+import { MasterStream, type MasterStreamParts } from "./master_stream.ts";
+import { SnapshotIntake, type SnapshotIntakeParts } from "./snapshot_intake.ts";
+
+/** Parts of the server that following a master uses. */
+export interface FollowerParts extends MasterStreamParts, SnapshotIntakeParts {
+  readonly clock: Clock;
+  readonly config: Config;
+  readonly keyspace: Keyspace;
+  readonly network: Network;
+  readonly lifecycle:
+    & MasterStreamParts["lifecycle"]
+    & SnapshotIntakeParts["lifecycle"];
+  readonly engine: MasterStreamParts["engine"];
+  readonly effects: Effects;
+  readonly clients: {
+    all(): Iterable<Client>;
+    adopt(make: (id: number) => Client): Client;
+    dismiss(client: Client): void;
+  };
+  readonly appendOnly: {
+    readonly isOn: boolean;
+    /** Whether the disk has the effects up to a position. */
+    hasSynced(position: number): boolean;
+    resume(): void;
+  };
+  /** Keys past their time stay until the master removes them. */
+  followsMaster: boolean;
+  readonly trace: Trace;
+  /** The role decides which commands are refused. */
+  updateLane(): void;
+}
+
+/** A place in the history, and the position of its effects. */
+interface Mark {
+  readonly offset: number;
+  readonly position: number;
+}
+
+/** A Redis that has been told to wait comes back within this time. */
+const REDIS_WAIT_MS = 60_000;
+
+/** See the top of the file. */
+export class Follower implements Copy {
+  /** Called when a master has become a replica, or a replica a master. */
+  onRoleChange: () => void = () => {};
+  readonly #parts: FollowerParts;
+  readonly #log: Log;
+  readonly #stream: ReplicationStream;
+  readonly #replicas: Replicas;
+  readonly #masterStream: MasterStream;
+  readonly #intake: SnapshotIntake;
+  /** In a cluster each attempt is a link of its own. */
+  readonly #directedBackoff = new ReconnectBackoff();
+  /** The master has been told that a Redis reads the stream behind this server. */
+  #hasToldOfRedis = false;
+  /** When one last asked for it; Unix time. */
+  #redisAskedMs = -Infinity;
+  #link: MasterLink | undefined = undefined;
+  /** The master as CLIENT LIST shows it. */
+  #client: Client | undefined = undefined;
+  /** Database that the stream has selected. */
+  #db = 0;
+  /** The data are what the history says up to the offset. */
+  #isWhole = true;
+  /** How much of the history the disk has. */
+  #syncedOffset = 0;
+  /** Place that the disk had not reached when the master was last told. */
+  #awaitedSync: Mark | undefined = undefined;
+
+  constructor(
+    parts: FollowerParts,
+    log: Log,
+    stream: ReplicationStream,
+    replicas: Replicas,
+  ) {
+    this.#parts = parts;
+    this.#log = log;
+    this.#stream = stream;
+    this.#replicas = replicas;
+    this.#intake = new SnapshotIntake(parts, log);
+    this.#masterStream = new MasterStream(parts, stream);
+    this.#masterStream.onBroken = (reason) => {
+      log.warning(
+        `Cannot apply the replication stream from the master: ${reason}`,
+      );
+      this.#isWhole = false;
+      this.#link?.reconnect();
+    };
+    const { replicaof } = parts.config.values;
+    if (replicaof === null) return;
+    stream.isWriting = false;
+    this.#become(replicaof);
+  }
+
+  // ----------------------------------------------------------------- figures
+
+  /** Undefined for a master. */
+  get master(): MasterFigures | undefined {
+    const link = this.#link;
+    if (link === undefined) return undefined;
+    const { transfer, silentMs } = link;
+    return {
+      ...link.address,
+      state: link.state,
+      offset: this.#stream.offset,
+      readOffset: this.#masterStream.readOffset,
+      silentMs: link.state === "connected" ? silentMs : undefined,
+      downMs: link.downMs,
+      held: link.held,
+      history: link.history,
+      sync: link.state !== "sync" ? undefined : {
+        totalBytes: transfer?.totalBytes ?? 0,
+        readBytes: transfer?.readBytes ?? 0,
+        silentMs: silentMs ?? 0,
+      },
+    };
+  }
+
+  /** Database that the stream has selected. */
+  get db(): number {
+    return this.#client?.db ?? this.#db;
+  }
+
+  // -------------------------------------------------------------------- role
+
+  /** Follows a master from now on. Its stream begins where the data stand, if it can. */
+  follow(address: MasterAddress, takeover?: Takeover): void {
+    const { host, port } = address;
+    const wasMaster = this.#link === undefined;
+    this.#link?.close();
+    if (wasMaster) {
+      this.#log.notice(
+        "Before turning into a replica, using my own master parameters to synthesize a cached master: I may be able to synchronize with the new master with just a partial transfer.",
+      );
+    }
+    this.#disconnectBlocked(address);
+    this.#become(address, { takeover });
+    if (wasMaster) this.onRoleChange();
+    this.#parts.updateLane();
+    this.#parts.config.assign("replicaof", [host, String(port)]);
+    this.#log.notice(`Connecting to MASTER ${host}:${port}`);
+    this.#whenSettled(this.#link!, (link) => link.open());
+  }
+
+  #become(address: MasterAddress, options: MasterLinkOptions = {}): void {
+    const parts = this.#parts;
+    this.#link = new MasterLink(
+      {
+        clock: parts.clock,
+        log: this.#log,
+        copy: this,
+        connect: (to, timeoutMs) => this.#connect(to, timeoutMs),
+        introduction: () => this.#introduction(),
+        timeoutMs: () => parts.config.values.replTimeout * 1000,
+        heldBytesMax: () =>
+          parts.config.values.replicaFullSyncBufferLimit ||
+          parts.config.values.clientOutputBufferLimit.replica.hardBytes,
+        onChange: () => parts.updateLane(),
+      },
+      address,
+      options,
+    );
+    parts.followsMaster = true;
+  }
+
+  /**
+   * Is a replica from now on that takes nothing, until it is directed to: see
+   * `followDirected`.
+   *
+   * @param address the master as INFO shows it; the port is 0 if there is none
+   */
+  rest(address: MasterAddress): void {
+    const wasMaster = this.#link === undefined;
+    this.#link?.close();
+    if (wasMaster) this.#disconnectBlocked(address);
+    this.#become(address);
+    this.#link!.halt(true);
+    if (!wasMaster) return;
+    this.onRoleChange();
+    // Nobody is to take what this server may be alone with.
+    this.#replicas.disconnectAll();
+    this.#parts.updateLane();
+    this.#whenSettled(this.#link!, () => {});
+  }
+
+  /** Takes what it is told to from a master, once. It has to be a replica. */
+  followDirected(address: MasterAddress, direction: Direction): void {
+    assert(this.#link !== undefined, "a master is directed to follow");
+    this.#link.close();
+    this.#become(address, { direction, backoff: this.#directedBackoff });
+    this.#whenSettled(this.#link, (link) => link.open());
+  }
+
+  /**
+   * The writes of a transaction belong to this server's history, and so come before
+   * the end of it.
+   */
+  #whenSettled(link: MasterLink, begin: (link: MasterLink) => void): void {
+    const { effects, afterWaitingEvents } = this.#parts;
+    if (this.#link !== link) return;
+    if (effects.isInTransaction) {
+      afterWaitingEvents(() => this.#whenSettled(link, begin));
+      return;
+    }
+    effects.close();
+    this.#stream.isWriting = false;
+    begin(link);
+  }
+
+  async #connect(
+    { host, port }: MasterAddress,
+    timeoutMs: number,
+  ): Promise<Stream> {
+    const { files, network, config: { values } } = this.#parts;
+    try {
+      const target = values.tlsReplication
+        ? tlsTarget(files, values, host, port)
+        : { kind: "tcp" as const, host, port };
+      return await network.connect(target, timeoutMs);
+    } catch (error) {
+      if (error instanceof TlsFileError || error instanceof ConnectError) {
+        throw new LinkLost(error.message);
+      }
+      throw error;
+    }
+  }
+
+  #introduction(): Introduction {
+    const { clock, config: { values } } = this.#parts;
+    this.#hasToldOfRedis = this.#replicas.hasRedis ||
+      clock.nowMs() - this.#redisAskedMs < REDIS_WAIT_MS;
+    return {
+      user: values.masteruser,
+      password: values.masterauth,
+      port: values.replicaAnnouncePort ||
+        (values.tlsReplication && values.tlsPort) || values.port,
+      address: values.replicaAnnounceIp,
+      version: VALKEY_VERSION,
+      hasChannel: values.dualChannelReplicationEnabled,
+      hasRedis: this.#hasToldOfRedis,
+    };
+  }
+
+  /**
+   * A Redis is about to read the stream that this server passes on. False if the master
+   * did not know that: it is told now, by a new connection, and the Redis has to wait.
+   */
+  speakForRedis(): boolean {
+    this.#redisAskedMs = this.#parts.clock.nowMs();
+    if (this.#hasToldOfRedis) return true;
+    this.#link?.reconnect();
+    return false;
+  }
+
+  /** Clients that wait for keys would wait for what only a master serves. */
+  #disconnectBlocked({ host, port }: MasterAddress): void {
+    const { clusterEnabled } = this.#parts.config.values;
+    for (const client of this.#parts.clients.all()) {
+      const { blocked } = client;
+      if (blocked === undefined) continue;
+      const isRedirected = client.followsRedirects && !clusterEnabled;
+      blocked.unblock(
+        "demotion",
+        isRedirected ? errors.redirect(host, port) : undefined,
+      );
+      if (client.blocked !== blocked && !isRedirected) {
+        client.port.closeAfterReply();
+      }
+    }
+  }
+
+  /**
+   * Becomes a master with the data that are there.
+   *
+   * @param historyId name of the history that it begins; a random one if there is none
+   */
+  promote(historyId?: string): void {
+    const link = this.#link;
+    if (link === undefined) return;
+    const parts = this.#parts;
+    link.close();
+    this.#link = undefined;
+    parts.config.assign("replicaof", ["no", "one"]);
+    // It may have been off since a sync that has failed.
+    parts.appendOnly.resume();
+    const stream = this.#stream;
+    if (this.#isWhole) stream.branch(historyId);
+    else stream.begin();
+    this.#isWhole = true;
+    stream.isWriting = true;
+    // They are to learn the new history's name, and can go on at once.
+    this.#replicas.disconnectAll();
+    parts.followsMaster = false;
+    this.onRoleChange();
+    parts.updateLane();
+  }
+
+  /** `position` where it holds for the log, too: not while the stream is executed. */
+  get settledPosition(): Position | undefined {
+    return this.#masterStream.isSettled ? this.position : undefined;
+  }
+
+  /** The data that were loaded at the start stand there in the master's history. */
+  start({ id, offset, db }: ReplicationPosition): void {
+    this.#stream.history.replace(id);
+    this.#stream.restart(offset);
+    this.#db = db;
+  }
+
+  /** Takes nothing from the master, or goes on. */
+  halt(isHalted: boolean): void {
+    this.#link?.halt(isHalted);
+  }
+
+  /** To be called once a second. */
+  cron(): void {
+    this.#link?.cron();
+    this.#masterStream.goOn();
+  }
+
+  /** REPLCONF GETACK: tells the master how far this server is when it has executed that. */
+  acknowledge(): void {
+    queueMicrotask(() => this.#acknowledgeNow());
+  }
+
+  #acknowledgeNow(): void {
+    this.#link?.acknowledge();
+    const { appendOnly, effects } = this.#parts;
+    const { offset } = this.#stream;
+    if (!appendOnly.isOn || this.#syncedOffset >= offset) return;
+    this.#awaitedSync ??= { offset, position: effects.offset };
+  }
+
+  /** The disk may have got further: the master is told if somebody may wait for that. */
+  noteSynced(): void {
+    const awaited = this.#awaitedSync;
+    if (awaited === undefined) return;
+    if (!this.#parts.appendOnly.hasSynced(awaited.position)) return;
+    this.#awaitedSync = undefined;
+    this.#syncedOffset = Math.max(this.#syncedOffset, awaited.offset);
+    queueMicrotask(() => this.#link?.acknowledge());
+  }
+
+  // -------------------------------------------------------------------- Copy
+
+  get position(): Position | undefined {
+    const { history, offset } = this.#stream;
+    return this.#isWhole ? { id: history.id, offset } : undefined;
+  }
+
+  get syncedOffset(): number | undefined {
+    const { appendOnly, effects } = this.#parts;
+    if (!appendOnly.isOn) return undefined;
+    if (appendOnly.hasSynced(effects.offset)) {
+      this.#syncedOffset = this.#stream.offset;
+    }
+    return this.#syncedOffset;
+  }
+
+  async replace(
+    transfer: Transfer,
+    position: Position,
+    isInPlace: boolean,
+  ): Promise<void> {
+    const stream = this.#stream;
+    const isSameHistory = stream.history.id === position.id;
+    const onReplace = () => {
+      // Nobody can go on from the old data.
+      this.#isWhole = false;
+      this.#replicas.disconnectAll();
+      stream.begin();
+      stream.close();
+    };
+    const options = { isSameHistory, isInPlace, onReplace };
+    const taking = this.#intake.take(transfer, options);
+    this.#parts.trace.follow("full sync", taking);
+    this.#db = await taking.finally(() =>
+      this.#parts.stats.replicationInputBytes += transfer.readBytes
+    );
+    // Somebody may have chosen another master, or none, at the very end.
+    if (this.#intake.isGivenUp) throw new LinkLost("attempt cancelled");
+    stream.history.replace(position.id);
+    stream.restart(position.offset);
+    this.#syncedOffset = 0;
+    this.#awaitedSync = undefined;
+    this.#isWhole = true;
+    this.#log.notice("MASTER <-> REPLICA sync: Finished with success");
+  }
+
+  /** Forgets all data. */
+  async empty(): Promise<void> {
+    this.#replicas.disconnectAll();
+    await this.#intake.empty();
+    this.#isWhole = true;
+  }
+
+  begin(socket: Stream, id: string | undefined): void {
+    const { core, clients, turns } = this.#parts;
+    const stream = this.#stream;
+    if (id !== undefined && id !== stream.history.id) {
+      this.#log.notice(`Master replication ID changed to ${id}`);
+      stream.history.branch(id, stream.offset);
+      // They are to learn the new name, and can go on at once.
+      this.#replicas.disconnectAll();
+    }
+    // After a promotion the others can be served from it.
+    stream.open();
+    const { remoteAddress, localAddress, isUnix } = socket;
+    const masterStream = this.#masterStream;
+    const port = {
+      ...silentPort(core),
+      descriptor: socket.descriptor,
+      close: () => this.#link?.reconnect(),
+      resume: masterStream.goOn,
+      queryBytes: () => masterStream.waitingBytes,
+      inputBytes: () => masterStream.roomBytes,
+      memoryBytes: () => masterStream.roomBytes,
+      coreBytes: () => masterStream.roomBytes,
+    };
+    this.#client = clients.adopt((id) =>
+      new Client(id, remoteAddress, localAddress, isUnix, turns.nowMs, port)
+    );
+    this.#client.isMaster = true;
+    masterStream.begin(this.#client, this.#db);
+  }
+
+  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined {
+    if (this.#client !== undefined) this.#client.netInputBytes += bytes.length;
+    this.#parts.stats.replicationInputBytes += bytes.length;
+    return this.#masterStream.take(bytes);
+  }
+
+  end(): void {
+    this.#intake.giveUp();
+    const client = this.#client;
+    if (client === undefined) return;
+    this.#client = undefined;
+    this.#db = client.db;
+    if (!this.#masterStream.end()) this.#isWhole = false;
+    this.#parts.clients.dismiss(client);
+  }
+}

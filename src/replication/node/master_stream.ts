@@ -1,0 +1,311 @@
+/**
+ * The stream of a master on this side: executed between the turns of clients, and
+ * passed on byte for byte to this server's own stream once it is. So offsets are
+ * the same all along a chain, and stand between transactions.
+ */
+
+import { strict as assert } from "node:assert";
+import { fromBytes } from "../../base/byte_string.ts";
+import type { Clock } from "../../base/interfaces.ts";
+import {
+  HELD_STREAM_BYTES_MAX,
+  STREAM_SLICE_MS,
+  STREAM_STEP_BYTES,
+} from "../../base/limits.ts";
+import type { Client } from "../../commands/client.ts";
+import { quoteArgument } from "../../config/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import type { ReplicationStream } from "../protocol/mod.ts";
+import { QueryBuffer } from "../../server/clients/query_buffer.ts";
+import { Apply, type ApplyParts } from "../../server/execution/apply.ts";
+
+/** Bytes before a failed command that the log shows. */
+const LATEST_BYTES = 256;
+const DISK_LOG_MS = 10_000;
+
+/** Parts of the server that executing a stream uses. */
+export interface MasterStreamParts extends ApplyParts {
+  readonly core: Core;
+  readonly clock: Clock;
+  readonly pause: {
+    readonly holdsStream: boolean;
+    add(client: Client): void;
+  };
+  /** Why nothing can be kept on the disk, if so. */
+  readonly refusals: { readonly diskText: string | undefined };
+  readonly memoryCheck: {
+    isExceeded(): boolean;
+    readonly isStalled: boolean;
+  };
+  /** Storage engine that data leave memory for. */
+  readonly engine: { add(client: Client): void } | undefined;
+  /** No commands are run. */
+  readonly isEnding: boolean;
+  /** Calls back when no script or transaction is under way. */
+  readonly whenSettled: (callback: () => void) => void;
+  afterWaitingEvents(callback: () => void): void;
+}
+
+/** See the top of the file. */
+export class MasterStream {
+  /** The stream cannot be gone on with: it is no RESP, or a write could not be applied. */
+  onBroken: (reason: string) => void = () => {};
+  readonly #parts: MasterStreamParts;
+  readonly #stream: ReplicationStream;
+  readonly #apply: Apply;
+  /** Present while there is a master. */
+  #client: Client | undefined = undefined;
+  readonly #query: QueryBuffer;
+  /** Executed as a part of a transaction that has not ended. */
+  #open: Uint8Array<ArrayBuffer>[] = [];
+  #openBytes = 0;
+  #isExecuting = false;
+  /** Something will go on with it. */
+  #isScheduled = false;
+  /** There is more to execute, behind the clients whose turn it is. */
+  #isBehind = false;
+  #sliceStartMs = 0;
+  #diskLogMs = -Infinity;
+  /** Called when there is room for more. */
+  #onRoom: (() => void) | undefined = undefined;
+
+  constructor(parts: MasterStreamParts, stream: ReplicationStream) {
+    this.#parts = parts;
+    this.#stream = stream;
+    this.#apply = new Apply(parts, "follow");
+    this.#apply.onProblem = () => this.#logLatest();
+    this.#query = new QueryBuffer(parts.core, 0);
+  }
+
+  /** Whether what happens now is the master's doing. */
+  get isExecuting(): boolean {
+    return this.#isExecuting;
+  }
+
+  /** Offset behind all that has arrived. */
+  get readOffset(): number {
+    return this.#stream.offset + this.#openBytes + this.#query.length;
+  }
+
+  /** Bytes that have arrived and are not executed. */
+  get waitingBytes(): number {
+    return this.#query.length;
+  }
+
+  /** Memory of what waits. */
+  get roomBytes(): number {
+    return this.#query.room;
+  }
+
+  get apply(): Apply {
+    return this.#apply;
+  }
+
+  /** Whether the data are as this server's own stream says: not within a step. */
+  get isSettled(): boolean {
+    return this.#client === undefined ||
+      !this.#isExecuting && !this.#apply.isWaiting;
+  }
+
+  /** The stream of another connection begins, for a database that it has selected. */
+  begin(client: Client, db: number): void {
+    assert(this.#client === undefined, "two masters at a time");
+    client.db = db;
+    this.#client = client;
+    this.#apply.begin(client);
+  }
+
+  /** Forgets commands that are not executed; true if nothing is half done. */
+  end(): boolean {
+    if (this.#client === undefined) return true;
+    const isWhole = !this.#apply.isWaiting;
+    this.#apply.end();
+    this.#client = undefined;
+    this.#query.free();
+    this.#open = [];
+    this.#openBytes = 0;
+    this.#makeRoom();
+    return isWhole;
+  }
+
+  /** Takes what has arrived; a promise says when there is room for more. */
+  take(bytes: Uint8Array<ArrayBuffer>): Promise<void> | undefined {
+    const query = this.#query;
+    if (!query.append(bytes, 0, bytes.length)) {
+      this.onBroken("out of memory");
+      return undefined;
+    }
+    // Fewer than that were all there were: clients have had their turn.
+    if (bytes.length < STREAM_STEP_BYTES) this.#beginSlice();
+    this.goOn();
+    // One command may need more than is held otherwise.
+    const isFull = query.length > HELD_STREAM_BYTES_MAX && query.isReady;
+    if (!this.#isBehind && !isFull) return undefined;
+    return new Promise((resolve) => this.#onRoom = resolve);
+  }
+
+  #makeRoom(): void {
+    const onRoom = this.#onRoom;
+    this.#onRoom = undefined;
+    onRoom?.();
+  }
+
+  #beginSlice(): void {
+    this.#sliceStartMs = this.#parts.clock.monotonicMs();
+  }
+
+  /** Whether nothing may be executed now. */
+  get #isHeldUp(): boolean {
+    const { pause, core, isEnding } = this.#parts;
+    return pause.holdsStream || core.x.undoIsOpen() !== 0 || isEnding ||
+      this.#apply.isWaiting;
+  }
+
+  /** Executes what is there, as far as that may be now. */
+  readonly goOn = (): void => {
+    if (this.#client === undefined || this.#isExecuting || this.#isScheduled) {
+      return;
+    }
+    if (this.#isHeldUp) {
+      this.#waitForOthers(this.#client);
+      return;
+    }
+    if (!this.#hasMemory(this.#client)) return;
+    this.#isExecuting = true;
+    this.#isBehind = !this.#execute();
+    this.#isExecuting = false;
+    if (this.#isBehind) this.#schedule(this.#parts.afterWaitingEvents);
+    else this.#makeRoom();
+  };
+
+  #schedule(later: (callback: () => void) => void): void {
+    this.#isScheduled = true;
+    later(() => {
+      this.#isScheduled = false;
+      this.#beginSlice();
+      this.goOn();
+    });
+  }
+
+  /** The part that holds up the stream says when it goes on. */
+  #waitForOthers(client: Client): void {
+    const { pause, isEnding, whenSettled } = this.#parts;
+    if (pause.holdsStream) {
+      client.isPaused = true;
+      pause.add(client);
+    } else if (!isEnding && !this.#apply.isWaiting) this.#schedule(whenSettled);
+  }
+
+  /**
+   * A master is not refused for lack of memory, but waits as clients do while a
+   * checkpoint makes room for what it sends.
+   */
+  #hasMemory(client: Client): boolean {
+    const { memoryCheck, engine } = this.#parts;
+    memoryCheck.isExceeded();
+    if (!memoryCheck.isStalled || engine === undefined) return true;
+    // Nor is more taken in meanwhile.
+    this.#isBehind = true;
+    client.isPaused = true;
+    engine.add(client);
+    return false;
+  }
+
+  /** False if the time was up. */
+  #execute(): boolean {
+    const { clock, core: { x } } = this.#parts;
+    const apply = this.#apply;
+    const query = this.#query;
+    const dirty = x.dirtyCount();
+    let stepBytes = STREAM_STEP_BYTES;
+    this.#passOn(0, 0);
+    while (query.isReady) {
+      const { ptr } = query;
+      const length = Math.min(query.length, Math.max(query.needed, stepBytes));
+      const stop = apply.run(ptr, length);
+      if (x.dirtyCount() !== dirty) this.#checkDisk();
+      // Somebody has closed the link.
+      if (this.#client === undefined) return true;
+      if (stop === "failed") {
+        // Nothing of this step is passed on or acknowledged.
+        const { command, problem } = apply.failure!;
+        this.onBroken(
+          `the command '${command}' cannot be applied ('${problem}'), so this replica needs a full resynchronization`,
+        );
+        return true;
+      }
+      const { taken } = apply;
+      this.#passOn(ptr, taken);
+      const left = query.length - taken;
+      // The room of a long command is given back: the master's data may need it.
+      if (left === 0 && length > STREAM_STEP_BYTES) query.free();
+      else if (left === 0) query.clear();
+      else query.keep(ptr + taken, left, apply.needed);
+      if (stop === "waiting") return true;
+      if (stop === "grown") return false;
+      if (stop !== "more") {
+        this.onBroken(
+          stop === "outOfMemory"
+            ? "out of memory"
+            : "protocol error: expected a command",
+        );
+        return true;
+      }
+      if (taken > 0) stepBytes = STREAM_STEP_BYTES;
+      else if (length === query.length) return true;
+      else stepBytes *= 2;
+      if (clock.monotonicMs() - this.#sliceStartMs > STREAM_SLICE_MS) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A master's writes are not refused, but they may not be lost unnoticed either. */
+  #checkDisk(): void {
+    const { refusals, config, lifecycle, log, clock } = this.#parts;
+    if (refusals.diskText === undefined) return;
+    if (!config.values.replicaIgnoreDiskWriteErrors) {
+      lifecycle.fatal("Replica was unable to write command to disk.");
+    }
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.#diskLogMs < DISK_LOG_MS) return;
+    this.#diskLogMs = nowMs;
+    log.replication.warning(
+      "Replica is applying a command even though it is unable to write to disk.",
+    );
+  }
+
+  /** The commands before an error often tell its reason. */
+  #logLatest(): void {
+    const { backlog } = this.#stream;
+    if (backlog === undefined || backlog.length === 0) return;
+    if (this.#parts.config.values.hideUserDataFromLog) return;
+    const bytes = backlog.latest(LATEST_BYTES);
+    this.#parts.log.replication.notice(
+      `Latest backlog is: '${quoteArgument(fromBytes(bytes))}'`,
+    );
+  }
+
+  /** Passes on what has been executed; a transaction only when it has ended. */
+  #passOn(ptr: number, taken: number): void {
+    const apply = this.#apply;
+    const before = this.#openBytes;
+    const open = apply.isWaiting
+      ? before + taken
+      : apply.client.inMulti
+      ? apply.openBytes
+      : 0;
+    const bytes = this.#parts.core.view(ptr, taken);
+    let rest = bytes;
+    if (open < before + taken) {
+      assert(open <= taken, "a transaction is older than the one before it");
+      for (const piece of this.#open) this.#stream.passOn(piece);
+      this.#open = [];
+      if (open < taken) this.#stream.passOn(bytes.subarray(0, taken - open));
+      rest = bytes.subarray(taken - open);
+    }
+    if (rest.length > 0) this.#open.push(rest.slice());
+    this.#openBytes = open;
+  }
+}

@@ -1,0 +1,287 @@
+/**
+ * Taking all data from a master: by way of a file, which is there for the next start,
+ * too, or straight from the socket (`repl-diskless-load`).
+ */
+
+import { FileError, fileErrorText } from "../../base/file_error.ts";
+import type { Files } from "../../base/interfaces.ts";
+import type { Config } from "../../config/mod.ts";
+import { LinkLost, type Log, type Transfer } from "../protocol/mod.ts";
+import {
+  fileSource,
+  noData,
+  type RdbSource,
+  type ReplicationPosition,
+  temporaryName,
+} from "../../persistence/mod.ts";
+import { TransferSource } from "./transfer_source.ts";
+
+/** The fate of the data there are while others come. */
+type OldData = "replace" | "keep" | "serve";
+
+/** Parts of the server that taking a snapshot uses. */
+export interface SnapshotIntakeParts {
+  readonly config: Config;
+  readonly files: Files;
+  readonly lifecycle: { readonly processId: number };
+  readonly keyspace: { readonly databases: number; size(db: number): number };
+  /** Storage engine, if data are elsewhere than in memory. */
+  readonly engine: unknown;
+  readonly persistence: {
+    replaceData(
+      source: RdbSource & { whenReadable(): Promise<void> },
+      options: {
+        readonly oldData: OldData;
+        readonly signal: AbortSignal;
+        onProgress(): void;
+      },
+    ): Promise<
+      | {
+        readonly kind: "loaded";
+        readonly position: ReplicationPosition | undefined;
+        readonly rest: Uint8Array;
+      }
+      | { readonly kind: "failed"; readonly reason: string }
+      | { readonly kind: "aborted" }
+    >;
+  };
+}
+
+/** Circumstances of taking data. */
+export interface IntakeOptions {
+  /** The data there are have been the master's, too. */
+  readonly isSameHistory: boolean;
+  /** The old data stay until the new ones take their place in one step. */
+  readonly isInPlace: boolean;
+  /** Called just before the old data go, or have gone. */
+  onReplace(): void;
+}
+
+/** See the top of the file. */
+export class SnapshotIntake {
+  readonly #parts: SnapshotIntakeParts;
+  readonly #log: Log;
+  #abort = new AbortController();
+  /** The transfer under way, or the last one; never rejects. */
+  #taking: Promise<unknown> = Promise.resolve();
+  #files = 0;
+
+  constructor(parts: SnapshotIntakeParts, log: Log) {
+    this.#parts = parts;
+    this.#log = log;
+  }
+
+  /**
+   * Resolves to the database that the stream behind the data has selected. Rejects
+   * with {@linkcode LinkLost}, and the old data may be gone then.
+   */
+  async take(transfer: Transfer, options: IntakeOptions): Promise<number> {
+    const { signal } = this.#abort = new AbortController();
+    const before = this.#taking;
+    const taking = before.then(() => this.#take(transfer, signal, options));
+    this.#taking = taking.catch(() => {});
+    return await taking;
+  }
+
+  /** All data go, when no more of them are taken. */
+  async empty(): Promise<void> {
+    const before = this.#taking;
+    const { signal } = this.#abort = new AbortController();
+    const emptying = before.then(() =>
+      this.#load(
+        { ...noData(), whenReadable: () => Promise.resolve() },
+        "replace",
+        signal,
+        "disk",
+      )
+    );
+    this.#taking = emptying.catch(() => {});
+    await emptying;
+  }
+
+  async #take(
+    transfer: Transfer,
+    signal: AbortSignal,
+    { isSameHistory, isInPlace, onReplace }: IntakeOptions,
+  ): Promise<number> {
+    const isDirect = isInPlace || this.#isDirect;
+    const to = isDirect ? "to parser" : "to disk";
+    this.#log.notice(
+      transfer.mark === ""
+        ? `MASTER <-> REPLICA sync: receiving ${transfer.totalBytes} bytes from master ${to}`
+        : `MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF ${to}`,
+    );
+    if (!isDirect) return await this.#takeByFile(transfer, signal, onReplace);
+    const { config: { values }, engine } = this.#parts;
+    const isSwapped = isInPlace || values.replDisklessLoad === "swapdb";
+    const oldData = isSwapped ? isSameHistory ? "serve" : "keep" : "replace";
+    // The LSM store has room for one data set: the old data go first.
+    const isAside = isSwapped && engine === undefined;
+    if (!isAside) onReplace();
+    const source = new TransferSource(transfer);
+    const db = await this.#load(source, oldData, signal, "socket");
+    if (isAside) onReplace();
+    if (!await source.isWhole()) {
+      throw new LinkLost("Replication stream EOF marker is broken", true);
+    }
+    return db;
+  }
+
+  /** Whether no file is needed. */
+  get #isDirect(): boolean {
+    const { keyspace, config: { values } } = this.#parts;
+    if (values.replDisklessLoad !== "on-empty-db") {
+      return values.replDisklessLoad !== "disabled";
+    }
+    for (let db = 0; db < keyspace.databases; db++) {
+      if (keyspace.size(db) > 0) return false;
+    }
+    return true;
+  }
+
+  async #load(
+    source: RdbSource & { whenReadable(): Promise<void> },
+    oldData: OldData,
+    signal: AbortSignal,
+    from: "socket" | "disk",
+  ): Promise<number> {
+    const result = await this.#parts.persistence.replaceData(source, {
+      oldData,
+      signal,
+      // The link's cron sends signs of life.
+      onProgress: () => {},
+    });
+    if (result.kind === "loaded") return Math.max(0, result.position?.db ?? 0);
+    throw new LinkLost(
+      result.kind === "aborted"
+        ? "Loading the MASTER synchronization DB was aborted"
+        : `Failed trying to load the MASTER synchronization DB from ${from}, check server logs.`,
+      true,
+    );
+  }
+
+  // ------------------------------------------------------------- by way of a file
+
+  async #takeByFile(
+    transfer: Transfer,
+    signal: AbortSignal,
+    onReplace: () => void,
+  ): Promise<number> {
+    const { files, config: { values }, engine } = this.#parts;
+    const received = await this.#download(transfer).catch((error) => {
+      throw lostBy(
+        error,
+        "Write error writing to the DB dump file needed for MASTER <-> REPLICA synchronization",
+      );
+    });
+    // The LSM store is what the next start begins with.
+    const isTemporary = engine !== undefined;
+    const path = isTemporary ? received : values.dbfilename;
+    if (!isTemporary) this.#install(received, path);
+    let source: RdbSource;
+    try {
+      source = fileSource(files, path);
+    } catch (error) {
+      if (isTemporary) this.#remove(path);
+      throw lostBy(error, `Failed trying to open the received DB ${path}`);
+    }
+    onReplace();
+    try {
+      return await this.#load(
+        {
+          totalBytes: source.totalBytes,
+          read: (bytes) => source.read(bytes),
+          close: () => source.close(),
+          whenReadable: () => Promise.resolve(),
+        },
+        "replace",
+        signal,
+        "disk",
+      );
+    } finally {
+      if (isTemporary) this.#remove(path);
+      else if (
+        values.rdbDelSyncFiles && values.save.length === 0 && !values.appendonly
+      ) {
+        this.#log.notice(
+          "Removing the RDB file obtained from the master. This replica has persistence disabled",
+        );
+        this.#remove(path);
+      }
+    }
+  }
+
+  /** Makes a received file the one that the next start loads. */
+  #install(received: string, path: string): void {
+    const { files } = this.#parts;
+    try {
+      files.rename(received, path);
+    } catch (error) {
+      this.#remove(received);
+      throw lostBy(
+        error,
+        `Failed trying to rename the temp DB into ${path} in MASTER <-> REPLICA synchronization`,
+      );
+    }
+    try {
+      files.syncDirectory(".");
+    } catch (error) {
+      throw lostBy(
+        error,
+        `Failed trying to sync DB directory of ${path} in MASTER <-> REPLICA synchronization`,
+      );
+    }
+  }
+
+  /** Resolves to the name of a file that is on the disk as a whole. */
+  async #download(transfer: Transfer): Promise<string> {
+    const { files, lifecycle } = this.#parts;
+    const path = temporaryName(
+      lifecycle.processId,
+      `received-${++this.#files}`,
+    );
+    const file = files.open(path, { mode: "truncate" });
+    try {
+      file.tryLock();
+    } catch {
+      // Where files cannot be locked, nobody takes it for abandoned.
+    }
+    let isWhole = false;
+    try {
+      for (;;) {
+        const bytes = await transfer.next();
+        if (bytes === undefined) break;
+        await file.writeInBackground(bytes);
+      }
+      await file.syncInBackground();
+      isWhole = true;
+      return path;
+    } finally {
+      file.close();
+      if (!isWhole) this.#remove(path);
+    }
+  }
+
+  #remove(path: string): void {
+    this.#parts.files.removeInBackground(path).catch((error) =>
+      this.#log.warning(`Cannot remove ${path}: ${fileErrorText(error)}`)
+    );
+  }
+
+  /** Whether that has happened to the last transfer. */
+  get isGivenUp(): boolean {
+    return this.#abort.signal.aborted;
+  }
+
+  /** The transfer has been broken off, or nobody wants its data any more. */
+  giveUp(): void {
+    this.#abort.abort();
+  }
+}
+
+/** A failed file operation ends the sync; any other error stays what it is. */
+function lostBy(error: unknown, step: string): unknown {
+  return error instanceof FileError
+    ? new LinkLost(`${step}: ${error.message}`, true)
+    : error;
+}

@@ -1,0 +1,32 @@
+/** Redis's replication: masters, replicas and the stream between them. @module */
+export { type BacklogReader, ReplicationBacklog } from "./backlog.ts";
+export { formCapability, requestedForm } from "./declared_form.ts";
+export type { RdbForm } from "../../persistence/mod.ts";
+export type { DirectedCopy, Direction } from "./direction.ts";
+export { Failover } from "./failover_command.ts";
+export type { FailoverRequest, FailoverState } from "./failover_command.ts";
+export type { SnapshotRequest, SnapshotTask } from "./full_sync.ts";
+export { History, NO_ID } from "./history.ts";
+export type { PastHistory } from "./history.ts";
+export { LinkLost } from "./link_lost.ts";
+export { MasterLink } from "./master_link.ts";
+export type {
+  Copy,
+  LinkHistory,
+  MasterAddress,
+  MasterLinkOptions,
+  MasterLinkState,
+  Takeover,
+} from "./master_link.ts";
+export { MasterSession } from "./master_session.ts";
+export type { Introduction, Position } from "./master_session.ts";
+export type { Log } from "./parts.ts";
+export { RELAY_CAPABILITY, ReplicaTraits } from "./replica.ts";
+export type { ReplicaFigures, ReplicaState } from "./replica.ts";
+export type { ReplicaLink, ReplicaPort } from "./replica_link.ts";
+export { Replicas } from "./replicas.ts";
+export type { MasterSettings } from "./replicas.ts";
+export { ReplicationStream } from "./stream.ts";
+export type { StreamParts } from "./stream.ts";
+export { ReconnectBackoff } from "./reconnect_backoff.ts";
+export { Transfer } from "./transfer.ts";

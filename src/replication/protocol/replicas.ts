@@ -1,0 +1,628 @@
+/**
+ * The replicas of this server: who may go on where it was, who needs a full sync
+ * and when that begins, how far each of them is.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { OutputLimit } from "../../base/output_limit.ts";
+import type { RdbForm } from "../../persistence/mod.ts";
+import {
+  FileSync,
+  type FullSync,
+  type FullSyncParts,
+  type SnapshotRequest,
+  SocketSync,
+} from "./full_sync.ts";
+import type { ReplicaTraits } from "./replica.ts";
+import { ReplicaForms } from "./replica_forms.ts";
+import { ReplicaLink, type ReplicaPort } from "./replica_link.ts";
+import type { ReplicationStream } from "./stream.ts";
+
+const encoder = new TextEncoder();
+const NEWLINE = encoder.encode("\n");
+const PING = "*1\r\n$4\r\nPING\r\n";
+const GETACK = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
+
+/**
+ * Under load the stream is sent in larger pieces, at most so many milliseconds
+ * after the last one, or once there is so much of it: a write to a socket costs a
+ * master more than dozens of commands.
+ */
+const GATHERING_MS = 1;
+const GATHERED_BYTES = 32 * 1024;
+
+/** Within this time a Redis that has gone mostly comes back, and goes on where it was. */
+const REDIS_AWAY_MS = 60_000;
+
+/** Options that masters obey; read whenever they matter. Times in seconds. */
+export interface MasterSettings {
+  readonly replDisklessSync: boolean;
+  readonly replDisklessSyncDelay: number;
+  readonly replDisklessSyncMaxReplicas: number;
+  readonly replTimeout: number;
+  readonly replPingReplicaPeriod: number;
+  readonly replBacklogTtl: number;
+  readonly replBacklogSize: number;
+  readonly minReplicasMaxLag: number;
+  readonly minReplicasToAcknowledge: number;
+  readonly clientOutputBufferLimit: { readonly replica: OutputLimit };
+}
+
+/** Answers to replicas that asked for data. */
+export interface SyncCounters {
+  full: number;
+  partial: number;
+  partialRefused: number;
+}
+
+/** Dependencies of {@linkcode Replicas}. */
+export interface ReplicasParts extends FullSyncParts {
+  readonly stream: ReplicationStream;
+  readonly settings: MasterSettings;
+  readonly clock: Clock;
+  readonly counters: SyncCounters;
+  /** Whether a snapshot cannot be begun, as another is under way. */
+  isSnapshotBusy(): boolean;
+  /** The reason why a replica of this kind cannot have the data, if there is any. */
+  problemOf(request: SnapshotRequest): string | undefined;
+  /** The oldest form that has a place for all data. */
+  neededForm(): RdbForm;
+  /** Whether streams may have producers, or entries that XNACK has given back. */
+  hasNewStreams(): boolean;
+  /** Whether nothing is to be added to the stream but effects. */
+  isQuiet(): boolean;
+  /** A client is closed for what it has not taken. */
+  noteBeyondLimit(link: ReplicaLink): void;
+  /** Replicas have come, gone, or got further. */
+  onChange(): void;
+}
+
+/** See the top of the file. */
+export class Replicas {
+  readonly #parts: ReplicasParts;
+  readonly #links = new Map<number, ReplicaLink>();
+  /** Full syncs that are under way. */
+  readonly #syncs = new Set<FullSync>();
+  readonly #forms: ReplicaForms;
+  #seconds = 0;
+  /** Acknowledgements are to be asked for as soon as that may be. */
+  #isRequestLate = false;
+  #aloneSinceMs: number;
+  /** When the last replica went that is a Redis. */
+  #redisLeftMs = -Infinity;
+  /** Offset and time when the stream was last sent on. */
+  #pumpedOffset = 0;
+  #pumpedMs = -Infinity;
+  #isPumpScheduled = false;
+
+  constructor(parts: ReplicasParts) {
+    this.#parts = parts;
+    this.#aloneSinceMs = parts.clock.nowMs();
+    this.#forms = new ReplicaForms(
+      parts.neededForm,
+      () => parts.clock.nowMs(),
+      parts.hasNewStreams,
+    );
+    const { stream } = parts;
+    stream.onGrown = () => this.#pumpSoon();
+    stream.onMissed = () => this.#lose();
+  }
+
+  /** In the order in which they came. */
+  get links(): readonly ReplicaLink[] {
+    return [...this.#links.values()];
+  }
+
+  get(clientId: number): ReplicaLink | undefined {
+    return this.#links.get(clientId);
+  }
+
+  get count(): number {
+    return this.#links.size;
+  }
+
+  /** Whether a snapshot for replicas is under way. */
+  get isSynchronizing(): boolean {
+    return this.#syncs.size > 0;
+  }
+
+  // ---------------------------------------------------------------- beginning
+
+  /**
+   * A replica asks to go on behind what it has. `offset` counts what it has; true
+   * if it is sent the rest.
+   */
+  resume(
+    port: ReplicaPort,
+    traits: ReplicaTraits,
+    id: string,
+    offset: number,
+  ): boolean {
+    const { log, stream } = this.#parts;
+    const link = this.#newLink(port, traits, false);
+    this.#forms.noteAsked(link);
+    if (!this.#canResume(link, id, offset)) {
+      if (id !== "?") this.#parts.counters.partialRefused++;
+      return false;
+    }
+    const snapshot = this.#links.get(traits.snapshotClientId);
+    // Behind a snapshot it is the rest of a full sync.
+    if (snapshot === undefined) this.#parts.counters.partial++;
+    stream.flush();
+    const backlog = stream.backlog!;
+    link.reserve(backlog, offset);
+    link.state = snapshot === undefined ? "online" : "bg_transfer";
+    link.form = snapshot?.form;
+    // The stream stays for the first connection now.
+    snapshot?.release();
+    this.#add(link);
+    const reply = traits.capabilities.has("psync2")
+      ? `+CONTINUE ${stream.history.id}\r\n`
+      : "+CONTINUE\r\n";
+    link.sendAll(encoder.encode(reply)).then(
+      () => link.startStream(),
+      () => link.close(),
+    );
+    log.notice(
+      `Partial resynchronization request from ${link.name} accepted. Sending ${link.pendingBytes} bytes of backlog starting from offset ${
+        offset + 1
+      }.`,
+    );
+    return true;
+  }
+
+  #canResume(link: ReplicaLink, id: string, offset: number): boolean {
+    const { log, stream, stream: { history, backlog } } = this.#parts;
+    if (!history.includes(id, offset)) {
+      log.notice(
+        id === "?"
+          ? `Full resync requested by replica ${link.name}`
+          : history.endOf(id) !== undefined
+          ? `Partial resynchronization not accepted: Requested offset for second ID was ${
+            offset + 1
+          }, but I can reply up to ${history.endOf(id)! + 1}`
+          : `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are '${history.id}' and '${
+            history.previous?.id ?? "0".repeat(40)
+          }')`,
+      );
+      return false;
+    }
+    const foreign = stream.foreignBehind(offset);
+    if (foreign.some((form) => !this.#forms.knows(link, form))) {
+      log.notice(
+        `Partial resynchronization not accepted: replica ${link.name} does not support all commands in the backlog`,
+      );
+      return false;
+    }
+    if (
+      backlog !== undefined && offset >= backlog.start &&
+      offset <= stream.offset
+    ) return true;
+    log.notice(
+      `Unable to partial resync with replica ${link.name} for lack of backlog (Replica request was: ${
+        offset + 1
+      }).`,
+    );
+    if (offset > stream.offset) {
+      log.warning(
+        `Warning: replica ${link.name} tried to PSYNC with an offset that is greater than the master replication offset.`,
+      );
+    }
+    return false;
+  }
+
+  /** A replica needs all data; what is in its way, if anything is, as an error text. */
+  synchronize(
+    port: ReplicaPort,
+    traits: ReplicaTraits,
+    isOldKind: boolean,
+  ): string | undefined {
+    const parts = this.#parts;
+    const { log, stream, settings } = parts;
+    const link = this.#newLink(port, traits, isOldKind);
+    const problem = parts.problemOf(this.#requestOf(link));
+    if (problem !== undefined) {
+      log.warning(`Rejected replica ${link.name}: ${problem}`);
+      return problem;
+    }
+    this.#parts.counters.full++;
+    this.#add(link);
+    if (stream.backlog === undefined) {
+      stream.begin();
+      stream.open();
+      log.notice(
+        `Replication backlog created, my new replication IDs are '${stream.history.id}' and '${
+          "0".repeat(40)
+        }'`,
+      );
+    }
+    const joinable = [...this.#syncs].find((sync) =>
+      sync instanceof FileSync && sync.isJoinable &&
+      isSame(sync.request, this.#requestOf(link)) &&
+      sync.offset! >= stream.backlog!.start
+    );
+    if (joinable instanceof FileSync) {
+      this.#reserve(link, joinable.offset!);
+      link.form = joinable.request.form;
+      joinable.join(link);
+      log.notice("Waiting for end of BGSAVE for SYNC");
+    } else if (this.#syncs.size > 0) {
+      log.notice(
+        "Current BGSAVE has socket target. Waiting for next BGSAVE for SYNC",
+      );
+    } else if (
+      settings.replDisklessSync && traits.capabilities.has("eof") &&
+      settings.replDisklessSyncDelay > 0
+    ) log.notice("Delay next BGSAVE for diskless SYNC");
+    else if (parts.isSnapshotBusy()) {
+      log.notice(
+        "No BGSAVE in progress, but another BG operation is active. BGSAVE for replication delayed",
+      );
+    } else this.#startSync();
+    return undefined;
+  }
+
+  #newLink(
+    port: ReplicaPort,
+    traits: ReplicaTraits,
+    isOldKind: boolean,
+  ): ReplicaLink {
+    const { clock } = this.#parts;
+    return new ReplicaLink(port, traits, isOldKind, () => clock.nowMs());
+  }
+
+  #add(link: ReplicaLink): void {
+    this.#links.set(link.clientId, link);
+    this.#parts.onChange();
+  }
+
+  /** The client of a replica is closed. */
+  remove(clientId: number): void {
+    const link = this.#links.get(clientId);
+    if (link === undefined) return;
+    this.#links.delete(clientId);
+    if (this.#isRedisServer(link)) {
+      this.#redisLeftMs = this.#parts.clock.nowMs();
+    }
+    if (link.traits.isSnapshotChannel) this.#endTransfer(clientId);
+    link.forget();
+    for (const sync of this.#syncs) sync.remove(link);
+    if (this.#links.size === 0) this.#aloneSinceMs = this.#parts.clock.nowMs();
+    this.#parts.onChange();
+  }
+
+  /** The second connection of a replica is closed: now the first must tell how it is. */
+  #endTransfer(snapshotClientId: number): void {
+    for (const link of this.#links.values()) {
+      if (link.traits.snapshotClientId === snapshotClientId) link.excuse();
+    }
+  }
+
+  /**
+   * Whether some replica reads the stream that is a Redis, or will go on with it: it
+   * has only just gone.
+   */
+  get hasRedis(): boolean {
+    for (const link of this.#links.values()) {
+      if (this.#isRedisServer(link)) return true;
+    }
+    return this.#parts.clock.nowMs() - this.#redisLeftMs < REDIS_AWAY_MS;
+  }
+
+  /** Whether it is a Redis, or passes the stream on to one. */
+  #isRedisServer(link: ReplicaLink): boolean {
+    const { capabilities, isSnapshotOnly } = link.traits;
+    return !link.isTool && !isSnapshotOnly &&
+      (!this.#forms.isAikv(link) || capabilities.has("for-redis"));
+  }
+
+  /** `hasRedis` if a replica of these traits comes, too. */
+  wouldHaveRedis(
+    port: ReplicaPort,
+    traits: ReplicaTraits,
+    isOldKind: boolean,
+  ): boolean {
+    return this.hasRedis ||
+      this.#isRedisServer(this.#newLink(port, traits, isOldKind));
+  }
+
+  /** Form and content of the snapshot that a replica can use. */
+  #requestOf(link: ReplicaLink): SnapshotRequest {
+    const { content, isSnapshotChannel } = link.traits;
+    const isDirect = isSnapshotChannel || content !== "all";
+    return { form: this.#forms.formOf(link), content, isDirect };
+  }
+
+  /** Closes replicas that cannot hold the data any more; the next try tells them why. */
+  refuseUnfit(): void {
+    for (const link of this.links) {
+      const problem = this.#parts.problemOf(this.#requestOf(link)) ??
+        (this.#forms.isInDoubt(link)
+          ? "a full sync is needed to confirm that its Redis version supports the data"
+          : undefined);
+      if (problem === undefined) continue;
+      this.#parts.log.warning(`Disconnecting replica ${link.name}: ${problem}`);
+      link.close();
+    }
+  }
+
+  /** Forces a full sync of the replicas that are a Redis: they hold data in another form. */
+  resyncRedis(reason: string): void {
+    if (!this.hasRedis) return;
+    const { log, stream } = this.#parts;
+    stream.requireForm("aikv");
+    // Moves the stream past that offset.
+    this.requestAcknowledgements();
+    for (const link of this.links) {
+      if (!this.#isRedisServer(link) || this.#forms.isAikv(link)) continue;
+      log.notice(
+        `Disconnecting replica ${link.name} to force a full sync: ${reason}`,
+      );
+      link.close();
+    }
+  }
+
+  /** Disconnects all: what they have does not lead to what there is now. */
+  disconnectAll(): void {
+    for (const link of this.links) link.close();
+  }
+
+  /** Effects are lost for lack of memory: nobody can go on from here. */
+  #lose(): void {
+    const { log, stream } = this.#parts;
+    log.warning(
+      "Out of memory for the replication stream: replicas need a full sync",
+    );
+    stream.begin();
+    stream.restart(stream.offset);
+    this.disconnectAll();
+  }
+
+  // --------------------------------------------------------------- full syncs
+
+  /** Begins a snapshot for those who have waited and want the same. */
+  #startSync(): void {
+    const waiting = this.links.filter((link) => !this.#isServed(link));
+    if (waiting.length === 0) return;
+    const parts = this.#parts;
+    const { log, settings } = parts;
+    const request = this.#requestOf(waiting[0]);
+    const links = waiting.filter((link) =>
+      isSame(this.#requestOf(link), request)
+    );
+    const isDiskless = (settings.replDisklessSync || request.isDirect) &&
+      links.every(({ traits }) => traits.capabilities.has("eof"));
+    log.notice(
+      `Starting BGSAVE for SYNC with target: ${
+        isDiskless ? "replicas sockets" : "disk"
+      }`,
+    );
+    const kind = isDiskless ? SocketSync : FileSync;
+    for (const link of links) link.form = request.form;
+    const sync: FullSync = new kind(parts, links, request, {
+      onFixed: () => this.#fix(sync),
+      onDelivered: (link) => this.#delivered(link, isDiskless),
+    });
+    this.#syncs.add(sync);
+    sync.run().catch((error) => {
+      log.warning(`BGSAVE for replication failed: ${error.message}`);
+      const text = encoder.encode(
+        "-ERR BGSAVE failed, replication can't continue\r\n",
+      );
+      for (const link of [...sync.replicas]) {
+        link.sendAll(text).catch(() => {}).then(() => link.close());
+      }
+    }).finally(() => {
+      this.#syncs.delete(sync);
+      this.#parts.onChange();
+    });
+  }
+
+  /** The snapshot is of now: the stream from here on belongs to it. */
+  #fix(sync: FullSync): number {
+    const { stream } = this.#parts;
+    stream.flush();
+    stream.unselect();
+    const { offset } = stream;
+    for (const link of sync.replicas) this.#reserve(link, offset);
+    return offset;
+  }
+
+  #reserve(link: ReplicaLink, offset: number): void {
+    const { backlog } = this.#parts.stream;
+    const { isSnapshotOnly, isSnapshotChannel } = link.traits;
+    if (!isSnapshotOnly || isSnapshotChannel) link.reserve(backlog!, offset);
+  }
+
+  #isServed(link: ReplicaLink): boolean {
+    if (link.state !== "wait_bgsave") return true;
+    return [...this.#syncs].some((sync) => sync.replicas.has(link));
+  }
+
+  /** A replica has been sent the whole snapshot. */
+  #delivered(link: ReplicaLink, isDiskless: boolean): void {
+    this.#forms.noteSent(link);
+    if (link.isClosed) return;
+    const { log } = this.#parts;
+    if (link.traits.isSnapshotOnly) {
+      log.notice(
+        `RDB transfer completed, rdb only replica (${link.name}) should be disconnected asap`,
+      );
+      // It waits for nothing more, and is given time to notice that this was the end.
+      link.state = "send_bulk";
+      if (!isDiskless) link.close();
+      return;
+    }
+    link.state = "online";
+    link.excuse();
+    log.notice(`Synchronization with replica ${link.name} succeeded`);
+    // It finds the mark only if nothing stands behind it.
+    if (isDiskless) link.awaitsAcknowledgement = true;
+    else link.startStream();
+    this.#parts.onChange();
+  }
+
+  // ------------------------------------------------------------------ running
+
+  /** Sends what there is, unless that was done just now and more can be expected. */
+  #pumpSoon(): void {
+    if (this.#links.size === 0) return;
+    const { clock, stream } = this.#parts;
+    const isDue = stream.offset - this.#pumpedOffset >= GATHERED_BYTES ||
+      clock.monotonicMs() - this.#pumpedMs >= GATHERING_MS;
+    if (isDue) return this.#pump();
+    if (this.#isPumpScheduled) return;
+    this.#isPumpScheduled = true;
+    setTimeout(this.#pumpLater, GATHERING_MS);
+  }
+
+  readonly #pumpLater = (): void => {
+    this.#isPumpScheduled = false;
+    this.#pump();
+  };
+
+  #pump(): void {
+    const { clock, stream } = this.#parts;
+    this.#pumpedMs = clock.monotonicMs();
+    this.#pumpedOffset = stream.offset;
+    for (const link of this.#links.values()) {
+      this.#checkLimit(link);
+      link.pump();
+    }
+  }
+
+  /** Closes a replica that is too far behind; a limit below the backlog is none. */
+  #checkLimit(link: ReplicaLink): void {
+    const { settings, clock, noteBeyondLimit } = this.#parts;
+    const bytes = link.pendingBytes;
+    if (bytes < settings.replBacklogSize) return;
+    const limit = settings.clientOutputBufferLimit.replica;
+    if (link.limit.isBeyond(bytes, limit, clock.nowMs())) noteBeyondLimit(link);
+  }
+
+  /** A replica has executed, and its disk has, everything up to these offsets. */
+  acknowledge(clientId: number, offset: number, syncedOffset?: number): void {
+    const link = this.#links.get(clientId);
+    if (link === undefined) return;
+    // It has the snapshot that came by its second connection.
+    if (link.state === "bg_transfer") link.state = "online";
+    if (offset > link.offset) link.offset = offset;
+    this.#forms.noteLoaded(link);
+    if (syncedOffset !== undefined && syncedOffset > link.syncedOffset) {
+      link.syncedOffset = syncedOffset;
+    }
+    if (link.awaitsAcknowledgement) link.startStream();
+    this.#parts.onChange();
+  }
+
+  /** Has all replicas acknowledge what they have, once for all who ask in a round. */
+  requestAcknowledgements(): void {
+    this.#isRequestLate = this.#parts.isQuiet();
+    if (this.#isRequestLate || this.#links.size === 0) return;
+    // Somebody waits: it is sent at once.
+    this.#pumpedMs = -Infinity;
+    this.#parts.stream.ask(GETACK);
+  }
+
+  /** To be called when the stream may be added to again. */
+  endQuiet(): void {
+    if (this.#isRequestLate) this.requestAcknowledgements();
+  }
+
+  /** Offset that so many replicas, those furthest ahead, have acknowledged. */
+  offsetOf(count: number): number {
+    const offsets = this.links.filter(({ state }) => state === "online")
+      .map(({ offset }) => offset).sort((a, b) => b - a);
+    return offsets[count - 1] ?? -1;
+  }
+
+  /** Replicas that have been heard lately. */
+  get goodCount(): number {
+    const { clock, settings } = this.#parts;
+    const latestMs = clock.nowMs() - (settings.minReplicasMaxLag + 1) * 1000;
+    let count = 0;
+    for (const { state, heardMs } of this.#links.values()) {
+      if (state === "online" && heardMs > latestMs) count++;
+    }
+    return count;
+  }
+
+  /**
+   * To be called once a second. `isQuiet`: nothing is to be added to the stream,
+   * as a replica is about to take over.
+   */
+  cron(isMaster: boolean, isQuiet: boolean): void {
+    const { settings, stream } = this.#parts;
+    this.#seconds++;
+    if (
+      isMaster && !isQuiet && this.#links.size > 0 &&
+      this.#seconds % settings.replPingReplicaPeriod === 0
+    ) stream.write(PING);
+    for (const link of this.links) this.#lookAfter(link);
+    if (isMaster) this.#closeStream();
+    if (this.#syncs.size === 0 && !this.#parts.isSnapshotBusy()) {
+      if (this.#isSyncDue()) this.#startSync();
+    }
+  }
+
+  #lookAfter(link: ReplicaLink): void {
+    const { log, clock, settings } = this.#parts;
+    const nowMs = clock.nowMs();
+    const timeoutMs = settings.replTimeout * 1000;
+    // A second connection is looked after in its own right.
+    if (this.#links.has(link.traits.snapshotClientId)) return;
+    if (link.state === "online" || link.state === "bg_transfer") {
+      if (link.isOldKind || nowMs - link.heardMs <= timeoutMs) return;
+      log.warning(
+        `Disconnecting timedout replica (streaming sync): ${link.name}`,
+      );
+      link.close();
+      return;
+    }
+    const sync = [...this.#syncs].find(({ replicas }) => replicas.has(link));
+    if (link.state === "wait_bgsave" && !(sync instanceof SocketSync)) {
+      // So it knows that this side is alive.
+      link.port.send(NEWLINE).catch(() => {});
+    } else if (
+      link.sendingSinceMs !== 0 && nowMs - link.sendingSinceMs > timeoutMs
+    ) {
+      log.warning(`Disconnecting timedout replica (full sync): ${link.name}`);
+      link.close();
+    }
+  }
+
+  /** A master that nobody has followed for long forgets the stream. */
+  #closeStream(): void {
+    const { log, clock, settings, stream } = this.#parts;
+    const { replBacklogTtl, minReplicasToAcknowledge } = settings;
+    if (
+      this.#links.size > 0 || replBacklogTtl === 0 ||
+      // Replies wait until replicas have read what is in it.
+      minReplicasToAcknowledge > 0 || stream.backlog === undefined ||
+      clock.nowMs() - this.#aloneSinceMs <= replBacklogTtl * 1000
+    ) return;
+    // Changes from here on are in no backlog: nobody may go on over them.
+    stream.begin();
+    stream.close();
+    log.notice(
+      `Replication backlog freed after ${replBacklogTtl} seconds without connected replicas.`,
+    );
+  }
+
+  #isSyncDue(): boolean {
+    const { clock, settings } = this.#parts;
+    const waiting = this.links.filter((link) => !this.#isServed(link));
+    if (waiting.length === 0) return false;
+    if (!settings.replDisklessSync) return true;
+    const max = settings.replDisklessSyncMaxReplicas;
+    const longestMs = clock.nowMs() -
+      Math.min(...waiting.map(({ askedMs }) => askedMs));
+    return (max > 0 && waiting.length >= max) ||
+      longestMs >= settings.replDisklessSyncDelay * 1000;
+  }
+}
+
+function isSame(a: SnapshotRequest, b: SnapshotRequest): boolean {
+  return a.form === b.form && a.content === b.content &&
+    a.isDirect === b.isDirect;
+}

@@ -1,0 +1,191 @@
+/**
+ * Keeps one cluster like another: looks after both as nodes fail and slots move, and
+ * after the followers that do the work.
+ */
+
+import type { Clock, Stream } from "../../../base/interfaces.ts";
+import { lowerCase } from "../../../base/byte_string.ts";
+import type { RespReply } from "../../../base/resp_client.ts";
+import type { RdbForm } from "../../../replication/protocol/mod.ts";
+import type { Endpoint } from "../options.ts";
+import { type Server, ServerError, textOf } from "../server.ts";
+import type { Cluster } from "./cluster.ts";
+import { CommandKinds, type KeyRange } from "./source/command_kinds.ts";
+import { copyLibraries, librariesOf } from "./functions.ts";
+import type { Order } from "./orders.ts";
+import { Shards } from "./shards.ts";
+import { Signal } from "./links/signal.ts";
+import { Target } from "./target/target.ts";
+
+/** Both clusters are looked at so often, and when something is strange. */
+const PERIOD_MS = 1000;
+const PERIOD_MS_MIN = 100;
+
+/** Dependencies of {@linkcode ClusterCopy}. */
+export interface CopyParts {
+  readonly clock: Clock;
+  readonly from: Cluster;
+  readonly to: Cluster;
+  readonly isAikv: boolean;
+  /** The form in which an AiKv is asked for data that go to another kind of server. */
+  readonly form?: RdbForm;
+  /** Whether the old cluster may have other databases than the first. */
+  readonly hasDatabases: boolean;
+  /** Number of the last database with keys in either cluster; -1 if there are none. */
+  readonly highestDatabase: number;
+  /** The new cluster has no keys. */
+  readonly isFresh: boolean;
+  open(endpoint: Endpoint): Promise<Stream>;
+  /** Another run of the program wants something. */
+  onOrder(order: Order): void;
+}
+
+/** See the top of the file. */
+export class ClusterCopy {
+  readonly target: Target;
+  readonly shards: Shards;
+  readonly #parts: CopyParts;
+  readonly #signal = new Signal();
+  #areFunctionsStale = true;
+  /** Target masters that have the functions, by their ids. */
+  readonly #haveFunctions = new Set<string>();
+  #isClosed = false;
+  #crash: unknown = undefined;
+  /** The latest reason why something does not get on by itself. */
+  problem: string | undefined = undefined;
+
+  private constructor(parts: CopyParts, kinds: CommandKinds) {
+    this.#parts = parts;
+    const { clock, from, to, open } = parts;
+    this.target = new Target({
+      clock,
+      cluster: to,
+      open,
+      onOrder: parts.onOrder,
+      onExpired: (slot, id) => {
+        for (const follower of this.shards.followers) {
+          follower.noteExpired(slot, id);
+        }
+      },
+      onChange: () => this.#signal.notify(),
+    });
+    this.shards = new Shards(from, {
+      kinds,
+      times: {
+        monotonicMs: () => clock.monotonicMs(),
+        targetMs: () => clock.nowMs(),
+      },
+      target: this.target,
+      isAikv: parts.isAikv,
+      form: parts.form,
+      hasDatabases: parts.hasDatabases,
+      emptyTarget: from.isSingle ? () => emptied(to) : undefined,
+      databases: new Set(
+        Array.from({ length: parts.highestDatabase + 1 }, (_, db) => db),
+      ).add(0),
+      open,
+      onFunctions: () => {
+        this.#areFunctionsStale = true;
+        this.#signal.notify();
+      },
+      onConfusion: () => this.#signal.notify(),
+      onProblem: (problem) => this.problem = problem,
+      onCrash: (error) => {
+        this.#crash = error;
+        this.#signal.notify();
+      },
+    }, parts.isFresh);
+  }
+
+  /** Begins; both clusters must have been asked for their maps. */
+  static async start(parts: CopyParts): Promise<ClusterCopy> {
+    const { from } = parts;
+    const answers = await from.ask(from.map.masters, newerCommands);
+    const newer = new Map([...answers.values()].flatMap((one) => [...one]));
+    return new ClusterCopy(parts, new CommandKinds(newer));
+  }
+
+  /** Looks after everything until it is closed. */
+  async run(): Promise<void> {
+    const { from, to, clock } = this.#parts;
+    while (!this.#isClosed) {
+      const startMs = clock.monotonicMs();
+      await Promise.all([from.refresh(), to.refresh()].map(orAbsent));
+      if (this.#isClosed) return;
+      await this.target.maintain();
+      this.shards.update();
+      for (const follower of this.shards.followers) follower.cron();
+      await this.#copyFunctions();
+      if (this.#crash !== undefined) throw this.#crash;
+      await this.#signal.wait(PERIOD_MS);
+      const restMs = PERIOD_MS_MIN - (clock.monotonicMs() - startMs);
+      if (restMs > 0) await new Promise((wake) => setTimeout(wake, restMs));
+    }
+  }
+
+  async #copyFunctions(): Promise<void> {
+    const { from, to } = this.#parts;
+    const have = this.#haveFunctions;
+    if (this.#areFunctionsStale) have.clear();
+    const masters = to.map.masters.filter(({ id }) => !have.has(id));
+    if (masters.length === 0) return;
+    this.#areFunctionsStale = false;
+    const [libraries] = (await from.ask(from.map.masters, librariesOf))
+      .values();
+    if (libraries === undefined) return;
+    const copied = await to.ask(
+      masters,
+      (server) => copyLibraries(libraries, server),
+    );
+    for (const { id } of copied.keys()) have.add(id);
+  }
+
+  /** Nothing changes at the source at the moment. */
+  set isFinal(isFinal: boolean) {
+    for (const follower of this.shards.followers) follower.isFinal = isFinal;
+  }
+
+  /** Gives the target the settings back that it had. */
+  async restoreTarget(): Promise<void> {
+    const { to } = this.#parts;
+    await to.ask(to.map.masters, (server) => this.target.restore(server));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.shards.close();
+    this.target.close();
+    this.#signal.notify();
+  }
+}
+
+/** Deletes all keys of a cluster. */
+export async function emptied(cluster: Cluster): Promise<void> {
+  await cluster.tell(
+    cluster.map.masters,
+    (server) => server.call("FLUSHALL", "ASYNC"),
+  );
+}
+
+async function orAbsent(result: Promise<unknown>): Promise<void> {
+  try {
+    await result;
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+  }
+}
+
+/** Where the keys are of a server's commands, by their names. */
+async function newerCommands(
+  server: Server,
+): Promise<ReadonlyMap<string, KeyRange>> {
+  const commands = await server.call("COMMAND") as readonly RespReply[][];
+  return new Map(commands.map(([name, , , firstKey, lastKey, keyStep]) => [
+    lowerCase(textOf(name)),
+    {
+      firstKey: Number(firstKey),
+      lastKey: Number(lastKey),
+      keyStep: Number(keyStep),
+    },
+  ]));
+}

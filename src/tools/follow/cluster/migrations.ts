@@ -1,0 +1,24 @@
+/** Atomic slot migrations, which `CLUSTER NODES` does not show. */
+
+import type { RespReply } from "../../../base/resp_client.ts";
+import { Info, type Server, ServerError, textOf } from "../server.ts";
+
+const ENDED = ["success", "failed", "cancelled"];
+
+/** Whether a node of a cluster exports or imports slots in one. */
+export async function isMigrating(server: Server): Promise<boolean> {
+  try {
+    const info = new Info(textOf(await server.call("CLUSTER", "INFO")));
+    const tasks = info.get("cluster_slot_migration_active_tasks");
+    if (tasks !== "") return Number(tasks) > 0;
+    const jobs = await server.call("CLUSTER", "GETSLOTMIGRATIONS");
+    return (jobs as readonly (readonly RespReply[])[]).some((job) => {
+      const fields = job.map(textOf);
+      return !ENDED.includes(fields[fields.indexOf("state") + 1]);
+    });
+  } catch (error) {
+    // A server that has neither command has no such migrations.
+    if (error instanceof ServerError && !error.isAbsence) return false;
+    throw error;
+  }
+}

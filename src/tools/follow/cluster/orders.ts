@@ -1,0 +1,81 @@
+/**
+ * One run of the program follows, another one gives it the order to switch. They meet
+ * at the new cluster, by messages: the first listens on a channel there, and answers on
+ * one that the order names.
+ *
+ *   aikv-follow       switch ID HOLD-MS
+ *   aikv-follow:ID    text TEXT | end EXIT-CODE
+ */
+
+import type { Stream } from "../../../base/interfaces.ts";
+import { RespClient, RespError } from "../../../base/resp_client.ts";
+import type { Endpoint } from "../options.ts";
+import { type Server, ServerError, textOf } from "../server.ts";
+
+export const ORDERS = "aikv-follow";
+/** The other run may take this much longer than it may hold back writes. */
+const PATIENCE_MS = 60_000;
+const ORDER = /^switch (\w+) (\d+)$/;
+
+/** An order that has come. */
+export interface Order {
+  readonly id: string;
+  /** Longest time that writes are held back. */
+  readonly holdMs: number;
+}
+
+/** The order in a message; undefined if it is none. */
+export function orderOf(message: string): Order | undefined {
+  const match = ORDER.exec(message);
+  return match === null
+    ? undefined
+    : { id: match[1], holdMs: Number(match[2]) };
+}
+
+/** Whether another run follows. */
+export async function isFollowed(server: Server): Promise<boolean> {
+  const reply = await server.call("PUBSUB", "NUMSUB", ORDERS);
+  return Number(textOf((reply as readonly Uint8Array[])[1])) > 0;
+}
+
+/** Tells the other run how it goes. */
+export async function answerOrder(
+  server: Server,
+  { id }: Order,
+  text: string,
+  exitCode?: number,
+): Promise<void> {
+  const channel = `${ORDERS}:${id}`;
+  await server.call("PUBLISH", channel, `text ${text}`);
+  if (exitCode === undefined) return;
+  await server.call("PUBLISH", channel, `end ${exitCode}`);
+}
+
+/** Has the other run switch; resolves to its exit code. Rejects with `ServerError`. */
+export async function giveOrder(
+  server: Server,
+  open: (endpoint: Endpoint) => Promise<Stream>,
+  order: Order,
+  tell: (text: string) => void,
+): Promise<number> {
+  const { endpoint } = server;
+  const timeoutMs = order.holdMs + PATIENCE_MS;
+  const listener = new RespClient(await open(endpoint), timeoutMs);
+  try {
+    const { user, password } = endpoint;
+    const names = user === "" ? [] : [user];
+    if (password !== "") await listener.call("AUTH", ...names, password);
+    const reply = await listener.call("SUBSCRIBE", `${ORDERS}:${order.id}`);
+    if (reply instanceof RespError) throw new ServerError(reply.text);
+    await server.call("PUBLISH", ORDERS, `switch ${order.id} ${order.holdMs}`);
+    for (;;) {
+      const message = await listener.receive() as readonly Uint8Array[];
+      const [, kind, text] = /^(text|end) (.*)$/s.exec(textOf(message[2])) ??
+        [];
+      if (kind === "end") return Number(text);
+      if (kind === "text") tell(text);
+    }
+  } finally {
+    listener.close();
+  }
+}

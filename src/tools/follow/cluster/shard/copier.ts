@@ -1,0 +1,237 @@
+/**
+ * Copies keys in doubt from a master of the source to the target, some at a time.
+ * Nothing of the stream is dealt with meanwhile, so a copy is never older than it.
+ */
+
+import { fromBytes } from "../../../../base/byte_string.ts";
+import { SLOTS } from "../../../../base/key_slot.ts";
+import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { dueAfter, SOON_MS, type Times } from "./dispatcher.ts";
+import type { DoubtfulKey, Doubts } from "./doubts.ts";
+import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";
+import { withoutDocument } from "../snapshot/payload.ts";
+import { bulkOf, lineOf } from "../links/reply.ts";
+import type { SourceReader } from "../source/source_reader.ts";
+import type { TargetNode } from "../target/target_node.ts";
+import type { Writes } from "./writes.ts";
+
+/** Time that a round is to take, by which the number of its keys is found. */
+const ROUND_MS = 50;
+const KEYS_MIN = 512;
+const KEYS_MAX = 8192;
+/** Bytes that a round, and a transaction of it, should not exceed by much. */
+const ROUND_BYTES = 16 * 1024 * 1024;
+const READING_BYTES = 256 * 1024;
+const READING_KEYS_MAX = 64;
+/** Slots whose keys are listed in a round. */
+const SLOTS_A_ROUND = 256;
+/** More than a slot can have; the server takes what there is. */
+const ALL_KEYS = String(2 ** 31 - 1);
+/** Replies of keys that do not exist. */
+const NO_KEY_MS = -2;
+
+/** Dependencies of {@linkcode Copier}. */
+export interface CopierParts {
+  readonly doubts: Doubts;
+  readonly writes: Writes;
+  readonly times: Times;
+  /** Databases that may have keys; those that turn out to have some are added. */
+  readonly databases: Set<number>;
+  /** The target reads what AiKv alone has. */
+  readonly isAikv: boolean;
+  /** A connection to the master; undefined if there is none at the moment. */
+  reader(): Promise<SourceReader | undefined>;
+  /** The master has not given what it was asked for. */
+  onRefusal(problem: string): void;
+}
+
+/** See the top of the file. */
+export class Copier {
+  readonly #parts: CopierParts;
+  #keysMax = KEYS_MIN;
+  /** Bytes of a key on average, lately. */
+  #keyBytes = 1024;
+  /** Keys copied so far. */
+  copiedKeys = 0;
+  copiedBytes = 0;
+
+  constructor(parts: CopierParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Copies some keys; false if none is due. `isFinal`: nothing changes at the source
+   * any more, so keys are copied even if they expire at any moment.
+   */
+  async copySome(isFinal: boolean): Promise<boolean> {
+    const { doubts, writes, times, reader } = this.#parts;
+    const startMs = times.monotonicMs();
+    const nowMs = isFinal ? Infinity : startMs;
+    if (doubts.slotCount === 0 && !doubts.isDue(nowMs)) return false;
+    const source = await reader();
+    if (source === undefined) return false;
+    await writes.settle();
+    const wereListed = await this.#listSlots(source);
+    const keys: DoubtfulKey[] = [];
+    const keysMax = Math.max(
+      1,
+      Math.min(this.#keysMax, ROUND_BYTES / this.#keyBytes),
+    );
+    while (keys.length < keysMax) {
+      const key = doubts.take(nowMs);
+      if (key === undefined) break;
+      if (writes.nodeOf(key.slot) === undefined) writes.postpone(key);
+      else keys.push(key);
+    }
+    if (keys.length === 0) return wereListed;
+    const before = source.receivedBytes;
+    await Promise.all(
+      this.#groupsOf(keys).map((group) => this.#copy(source, group, isFinal)),
+    );
+    this.#learn(
+      keys.length,
+      source.receivedBytes - before,
+      times.monotonicMs() - startMs,
+    );
+    return true;
+  }
+
+  #learn(keys: number, bytes: number, durationMs: number): void {
+    this.copiedKeys += keys;
+    this.copiedBytes += bytes;
+    this.#keyBytes = Math.max(64, (this.#keyBytes + bytes / keys) / 2);
+    if (durationMs > 2 * ROUND_MS) {
+      this.#keysMax = Math.max(KEYS_MIN, this.#keysMax / 2);
+    } else if (durationMs < ROUND_MS && keys >= this.#keysMax) {
+      this.#keysMax = Math.min(KEYS_MAX, 2 * this.#keysMax);
+    }
+  }
+
+  /** Keys by slot and database, not too many together. */
+  #groupsOf(keys: readonly DoubtfulKey[]): DoubtfulKey[][] {
+    const groupMax = Math.min(READING_KEYS_MAX, READING_BYTES / this.#keyBytes);
+    const groups: DoubtfulKey[][] = [];
+    const open = new Map<number, DoubtfulKey[]>();
+    for (const key of keys) {
+      const place = databaseOf(key.id) * SLOTS + key.slot;
+      const group = open.get(place);
+      if (group !== undefined && group.length < groupMax) group.push(key);
+      else {
+        const fresh = [key];
+        open.set(place, fresh);
+        groups.push(fresh);
+      }
+    }
+    return groups;
+  }
+
+  #copy(
+    source: SourceReader,
+    keys: readonly DoubtfulKey[],
+    isFinal: boolean,
+  ): Promise<void> {
+    const { writes, times, doubts, isAikv, onRefusal } = this.#parts;
+    const commands = keys.flatMap(({ id }) => {
+      const name = nameOf(id);
+      return [["DUMP", name], ["PEXPIRETIME", name]];
+    });
+    return new Promise((resolve) =>
+      source.read(
+        databaseOf(keys[0].id),
+        commands,
+        (results, offset, problem) => {
+          if (results === undefined) {
+            for (const key of keys) writes.postpone(key);
+            onRefusal(problem);
+            return resolve();
+          }
+          const targetMs = times.targetMs();
+          keys.forEach((key, index) => {
+            const payload = bulkOf(results[2 * index]);
+            const expiryMs = Number(lineOf(results[2 * index + 1]));
+            const leftMs = expiryMs < 0 ? Infinity : expiryMs - targetMs;
+            const isGone = payload === undefined || expiryMs === NO_KEY_MS;
+            if (isGone) writes.copy(key, offset, undefined, 0);
+            else if (leftMs > SOON_MS || isFinal) {
+              const readable = isAikv ? payload : withoutDocument(payload);
+              writes.copy(key, offset, readable, Math.max(0, expiryMs));
+            } else doubts.addKey(key.slot, key.id, dueAfter(times, leftMs));
+          });
+          resolve();
+        },
+      )
+    );
+  }
+
+  /** Lists the keys of some slots in doubt; false if there is none that can be listed. */
+  async #listSlots(source: SourceReader): Promise<boolean> {
+    const { doubts, writes } = this.#parts;
+    const slots: { slot: number; node: TargetNode }[] = [];
+    if (doubts.keyCount > KEYS_MAX) return false;
+    for (const slot of doubts.slots()) {
+      const node = writes.nodeOf(slot);
+      if (node !== undefined) slots.push({ slot, node });
+      if (slots.length === SLOTS_A_ROUND) break;
+    }
+    await Promise.all(
+      slots.map(({ slot, node }) => this.#listSlot(source, slot, node)),
+    );
+    return slots.length > 0;
+  }
+
+  async #listSlot(
+    source: SourceReader,
+    slot: number,
+    node: TargetNode,
+  ): Promise<void> {
+    const { doubts, databases } = this.#parts;
+    const command = ["CLUSTER", "GETKEYSINSLOT", String(slot), ALL_KEYS];
+    const numbers = [...databases];
+    const there = Promise.all(numbers.map((db) => node.ask(db, command)));
+    const here = await this.#read(source, [
+      ...numbers.flatMap((db) => [["SELECT", String(db)], command]),
+      ["SELECT", "0"],
+      ["INFO", "keyspace"],
+    ]);
+    const others = await there;
+    if (here === undefined || others.includes(undefined)) return;
+    const { results, offset } = here;
+    const info = fromBytes(bulkOf(results.at(-1)!)!);
+    const present = [...info.matchAll(/^db(\d+):/gm)].map(([, db]) =>
+      Number(db)
+    );
+    if (!present.every((db) => databases.has(db))) {
+      // The next time, these are asked for as well.
+      for (const db of present) databases.add(db);
+      return;
+    }
+    const ids = new Set<KeyId>();
+    numbers.forEach((db, index) => {
+      for (const id of idsOf(db, results[2 * index + 1])) ids.add(id);
+      for (const id of idsOf(db, others[index]!)) ids.add(id);
+    });
+    doubts.list(slot, offset, ids);
+  }
+
+  #read(
+    source: SourceReader,
+    commands: readonly (readonly string[])[],
+  ): Promise<{ results: readonly Uint8Array[]; offset: number } | undefined> {
+    const { onRefusal } = this.#parts;
+    return new Promise((resolve) =>
+      source.read(0, commands, (results, offset, problem) => {
+        if (results === undefined) {
+          onRefusal(problem);
+          return resolve(undefined);
+        }
+        // They are valid during the call.
+        resolve({ results: results.map((result) => result.slice()), offset });
+      })
+    );
+  }
+}
+
+/** The keys of a database in a reply. */
+function idsOf(db: number, reply: Uint8Array): KeyId[] {
+  return (elementsOf(reply) ?? []).map((name) => keyIdOf(db, bulkOf(name)!));
+}

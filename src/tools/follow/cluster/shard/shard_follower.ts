@@ -1,0 +1,450 @@
+/**
+ * Keeps the target like one shard of the source: follows the stream of its master,
+ * whichever node that is, and copies keys in doubt. At the beginning all are.
+ */
+
+import type { Stream } from "../../../../base/interfaces.ts";
+import { fromBytes } from "../../../../base/byte_string.ts";
+import {
+  LinkLost,
+  type Position,
+  type RdbForm,
+  type Transfer,
+} from "../../../../replication/protocol/mod.ts";
+import type { Endpoint } from "../../options.ts";
+import { Info } from "../../server.ts";
+import type { CommandKinds } from "../source/command_kinds.ts";
+import { Copier } from "./copier.ts";
+import { Dispatcher, dueAfter, type Times } from "./dispatcher.ts";
+import { Doubts } from "./doubts.ts";
+import { bulkOf } from "../links/reply.ts";
+import { Signal } from "../links/signal.ts";
+import { SnapshotLoader } from "../snapshot/snapshot_loader.ts";
+import { SourceReader } from "../source/source_reader.ts";
+import { SourceStream } from "../source/source_stream.ts";
+import { CommandSplitter, StreamError } from "../source/stream_command.ts";
+import type { Target } from "../target/target.ts";
+import type { TargetNode } from "../target/target_node.ts";
+import { Writes } from "./writes.ts";
+
+/** Copying so many keys takes a moment. */
+const KEYS_LEFT_MAX = 5000;
+const RETRY_MS = 200;
+/** Without anything to do, the follower looks around so often. */
+const IDLE_MS = 50;
+/** A master that is silent for so long is given up; it sends a PING every ten seconds. */
+const SILENCE_MS_MAX = 60_000;
+
+/** Dependencies of {@linkcode ShardFollower}. */
+export interface FollowerParts {
+  readonly kinds: CommandKinds;
+  readonly times: Times;
+  readonly target: Target;
+  /** Whether source and target read what AiKv alone has. */
+  readonly isAikv: boolean;
+  /** The form in which an AiKv is asked for data that go to another kind of server. */
+  readonly form?: RdbForm;
+  /**
+   * Present if the source cannot list the keys of slots, as it is no cluster: deletes all
+   * keys of the target, so that a snapshot can take their place.
+   */
+  readonly emptyTarget: (() => Promise<void>) | undefined;
+  /** Databases that may have keys, at the source or the target. */
+  readonly databases: Set<number>;
+  /** Whether the source may have others than the first. */
+  readonly hasDatabases: boolean;
+  open(endpoint: Endpoint): Promise<Stream>;
+  onFunctions(): void;
+  /** Slots may have moved at the source or the target. */
+  onConfusion(): void;
+  /** A follower has ended, as it should not. */
+  onCrash(error: unknown): void;
+  /** Something does not get on by itself. */
+  onProblem(problem: string): void;
+}
+
+/** See the top of the file. */
+export class ShardFollower {
+  readonly doubts = new Doubts();
+  readonly copier: Copier;
+  readonly #parts: FollowerParts;
+  readonly #signal = new Signal();
+  readonly #writes: Writes;
+  readonly #dispatcher: Dispatcher;
+  #losses: Uint32Array;
+  #endpoint: Endpoint;
+  #stream: SourceStream | undefined = undefined;
+  #reader: SourceReader | undefined = undefined;
+  #position: Position | undefined = undefined;
+  /** The target has none of the shard's keys yet, and is to get them from a snapshot. */
+  #takesSnapshot: boolean;
+  /** Present while it gets them. */
+  #loader: SnapshotLoader | undefined = undefined;
+  /** Bytes of snapshots that have come to their end. */
+  #loadedBytes = 0;
+  #isFinal = false;
+  #isClosed = false;
+  #heardBytes = 0;
+  #heardMs = 0;
+  /** The reason why the stream is not followed at the moment. */
+  problem: string | undefined = "not connected yet";
+
+  constructor(
+    parts: FollowerParts,
+    endpoint: Endpoint,
+    takesSnapshot: boolean,
+  ) {
+    this.#parts = parts;
+    this.#endpoint = endpoint;
+    this.#takesSnapshot = takesSnapshot;
+    const { kinds, times, target, onFunctions, onConfusion, onProblem } = parts;
+    const { doubts } = this;
+    this.#losses = target.losses;
+    const writes = new Writes({
+      doubts,
+      kinds,
+      signal: this.#signal,
+      nowMs: () => times.monotonicMs(),
+      onRefusal: (problem, isPassing) => {
+        if (isPassing) onConfusion();
+        else onProblem(problem);
+      },
+    }, target.routes);
+    this.#writes = writes;
+    this.#dispatcher = new Dispatcher({
+      kinds,
+      doubts,
+      writes,
+      times,
+      onEverything: () => doubts.addAll(),
+      onFunctions,
+      onMigration: onConfusion,
+      onQuestion: () => this.acknowledge(),
+    });
+    this.copier = new Copier({
+      doubts,
+      writes,
+      times,
+      databases: parts.databases,
+      isAikv: parts.isAikv,
+      reader: () => this.#openReader(),
+      onRefusal: onConfusion,
+    });
+  }
+
+  get endpoint(): Endpoint {
+    return this.#endpoint;
+  }
+
+  /** The shard has these slots from now on, and no others. */
+  own(slots: ReadonlySet<number>): void {
+    this.doubts.own(slots);
+    this.#signal.notify();
+  }
+
+  /** Another node is the shard's master. */
+  follow(endpoint: Endpoint): void {
+    this.#endpoint = endpoint;
+    this.#disconnect();
+  }
+
+  /** A key of the target has expired there. */
+  noteExpired(slot: number, id: string): void {
+    if (!this.doubts.owns(slot)) return;
+    // Mostly the source's stream says so, too, and then all is well.
+    this.doubts.addKey(slot, id, dueAfter(this.#parts.times, 0));
+    this.#writes.review(slot);
+  }
+
+  // ------------------------------------------------------------------ running
+
+  /** Follows until it is closed. */
+  async run(): Promise<void> {
+    while (!this.#isClosed) {
+      try {
+        await this.#connect();
+        await this.#work(this.#stream!);
+      } catch (error) {
+        if (error instanceof StreamError) throw error;
+        this.problem = error instanceof Error ? error.message : String(error);
+      }
+      this.#disconnect();
+      this.#parts.onConfusion();
+      await this.#signal.wait(RETRY_MS);
+    }
+  }
+
+  async #connect(): Promise<void> {
+    await this.#adoptTarget();
+    const { emptyTarget } = this.#parts;
+    if (emptyTarget !== undefined && this.doubts.slotCount > 0) {
+      if (!this.#takesSnapshot) await emptyTarget();
+      this.#takesSnapshot = true;
+    }
+    const { user, password } = this.#endpoint;
+    const takesSnapshot = this.#takesSnapshot;
+    const wanted = takesSnapshot
+      ? "snapshot"
+      : this.#position ?? await this.#presentPosition();
+    const stream = new SourceStream(
+      await this.#parts.open(this.#endpoint),
+      this.#signal,
+    );
+    this.#stream = stream;
+    const { isAikv, form } = this.#parts;
+    const self = { user, password, isAikv, form };
+    if (takesSnapshot) this.problem = "waiting for a snapshot";
+    const beginning = await stream.begin(self, wanted);
+    this.problem = undefined;
+    const { position, isContinued, snapshot } = beginning;
+    this.#dispatcher.reconnect(isContinued);
+    if (this.#position === undefined || !isContinued) {
+      this.doubts.restart(snapshot === undefined);
+      this.#writes.restart(position.offset);
+    } else if (position.id !== this.#position.id) await this.#retract();
+    this.#position = position;
+    if (snapshot === undefined) return;
+    // If it comes to nothing, keys are copied one by one.
+    this.#takesSnapshot = false;
+    await this.#load(stream, snapshot, position.offset);
+  }
+
+  /** Sends the target all keys of a snapshot, which is of an offset. */
+  async #load(
+    stream: SourceStream,
+    snapshot: Transfer,
+    offset: number,
+  ): Promise<void> {
+    const loader = new SnapshotLoader({
+      doubts: this.doubts,
+      writes: this.#writes,
+      times: this.#parts.times,
+    }, offset);
+    this.#loader = loader;
+    try {
+      for (;;) {
+        await this.#adoptTarget();
+        const chunk = await snapshot.next();
+        if (chunk === undefined) break;
+        loader.take(chunk);
+        await this.copier.copySome(false);
+        await this.#writes.makeRoom();
+      }
+      loader.finish();
+    } catch (error) {
+      this.doubts.restart(true);
+      throw error;
+    } finally {
+      this.#loadedBytes += loader.bytes;
+      this.#loader = undefined;
+    }
+    stream.follow(offset);
+  }
+
+  /** Where the master's stream is, if it can be joined there. */
+  async #presentPosition(): Promise<Position | undefined> {
+    // Nobody would say which database is selected.
+    if (this.#parts.hasDatabases) return undefined;
+    const info = await this.#readInfo();
+    return {
+      id: info.get("master_replid"),
+      offset: info.number("master_repl_offset"),
+    };
+  }
+
+  /** A new master has not all that the old one had: copies may tell of what is lost. */
+  async #retract(): Promise<void> {
+    const info = await this.#readInfo();
+    this.doubts.retract(info.number("second_repl_offset") - 1);
+  }
+
+  async #readInfo(): Promise<Info> {
+    const reader = await this.#openReader();
+    if (reader === undefined) {
+      throw new LinkLost("the master is not responding");
+    }
+    return await new Promise((resolve, reject) =>
+      reader.read(0, [["INFO", "replication"]], (results, _offset, problem) => {
+        if (results === undefined) reject(new LinkLost(problem));
+        else resolve(new Info(fromBytes(bulkOf(results[0])!)));
+      })
+    );
+  }
+
+  async #openReader(): Promise<SourceReader | undefined> {
+    if (this.#reader === undefined || this.#reader.isClosed) {
+      try {
+        const stream = await this.#parts.open(this.#endpoint);
+        this.#reader = await SourceReader.open(
+          stream,
+          this.#endpoint,
+          this.#parts.form,
+        );
+      } catch {
+        return undefined;
+      }
+    }
+    return this.#reader;
+  }
+
+  async #work(stream: SourceStream): Promise<void> {
+    const writes = this.#writes;
+    const start = this.#position!;
+    const splitter = new CommandSplitter();
+    while (!this.#isClosed && stream === this.#stream) {
+      await this.#adoptTarget();
+      if (this.#parts.emptyTarget !== undefined && this.doubts.slotCount > 0) {
+        throw new LinkLost("all keys have to be copied again");
+      }
+      const hasCopied = await this.copier.copySome(this.#isFinal);
+      const { chunk } = stream;
+      if (chunk !== undefined) {
+        splitter.add(chunk);
+        this.#dispatch(splitter, start);
+        stream.release();
+      } else if (stream.lostReason !== undefined) {
+        throw new LinkLost(stream.lostReason);
+      }
+      await writes.makeRoom();
+      if (!hasCopied && chunk === undefined) await this.#signal.wait(IDLE_MS);
+    }
+  }
+
+  #dispatch(splitter: CommandSplitter, { offset: start }: Position): void {
+    const dispatcher = this.#dispatcher;
+    let { id, offset } = this.#position!;
+    for (
+      let command = splitter.next();
+      command !== undefined;
+      command = splitter.next()
+    ) {
+      const end = start + splitter.takenBytes;
+      dispatcher.take(command, end);
+      // Within a transaction nobody can go on.
+      if (!dispatcher.isHolding) offset = end;
+    }
+    this.#position = { id, offset };
+    this.doubts.pass(offset);
+    this.#writes.endSection(offset);
+  }
+
+  /** Takes note of what has changed at the target, when nothing is under way there. */
+  async #adoptTarget(): Promise<void> {
+    const { target } = this.#parts;
+    const writes = this.#writes;
+    if (writes.routes !== target.routes) {
+      await writes.settle();
+      writes.routes = target.routes;
+    }
+    for (const node of writes.newNodes) await this.#use(node);
+    const { losses } = target;
+    if (losses === this.#losses) return;
+    losses.forEach((count, slot) => {
+      if (count !== this.#losses[slot]) this.doubts.addSlot(slot);
+    });
+    this.#losses = losses;
+  }
+
+  /**
+   * While a node could not be reached, keys may have expired there that were given more
+   * time before: commands from then and earlier are not to be trusted.
+   */
+  async #use(node: TargetNode): Promise<void> {
+    const { pipeline } = node;
+    const offset = await this.#readOffset();
+    if (offset === undefined || pipeline === undefined) return;
+    this.#writes.routes.forEach((one, slot) => {
+      if (one === node) this.doubts.distrust(slot, offset);
+    });
+    this.#writes.use(node, pipeline);
+  }
+
+  /** Where the master's stream is. */
+  async #readOffset(): Promise<number | undefined> {
+    const reader = await this.#openReader();
+    return await new Promise((resolve) => {
+      if (reader === undefined) return resolve(undefined);
+      reader.read(0, [], (results, offset) => {
+        resolve(results === undefined ? undefined : offset);
+      });
+    });
+  }
+
+  // --------------------------------------------------------------- the master
+
+  /** To be called once a second. */
+  cron(): void {
+    const stream = this.#stream;
+    if (stream === undefined) return;
+    const nowMs = this.#parts.times.monotonicMs();
+    if (stream.receivedBytes !== this.#heardBytes) {
+      this.#heardBytes = stream.receivedBytes;
+      this.#heardMs = nowMs;
+    } else if (nowMs - this.#heardMs > SILENCE_MS_MAX) this.#disconnect();
+    if (this.#loader !== undefined) stream.beat();
+    else if (this.problem === undefined) this.acknowledge();
+  }
+
+  /** Tells the master what the target has. */
+  acknowledge(): void {
+    this.#stream?.acknowledge(this.#writes.confirmedOffset);
+  }
+
+  #disconnect(): void {
+    this.#stream?.close();
+    this.#stream = undefined;
+    this.#reader?.close();
+    this.#reader = undefined;
+    this.#signal.notify();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#disconnect();
+  }
+
+  // ------------------------------------------------------------------ figures
+
+  /** The target has answered the stream up to here. */
+  get confirmedOffset(): number {
+    return this.#writes.confirmedOffset;
+  }
+
+  /** Bytes of keys, rather than of the stream, that have been read. */
+  get copiedBytes(): number {
+    return this.#loadedBytes + (this.#loader?.bytes ?? 0) +
+      this.copier.copiedBytes;
+  }
+
+  /** Keys that the target has, about, if the master has so many in so many slots. */
+  doneKeys(keys: number, slots: number): number {
+    if (this.#loader !== undefined) return this.#loader.keys;
+    if (this.#position === undefined) return 0;
+    const { slotCount, keyCount } = this.doubts;
+    // Slots have about as many keys each.
+    return Math.max(0, keys * (1 - slotCount / Math.max(1, slots)) - keyCount);
+  }
+
+  /** Whether the target has had all keys, but for a few that are copied anew now and then. */
+  get isCopied(): boolean {
+    return this.#loader === undefined && this.#position !== undefined &&
+      this.doubts.slotCount === 0 && this.doubts.keyCount <= KEYS_LEFT_MAX;
+  }
+
+  /** Whether the target has everything of the stream up to an offset, and no key is in doubt. */
+  hasAll(offset: number): boolean {
+    const { doubts } = this;
+    return this.problem === undefined && this.#loader === undefined &&
+      this.confirmedOffset >= offset &&
+      doubts.slotCount === 0 && doubts.keyCount === 0 && this.#writes.isIdle;
+  }
+
+  /**
+   * Nothing changes at the source at the moment, so that keys are copied as well that
+   * are about to expire.
+   */
+  set isFinal(isFinal: boolean) {
+    this.#isFinal = isFinal;
+    this.#signal.notify();
+  }
+}

@@ -1,0 +1,223 @@
+/**
+ * Effects of the commands in a master's stream: which keys they read and write, and
+ * when these expire. AiKv's own command table knows; of commands that are newer
+ * than it, the master tells where their keys are.
+ */
+
+import { lowerCase } from "../../../../base/byte_string.ts";
+import { keySlot } from "../../../../base/key_slot.ts";
+import { getKeys } from "../../../../commands/key_positions.ts";
+import type { CommandSpec } from "../../../../commands/spec.ts";
+import { COMMAND_TABLE } from "../../../../commands/table.ts";
+import { type KeyId, keyIdOf } from "../shard/key_id.ts";
+import type { StreamCommand } from "./stream_command.ts";
+
+/** Part that a command plays in the stream. */
+export type Role =
+  /** Changes keys. */
+  | "write"
+  /** Changes keys, and no server but the source is known to have it. */
+  | "foreign"
+  | "select"
+  | "multi"
+  | "exec"
+  /** Changes the whole key space. */
+  | "everything"
+  | "functions"
+  /** Belongs to a slot migration, or removes the keys of whole slots. */
+  | "slots"
+  /** Is for replicas only. */
+  | "remark"
+  /** Changes no data. */
+  | "nothing";
+
+/** Places of the keys of a command that AiKv does not have, as `COMMAND` tells them. */
+export interface KeyRange {
+  readonly firstKey: number;
+  /** Negative: counted from the last argument (-1). */
+  readonly lastKey: number;
+  readonly keyStep: number;
+}
+
+/** See the top of the file. */
+export interface CommandKind {
+  readonly role: Role;
+  /** The argument that is its only key, which it writes; 0: it may have others, or none. */
+  readonly onlyKey: number;
+  /** Whether an expiry may be among the arguments. */
+  readonly mayExpire: boolean;
+  readonly name: string;
+  readonly spec: CommandSpec | undefined;
+  readonly range: KeyRange | undefined;
+}
+
+/** A key that a command uses. */
+export interface KeyUse {
+  readonly id: KeyId;
+  readonly slot: number;
+  readonly isWritten: boolean;
+}
+
+const ROLES: Readonly<Record<string, Role>> = {
+  select: "select",
+  multi: "multi",
+  exec: "exec",
+  flushall: "everything",
+  flushdb: "everything",
+  swapdb: "everything",
+  function: "functions",
+  cluster: "slots",
+  trimslots: "slots",
+  replconf: "remark",
+  ping: "nothing",
+  publish: "nothing",
+  spublish: "nothing",
+  script: "nothing",
+};
+
+/** The argument with the Unix time in milliseconds, of commands that have one at a fixed place. */
+const EXPIRY_ARGUMENTS: Readonly<Record<string, number>> = {
+  "pexpireat": 2,
+  "hpexpireat": 2,
+  "spexpireat": 2,
+  "restore": 2,
+  "restore-asking": 2,
+};
+
+/** The first argument that may be PXAT, of commands that have their expiry behind that. */
+const EXPIRY_OPTIONS: Readonly<
+  Record<string, (command: StreamCommand) => number>
+> = {
+  set: () => 3,
+  hsetex: () => 2,
+  saddex: () => 2,
+  msetex: (command) => 2 + 2 * (command.integer(1) ?? 0),
+};
+
+/** Words behind which there are no options any more. */
+const DATA_WORDS = ["fields", "members"];
+
+/** Kinds of commands by their names. */
+export class CommandKinds {
+  readonly #newer: ReadonlyMap<string, KeyRange>;
+  readonly #kinds = new Map<string, CommandKind>();
+
+  /** @param newer commands of the source's that AiKv may not have, by their names */
+  constructor(newer: ReadonlyMap<string, KeyRange>) {
+    this.#newer = newer;
+  }
+
+  of(command: StreamCommand): CommandKind {
+    const name = command.text(0);
+    const known = this.#kinds.get(name);
+    if (known !== undefined) return known;
+    const full = lowerCase(name);
+    const entry = COMMAND_TABLE.find(full);
+    // Each subcommand has keys of its own.
+    if (
+      entry !== undefined && entry.subcommands.length > 0 && command.length > 1
+    ) {
+      const sub = COMMAND_TABLE.find(`${full}|${lowerCase(command.text(1))}`);
+      return this.#kindOf(full, sub?.spec);
+    }
+    const kind = this.#kindOf(full, entry?.spec);
+    this.#kinds.set(name, kind);
+    return kind;
+  }
+
+  #kindOf(name: string, spec: CommandSpec | undefined): CommandKind {
+    const role = ROLES[name] ?? (spec === undefined ? "foreign" : "write");
+    const entry = spec === undefined ? undefined : COMMAND_TABLE.find(name);
+    const isSingle = entry !== undefined && entry.firstKey > 0 &&
+      entry.firstKey === entry.lastKey && spec!.keys!.length === 1 &&
+      spec!.getKeys === undefined && spec!.parseKeys === undefined;
+    return {
+      role,
+      onlyKey: isSingle ? entry.firstKey : 0,
+      mayExpire: name in EXPIRY_OPTIONS || name in EXPIRY_ARGUMENTS,
+      name,
+      spec,
+      range: this.#newer.get(name),
+    };
+  }
+}
+
+/** The keys that a command uses, which is run in a database; undefined if nobody knows them. */
+export function keyUses(
+  command: StreamCommand,
+  { name, spec, range }: CommandKind,
+  db: number,
+): readonly KeyUse[] | undefined {
+  const use = (index: number, isWritten: boolean, database = db): KeyUse => {
+    const key = command.argument(index);
+    return { id: keyIdOf(database, key), slot: keySlot(key), isWritten };
+  };
+  if (spec === undefined) {
+    return range === undefined || range.firstKey === 0
+      ? undefined
+      : rangePlaces(range, command.length).map((index) => use(index, true));
+  }
+  if (name === "move") {
+    return [use(1, true), use(1, true, command.integer(2) ?? db)];
+  }
+  const to = name === "copy" ? copyDatabase(command) ?? db : db;
+  return getKeys(spec, command).map(({ index, flags }) => {
+    const isWritten = !flags.includes("RO");
+    return use(index, isWritten, isWritten ? to : db);
+  });
+}
+
+function rangePlaces(
+  { firstKey, lastKey, keyStep }: KeyRange,
+  length: number,
+): number[] {
+  const last = lastKey < 0 ? length + lastKey : lastKey;
+  const places: number[] = [];
+  for (let index = firstKey; index <= last; index += keyStep) {
+    places.push(index);
+  }
+  return places;
+}
+
+/** The database that COPY writes to, if it is named. */
+function copyDatabase(command: StreamCommand): number | undefined {
+  for (let index = 3; index + 1 < command.length; index++) {
+    if (command.equals(index, "db")) return command.integer(index + 1);
+  }
+  return undefined;
+}
+
+/** Whether a command leaves its keys the same whatever they were before. */
+export function isAbsolute(
+  command: StreamCommand,
+  { name }: CommandKind,
+): boolean {
+  return name === "del" || name === "unlink" ||
+    name === "set" && command.length === 3;
+}
+
+/** Unix time in milliseconds at which a command has its key, or fields of it, expire. */
+export function expiryMsOf(
+  command: StreamCommand,
+  { name }: CommandKind,
+): number | undefined {
+  const place = name in EXPIRY_OPTIONS
+    ? expiryPlace(command, EXPIRY_OPTIONS[name](command))
+    : EXPIRY_ARGUMENTS[name];
+  const expiryMs = place === undefined ? undefined : command.integer(place);
+  // RESTORE has 0 for a key that does not expire.
+  return expiryMs === 0 ? undefined : expiryMs;
+}
+
+/** The argument behind PXAT, which is among the options from `first` on. */
+function expiryPlace(
+  command: StreamCommand,
+  first: number,
+): number | undefined {
+  for (let index = first; index + 1 < command.length; index++) {
+    // Data follow.
+    if (DATA_WORDS.some((word) => command.equals(index, word))) break;
+    if (command.equals(index, "pxat")) return index + 1;
+  }
+  return undefined;
+}

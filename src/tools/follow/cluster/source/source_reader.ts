@@ -1,0 +1,130 @@
+/**
+ * Reads keys from a master of the source, with the place in its stream that they are
+ * of: what a transaction reads is of one moment.
+ */
+
+import { fromBytes, toText } from "../../../../base/byte_string.ts";
+import type { Stream } from "../../../../base/interfaces.ts";
+import { RespClient, RespError } from "../../../../base/resp_client.ts";
+import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import type { Part } from "../../../../cluster/bus/frame_writer.ts";
+import {
+  formCapability,
+  type RdbForm,
+} from "../../../../replication/protocol/mod.ts";
+import type { Endpoint } from "../../options.ts";
+import { ServerError } from "../../server.ts";
+import { Pipeline, type Request } from "../links/pipeline.ts";
+import { bulkOf, errorWithin, isError, lineOf } from "../links/reply.ts";
+
+const SILENCE_MS_MAX = 10_000;
+
+/** Takes the results of a transaction and its offset, or the reason why there are none. */
+type Taker = (
+  results: readonly Uint8Array[] | undefined,
+  offset: number,
+  problem: string,
+) => void;
+
+/** See the top of the file. */
+export class SourceReader {
+  readonly #pipeline: Pipeline;
+  #db = 0;
+
+  private constructor(stream: Stream) {
+    this.#pipeline = new Pipeline(stream, {
+      onPush: () => {},
+      onLost: () => {},
+    });
+  }
+
+  /**
+   * Takes a new connection. Rejects if the log-in is refused.
+   *
+   * @param form in which an AiKv is to answer DUMP
+   */
+  static async open(
+    stream: Stream,
+    { user, password }: Endpoint,
+    form?: RdbForm,
+  ): Promise<SourceReader> {
+    const names = user === "" ? [] : [user];
+    const commands = [
+      ...password === "" ? [] : [["AUTH", ...names, password]],
+      ...form === undefined ? [] : [["REPLCONF", "capa", formCapability(form)]],
+    ];
+    const client = new RespClient(stream, SILENCE_MS_MAX);
+    for (const command of commands) {
+      const reply = await client.call(...command);
+      if (reply instanceof RespError) {
+        client.close();
+        throw new ServerError(toText(reply.text));
+      }
+    }
+    return new SourceReader(stream);
+  }
+
+  get isClosed(): boolean {
+    return this.#pipeline.isClosed;
+  }
+
+  /** Bytes that have come so far. */
+  get receivedBytes(): number {
+    return this.#pipeline.receivedBytes;
+  }
+
+  /** Reads by commands that are run at one moment; `take` is called in any case. */
+  read(
+    db: number,
+    commands: readonly (readonly Part[])[],
+    take: Taker,
+  ): void {
+    const pipeline = this.#pipeline;
+    const select = db === this.#db ? [] : [["SELECT", String(db)]];
+    this.#db = db;
+    const bytes = pipeline.write(
+      ...select,
+      ["MULTI"],
+      ...commands,
+      ["ROLE"],
+      ["EXEC"],
+    );
+    pipeline.send(
+      new Reading(bytes, select.length + commands.length + 3, take),
+    );
+  }
+
+  close(): void {
+    this.#pipeline.close("no longer needed");
+  }
+}
+
+class Reading implements Request {
+  repliesLeft: number;
+  readonly bytes: Uint8Array;
+  readonly #take: Taker;
+  #problem: string | undefined = undefined;
+
+  constructor(bytes: Uint8Array, replies: number, take: Taker) {
+    this.bytes = bytes;
+    this.repliesLeft = replies;
+    this.#take = take;
+  }
+
+  onReply(reply: Uint8Array): void {
+    if (isError(reply)) this.#problem ??= lineOf(reply);
+    if (this.repliesLeft > 0) return;
+    const problem = this.#problem ?? errorWithin(reply);
+    if (problem !== undefined) return this.#take(undefined, 0, problem);
+    const results = elementsOf(reply)!;
+    const role = elementsOf(results.pop()!)!;
+    if (fromBytes(bulkOf(role[0])!) !== "master") {
+      return this.#take(undefined, 0, "the node is no longer a master");
+    }
+    this.#take(results, Number(lineOf(role[1])), "");
+  }
+
+  onLost(): void {
+    this.#take(undefined, 0, "connection lost");
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * Has a new cluster take the place of an old one. No write that was acknowledged is
+ * lost, whatever fails on the way, and never do both take writes:
+ *
+ * 1. The old masters hold back writes: `CLIENT PAUSE … WRITE`.
+ * 2. The new cluster gets to the end of their streams, and has the same keys.
+ * 3. The old nodes refuse writes from now on (fence.ts).
+ * 4. They close their clients, so that they look for the new cluster, and hold back
+ *    nothing any more.
+ *
+ * Up to 3 all can be as before. Should this program die, the pause ends by itself.
+ */
+
+import type { Clock } from "../../../base/interfaces.ts";
+import { count } from "../_words.ts";
+import { type Info, type Server, ServerError } from "../server.ts";
+import { SwitchError } from "../switch.ts";
+import type { Cluster, Crew } from "./cluster.ts";
+import type { ClusterCopy } from "./cluster_copy.ts";
+import type { ClusterNode } from "./cluster_map.ts";
+import { sumOf } from "./facts.ts";
+import { fence, unfence } from "./fence.ts";
+
+/** Dependencies of {@linkcode switchClusters}. */
+export interface ClusterSwitchParts {
+  readonly from: Cluster;
+  readonly to: Cluster;
+  readonly copy: ClusterCopy;
+  readonly clock: Clock;
+  sleep(durationMs: number): Promise<void>;
+  /** The user wants to end the program. */
+  isInterrupted(): boolean;
+}
+
+const POLL_MS = 5;
+/** Left of the pause when the old nodes must have been told to refuse writes. */
+const MARGIN_MS = 1000;
+
+/** The nodes that take part, and what they told before. */
+interface Participants {
+  readonly masters: Crew;
+  readonly targets: Crew;
+  /** Settings of the old masters. */
+  readonly settings: ReadonlyMap<ClusterNode, ReadonlyMap<string, string>>;
+}
+
+/**
+ * See the top of the file. Rejects with `SwitchError`.
+ *
+ * @returns for how long writes were held back, in milliseconds
+ */
+export async function switchClusters(
+  parts: ClusterSwitchParts,
+  holdMs: number,
+): Promise<number> {
+  const { from, to } = parts;
+  const masters = from.crewOf(from.map.masters);
+  const targets = to.crewOf(to.map.masters);
+  try {
+    // All connections are there before anybody has to wait.
+    const settings = await masters.each((server) => server.settings());
+    await targets.each((server) => server.call("PING"));
+    return await hold(parts, { masters, targets, settings }, holdMs);
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    throw new SwitchError(error.message);
+  } finally {
+    masters.close();
+    targets.close();
+  }
+}
+
+async function hold(
+  parts: ClusterSwitchParts,
+  { masters, targets, settings }: Participants,
+  holdMs: number,
+): Promise<number> {
+  const { from, copy, clock } = parts;
+  const startMs = clock.monotonicMs();
+  const pause = ["CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE"];
+  try {
+    // Nothing changes behind that, not even by keys that expire.
+    const ends = await masters.each(async (server) => {
+      await server.call(...pause);
+      return await server.info();
+    });
+    await catchUp(parts, ends, startMs + holdMs);
+    compare(ends, await targets.each((server) => server.info()));
+    await masters.each((server, node) => fence(server, settings.get(node)!));
+  } catch (error) {
+    copy.isFinal = false;
+    await restore(masters);
+    throw error;
+  }
+  copy.close();
+  await masters.each(release);
+  const heldMs = clock.monotonicMs() - startMs;
+  await settle(from, masters.nodes);
+  return heldMs;
+}
+
+/** Resolves when the new cluster has all that the paused masters have. */
+async function catchUp(
+  { from, copy, clock, sleep, isInterrupted }: ClusterSwitchParts,
+  ends: ReadonlyMap<ClusterNode, Info>,
+  deadlineMs: number,
+): Promise<void> {
+  copy.isFinal = true;
+  // Slots may have moved, and masters changed, just before.
+  await from.refresh();
+  copy.shards.update();
+  for (;;) {
+    if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
+    const ids = from.map.masters.map(({ id }) => id);
+    const isSame = ids.length === ends.size &&
+      [...ends.keys()].every(({ id }) => ids.includes(id));
+    if (!isSame || from.map.movingSlots > 0) {
+      throw new SwitchError(
+        "A failover or slot migration is in progress in the old cluster. Try again when it has finished.",
+      );
+    }
+    const missing = [...ends].filter(([master, info]) => {
+      const follower = copy.shards.followerOf(master);
+      return follower?.hasAll(info.number("master_repl_offset")) !== true;
+    });
+    if (missing.length === 0) return;
+    if (clock.monotonicMs() > deadlineMs) {
+      throw new SwitchError(
+        `The new cluster had not caught up with ${
+          count(missing.length, "master")
+        } when the --hold time ran out.`,
+      );
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+/**
+ * Both clusters must have as many keys that do not expire. Of the others, each may still
+ * hold some whose time is over.
+ */
+function compare(
+  old: ReadonlyMap<ClusterNode, Info>,
+  fresh: ReadonlyMap<ClusterNode, Info>,
+): void {
+  const [expected, present] = [old, fresh].map((infos) =>
+    lastingKeys(sumOf([...infos.values()]))
+  );
+  if (expected === present) return;
+  throw new SwitchError(
+    `The old cluster has ${
+      count(expected, "key")
+    } without a TTL, but the new one has ${
+      present.toLocaleString("en-US")
+    }. Check whether another client is writing to the new cluster.`,
+  );
+}
+
+function lastingKeys(info: Info): number {
+  return info.lines(/^db\d+:keys=(\d+),expires=(\d+)/gm)
+    .reduce(
+      (sum, [, keys, expires]) => sum + Number(keys) - Number(expires),
+      0,
+    );
+}
+
+/** The old masters take writes. */
+async function restore(masters: Crew): Promise<void> {
+  try {
+    await masters.each(async (server) => {
+      await unfence(server);
+      await server.call("CLIENT", "UNPAUSE");
+    });
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    throw new SwitchError(
+      `${error.message}. Make sure that every master of the old cluster accepts writes: ` +
+        "run CLIENT UNPAUSE, and reset min-replicas-to-write if it is set to a billion.",
+    );
+  }
+}
+
+/**
+ * Clients that waited to write are refused, and the others closed, so that they look
+ * for their cluster again.
+ */
+async function release(server: Server): Promise<void> {
+  try {
+    await server.call("CLIENT", "UNPAUSE");
+    await server.call("CLIENT", "KILL", "TYPE", "normal");
+    await server.call("CLIENT", "KILL", "TYPE", "pubsub");
+  } catch (error) {
+    // The pause ends by itself, and the switch has been made.
+    if (!(error instanceof ServerError)) throw error;
+  }
+}
+
+/** Replicas, which may become masters, refuse writes as well, and all do after a restart. */
+async function settle(
+  from: Cluster,
+  masters: readonly ClusterNode[],
+): Promise<void> {
+  const ids = masters.map(({ id }) => id);
+  const replicas = from.nodes.filter(({ id }) => !ids.includes(id));
+  await from.ask(
+    replicas,
+    async (server) => await fence(server, await server.settings()),
+  );
+  await from.ask(from.nodes, async (server) => {
+    await server.call("CONFIG", "REWRITE");
+  });
+}

@@ -1,0 +1,284 @@
+/**
+ * The connection to a master of the target: commands go out, and news of expired
+ * keys come in, in order with the replies.
+ *
+ * A key may expire at the target before the source's stream tells that it has been
+ * given more time. Replicas never delete keys by themselves for that reason; a master
+ * does, and says so (`notify-keyspace-events`).
+ */
+
+import { fromBytes, toText } from "../../../../base/byte_string.ts";
+import type { Clock, Stream } from "../../../../base/interfaces.ts";
+import {
+  RespClient,
+  RespError,
+  type RespReply,
+} from "../../../../base/resp_client.ts";
+import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
+import type { Endpoint } from "../../options.ts";
+import { Info, ServerError } from "../../server.ts";
+import { type Order, orderOf, ORDERS } from "../orders.ts";
+import { Pipeline, type Request } from "../links/pipeline.ts";
+import { bulkOf, isError, lineOf } from "../links/reply.ts";
+
+/**
+ * Classes of events: E by their names, x expired keys, h hashes and so expired fields,
+ * s sets and so expired members, e evicted keys.
+ */
+const EVENT_CLASSES = "Exhse";
+const EVENT_SETTING = "notify-keyspace-events";
+/** Bounds of an argument, and of what is read of a client before it is run. */
+const ARGUMENT_SETTING = "proto-max-bulk-len";
+const QUERY_SETTING = "client-query-buffer-limit";
+const SETTINGS = [EVENT_SETTING, ARGUMENT_SETTING, QUERY_SETTING];
+const EVENTS = ["expired", "hexpired", "sexpired", "evicted"];
+const EVENT_CHANNEL = /^__keyevent@(\d+)__:(\w+)$/;
+/** A node that does not answer for so long is given up, and connected to again. */
+const SILENCE_MS_MAX = 10_000;
+const REPLY_BYTES_MAX = 1024 * 1024;
+const EMPTY = new Uint8Array();
+const CLIENT_NAME = "aikv-follow";
+
+/** Dependencies of {@linkcode TargetNode}. */
+export interface TargetNodeParts {
+  readonly clock: Clock;
+  open(endpoint: Endpoint): Promise<Stream>;
+  /** A key, or fields of it, expired at the node. */
+  onExpired(db: number, key: Uint8Array): void;
+  onOrder(order: Order): void;
+  /** The node is connected, or not any more. */
+  onChange(): void;
+}
+
+/** See the top of the file. */
+export class TargetNode {
+  readonly endpoint: Endpoint;
+  readonly #parts: TargetNodeParts;
+  #pipeline: Pipeline | undefined = undefined;
+  #isConnecting = false;
+  #isClosed = false;
+  /** Id of the last connection at the node, which may have commands of it left. */
+  #clientId = "";
+  #runId = "";
+  #db = 0;
+  #heardBytes = 0;
+  #heardMs = 0;
+  /** Counts the times that data may have been lost, as the node was started anew. */
+  restarts = 0;
+  /** Keys that the node has deleted for lack of memory. */
+  evictedKeys = 0;
+  /** Settings that had to be changed, as they were. */
+  readonly settingsBefore = new Map<string, string>();
+  /** The longest argument that it takes. */
+  #argumentBytesMax = 0;
+  #queryBytesMax = 0;
+  /** The reason why it cannot be reached, if so. */
+  problem: string | undefined = undefined;
+
+  constructor(endpoint: Endpoint, parts: TargetNodeParts) {
+    this.endpoint = endpoint;
+    this.#parts = parts;
+  }
+
+  /** Present while the node can be reached. */
+  get pipeline(): Pipeline | undefined {
+    return this.#pipeline;
+  }
+
+  /** To be called now and then: connects if need be, and gives up a silent node. */
+  async maintain(): Promise<void> {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const pipeline = this.#pipeline;
+    if (pipeline !== undefined) {
+      const { receivedBytes, pendingRequests } = pipeline;
+      if (receivedBytes !== this.#heardBytes || pendingRequests === 0) {
+        this.#heardBytes = receivedBytes;
+        this.#heardMs = nowMs;
+      } else if (nowMs - this.#heardMs > SILENCE_MS_MAX) {
+        pipeline.close("not responding");
+      }
+      return;
+    }
+    if (this.#isConnecting || this.#isClosed) return;
+    this.#isConnecting = true;
+    try {
+      await this.#connect();
+      this.problem = undefined;
+    } catch (error) {
+      this.problem = error instanceof Error ? error.message : String(error);
+    } finally {
+      this.#isConnecting = false;
+    }
+  }
+
+  async #connect(): Promise<void> {
+    const stream = await this.#parts.open(this.endpoint);
+    const client = new RespClient(stream, SILENCE_MS_MAX, REPLY_BYTES_MAX);
+    try {
+      await this.#introduce(client);
+    } catch (error) {
+      client.close();
+      throw error;
+    }
+    if (this.#isClosed) return client.close();
+    const pipeline = new Pipeline(stream, {
+      onPush: (message) => this.#hear(message),
+      onLost: (reason) => {
+        this.#pipeline = undefined;
+        this.problem = reason;
+        this.#parts.onChange();
+      },
+    });
+    this.#db = 0;
+    this.#heardBytes = 0;
+    this.#heardMs = this.#parts.clock.monotonicMs();
+    const channels = EVENTS.map((name) => `__keyevent@*__:${name}`);
+    pipeline.send(
+      new Aside(
+        pipeline.write(["HELLO", "3"], ["SUBSCRIBE", ORDERS], [
+          "PSUBSCRIBE",
+          ...channels,
+        ]),
+        () => {},
+      ),
+    );
+    this.#pipeline = pipeline;
+    this.#parts.onChange();
+  }
+
+  async #introduce(client: RespClient): Promise<void> {
+    const call = async (...args: readonly string[]): Promise<RespReply> => {
+      const reply = await client.call(...args);
+      if (!(reply instanceof RespError)) return reply;
+      throw new ServerError(`${args[0]}: ${toText(reply.text)}`);
+    };
+    const { user, password } = this.endpoint;
+    if (password !== "") {
+      await call("AUTH", ...user === "" ? [] : [user], password);
+    }
+    const info = new Info(
+      fromBytes(await call("INFO", "server") as Uint8Array),
+    );
+    const runId = info.get("run_id");
+    if (this.#runId !== "" && runId !== this.#runId) {
+      this.restarts++;
+      this.#clientId = "";
+    }
+    this.#runId = runId;
+    if (this.#clientId !== "") {
+      // Commands that the lost connection has left there must not be run any more.
+      const reply = await client.call("CLIENT", "KILL", "ID", this.#clientId);
+      if (reply instanceof RespError) throw new ServerError(reply.text);
+    }
+    this.#clientId = String(await call("CLIENT", "ID"));
+    await call("CLIENT", "SETNAME", CLIENT_NAME);
+    // Without it, each XADD IDMP is refused for its ID, and its whole stream is copied.
+    if (info.isAikv) await client.call("REPLCONF", "capa", RELAY_CAPABILITY);
+    const settings = await call("CONFIG", "GET", ...SETTINGS);
+    const texts = (settings as readonly Uint8Array[]).map(fromBytes);
+    const valueOf = (name: string) => texts[texts.indexOf(name) + 1];
+    this.#argumentBytesMax = Number(valueOf(ARGUMENT_SETTING));
+    this.#queryBytesMax = Number(valueOf(QUERY_SETTING));
+    const events = valueOf(EVENT_SETTING);
+    const missing = [...EVENT_CLASSES].filter((one) => !events.includes(one));
+    if (missing.length === 0) return;
+    this.#noteBefore(EVENT_SETTING, events);
+    await call("CONFIG", "SET", EVENT_SETTING, events + missing.join(""));
+  }
+
+  #noteBefore(name: string, value: string): void {
+    const before = this.settingsBefore;
+    if (!before.has(name)) before.set(name, value);
+  }
+
+  /** An argument of so many bytes is written next: the node is told to take it. */
+  allow(bytes: number): void {
+    const pipeline = this.#pipeline;
+    if (bytes <= this.#argumentBytesMax || pipeline === undefined) return;
+    this.#noteBefore(ARGUMENT_SETTING, String(this.#argumentBytesMax));
+    this.#noteBefore(QUERY_SETTING, String(this.#queryBytesMax));
+    this.#argumentBytesMax = 2 * bytes;
+    this.#queryBytesMax = Math.max(this.#queryBytesMax, 4 * bytes);
+    const command = [
+      ...["CONFIG", "SET", ARGUMENT_SETTING, String(2 * bytes)],
+      ...[QUERY_SETTING, String(this.#queryBytesMax)],
+    ];
+    pipeline.send(new Aside(pipeline.write(command), () => {}));
+  }
+
+  #hear(message: Uint8Array): void {
+    const parts = (elementsOf(message) ?? []).map(bulkOf);
+    const texts = parts.slice(0, 3).map((part) => fromBytes(part ?? EMPTY));
+    if (texts[0] === "message") {
+      const order = orderOf(texts[2]);
+      if (order !== undefined) this.#parts.onOrder(order);
+    } else if (texts[0] === "pmessage") {
+      const match = EVENT_CHANNEL.exec(texts[2]);
+      if (match?.[2] === "evicted") this.evictedKeys++;
+      if (match !== null) this.#parts.onExpired(Number(match[1]), parts[3]!);
+    }
+  }
+
+  /** The commands that are written next are for a database. */
+  select(db: number): void {
+    const pipeline = this.#pipeline;
+    if (db === this.#db || pipeline === undefined) return;
+    this.#db = db;
+    const bytes = pipeline.write(["SELECT", String(db)]);
+    pipeline.send(
+      new Aside(bytes, (reply) => {
+        // Commands behind it have gone to another database.
+        if (reply !== undefined && isError(reply)) {
+          pipeline.close(lineOf(reply));
+        }
+      }),
+    );
+  }
+
+  /** The reply to a command in a database; undefined if it is an error, or there is none. */
+  ask(
+    db: number,
+    command: readonly string[],
+  ): Promise<Uint8Array | undefined> {
+    return new Promise((resolve) => {
+      const pipeline = this.#pipeline;
+      if (pipeline === undefined) return resolve(undefined);
+      this.select(db);
+      const take = (reply: Uint8Array | undefined) =>
+        resolve(
+          reply === undefined || isError(reply) ? undefined : reply.slice(),
+        );
+      pipeline.send(new Aside(pipeline.write(command), take));
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#pipeline?.close("no longer needed");
+  }
+}
+
+/** A request that is not about the source's keys. */
+class Aside implements Request {
+  repliesLeft = 1;
+  readonly bytes: Uint8Array;
+  readonly #take: (reply: Uint8Array | undefined) => void;
+
+  /** @param take given the reply, or undefined if there will be none */
+  constructor(
+    bytes: Uint8Array,
+    take: (reply: Uint8Array | undefined) => void,
+  ) {
+    this.bytes = bytes;
+    this.#take = take;
+  }
+
+  onReply(reply: Uint8Array): void {
+    this.#take(reply);
+  }
+
+  onLost(): void {
+    this.#take(undefined);
+  }
+}

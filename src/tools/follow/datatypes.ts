@@ -1,0 +1,152 @@
+/** Kinds of data that not every server has: what a move, or the way back, does with them. */
+
+import type { RdbForm } from "../../replication/protocol/mod.ts";
+import { count } from "./_words.ts";
+import type { ServerFacts } from "./facts.ts";
+import { type Found, risk } from "./finding.ts";
+import type { Info } from "./server.ts";
+
+interface Datatype {
+  readonly name: string;
+  /** Whether a server other than AiKv is sent such data. */
+  isHeldBy(info: Info): boolean;
+  /** How much of it a server has, in words; undefined if it has none in memory. */
+  amountOf(info: Info): string | undefined;
+  /** The remedy if a server without it cannot follow at all; else it follows without. */
+  readonly remedy?: string;
+}
+
+/** The newest form of the data that a server reads. */
+export function formOf(info: Info): RdbForm {
+  if (info.isAikv) return "aikv";
+  if (info.isValkeySince(9, 0)) return "valkey-9.0";
+  if (info.isSince(8, 8)) return "redis-8.8";
+  return info.isSince(7, 4) ? "redis-7.4" : "redis-7.0";
+}
+
+const isRedis88 = (info: Info): boolean => formOf(info) === "redis-8.8";
+
+function counted(amount: number, ...nouns: [string, string?]) {
+  return amount > 0 ? count(amount, ...nouns) : undefined;
+}
+
+function hashesWithExpiries(info: Info): number {
+  return info.lines(/^db\d+:.*\b(?:subexpiry|keys_with_volatile_items)=(\d+)/gm)
+    .reduce((sum, [, hashes]) => sum + Number(hashes), 0);
+}
+
+const STREAM_STATE = "stream producers (XADD IDMP) and XNACK marks";
+
+function hasStreamState(info: Info): boolean {
+  return info.number("stream_idmp_or_nack_used") > 0;
+}
+
+const DATATYPES: readonly Datatype[] = [{
+  name: "hash fields that expire",
+  isHeldBy: (info) => formOf(info) !== "redis-7.0",
+  amountOf: (info) =>
+    counted(
+      hashesWithExpiries(info),
+      "hash with fields that expire",
+      "hashes with fields that expire",
+    ),
+  remedy:
+    "Use Redis 7.4, Valkey 9 or later as the new server, or remove the TTLs with HPERSIST.",
+}, {
+  name: "arrays",
+  isHeldBy: isRedis88,
+  amountOf: (info) => counted(info.number("arrays"), "array"),
+  remedy:
+    "Use Redis 8.8 as the new server, or delete them (find them with SCAN 0 TYPE array).",
+}, {
+  name: "vector sets",
+  isHeldBy: (info) =>
+    isRedis88(info) && info.text.includes("module:name=vectorset,"),
+  amountOf: (info) => counted(info.number("vector_sets"), "vector set"),
+  remedy:
+    "Use Redis 8.8 as the new server, or delete them (find them with SCAN 0 TYPE vectorset).",
+}, {
+  name: "set members that expire",
+  isHeldBy: () => false,
+  amountOf: (info) =>
+    info.number("set_members_expire") > 0
+      ? "sets with members that expire"
+      : undefined,
+  remedy: "Remove the TTLs with SPERSIST.",
+}, {
+  name: STREAM_STATE,
+  isHeldBy: isRedis88,
+  amountOf: (info) => hasStreamState(info) ? STREAM_STATE : undefined,
+}, {
+  name: "BLESS flags",
+  isHeldBy: () => false,
+  amountOf: (info) => counted(info.number("blessed_keys"), "BLESS flag"),
+}];
+
+function lackedBy(info: Info): readonly Datatype[] {
+  return info.isAikv ? [] : DATATYPES.filter((type) => !type.isHeldBy(info));
+}
+
+function namesOf(types: readonly Datatype[]): string {
+  return types.map(({ name }) => name).join(", ");
+}
+
+/** Data of the old server that the new one has no place for. */
+export function checkDatatypes(
+  { info: from }: ServerFacts,
+  { info: to }: ServerFacts,
+): Found {
+  return lackedBy(to).flatMap(({ amountOf, remedy }): Found => {
+    const amount = amountOf(from);
+    if (amount === undefined) return [];
+    return remedy === undefined
+      ? [{
+        kind: "loss",
+        text: `${amount}: ${to.product} does not preserve them`,
+      }]
+      : [{
+        kind: "stop",
+        text: `${amount}: ${to.product} does not support such data. ${remedy}`,
+      }];
+  });
+}
+
+/** Settings by which a replica of AiKv misses what only Redis 8.8 has in its streams. */
+export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
+  if (from.info.isAikv === to.info.isAikv) return [];
+  const [aikv, other] = from.info.isAikv ? [from, to] : [to, from];
+  const { product } = other.info;
+  const isUsed = hasStreamState(aikv.info) || other.info.isSince(8, 6);
+  if (other.lacksEval && !aikv.lacksEval) {
+    const text =
+      `${product} has no EVAL, so as a replica of AiKv it would discard XADD IDMP, XCFGSET and XNACK. ` +
+      "Give both servers the same rename-command lines.";
+    return isUsed ? risk("scripts", text) : [{ kind: "note", text }];
+  }
+  if (!isRedis88(other.info)) return [];
+  const loss = (condition: string): Found => [{
+    kind: other === to ? "loss" : "note",
+    text: `${STREAM_STATE} are not replicated to ${product} ${condition}`,
+  }];
+  if (aikv.lacksEval) return loss("while AiKv has no EVAL");
+  return other.settings.get("repl-rdb-channel") === "no"
+    ? loss("in a full sync while it has repl-rdb-channel no")
+    : [];
+}
+
+/** Notes on data that the checks cannot see: written after the switch, or on disk only. */
+export function datatypeNotes(from: Info, to: Info): Found {
+  const isOnDisk = from.get("lsm_file_bytes") !== "";
+  const other = to.isAikv ? from : to;
+  const lacked = lackedBy(other);
+  if (lacked.length === 0 || !to.isAikv && !isOnDisk) return [];
+  const limits = `${other.product} does not support ${
+    namesOf(lacked.filter(({ remedy }) => remedy !== undefined))
+  }, and does not preserve ${
+    namesOf(lacked.filter(({ remedy }) => remedy === undefined))
+  }.`;
+  const text = to.isAikv
+    ? `If you need to switch back: ${limits}`
+    : `Keys on disk were not checked: ${limits}`;
+  return [{ kind: "note", text }];
+}

@@ -1,0 +1,104 @@
+/**
+ * `aikv-follow --from URL --to URL`: has a new server follow a running one, shows
+ * how far it is, says when it is safe to switch, and switches.
+ *
+ * @module
+ */
+
+import { fileErrorText } from "../../base/file_error.ts";
+import type { ConnectTarget, Files } from "../../base/interfaces.ts";
+import { RespClient } from "../../base/resp_client.ts";
+import type { ToolPlatform } from "../../base/tool_platform.ts";
+import {
+  EXIT,
+  move,
+  type MovingOptions,
+  type MovingParts,
+  parseOptions,
+  Screen,
+  USAGE,
+  UsageError,
+} from "./mod.ts";
+
+const CONNECT_MS_MAX = 5000;
+/** A server may be busy for a while: loading, or a slow command. */
+const SILENCE_MS_MAX = 10_000;
+/** INFO and CONFIG GET * are far shorter. */
+const REPLY_BYTES_MAX = 64 * 1024 * 1024;
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+function readPem(files: Files, path: string | undefined): string {
+  if (path === undefined) return "";
+  try {
+    return decoder.decode(files.readFile(path));
+  } catch (error) {
+    throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
+  }
+}
+
+function makeOpen(
+  { files, network }: ToolPlatform,
+  { tls }: MovingOptions,
+): MovingParts["open"] {
+  const authority = readPem(files, tls.cacert);
+  const certificate = readPem(files, tls.cert);
+  const key = readPem(files, tls.key);
+  return async ({ host, port, isTls }) => {
+    const target: ConnectTarget = isTls
+      ? {
+        kind: "tls",
+        host,
+        port,
+        authorities: authority === "" ? [] : [authority],
+        ...certificate !== "" && { own: { certificate, key } },
+      }
+      : { kind: "tcp", host, port };
+    return await network.connect(target, CONNECT_MS_MAX);
+  };
+}
+
+/** Runs `aikv-follow` with these arguments, and exits. */
+export async function runFollow(
+  platform: ToolPlatform,
+  commandLine: readonly string[],
+): Promise<void> {
+  const { clock, environment, onSignal, terminalColumns } = platform;
+  const args = commandLine.filter((arg) => arg !== "");
+  let isInterrupted = false;
+  // A closed pipe counts as an interrupt, which never leaves a cutover half done.
+  const write = (text: string) => {
+    try {
+      platform.writeStandardOutput(encoder.encode(text));
+    } catch {
+      isInterrupted = true;
+    }
+  };
+  if (args.length === 0 || args.includes("--help") || args[0] === "-h") {
+    write(`${USAGE}\n`);
+    platform.exit(args.length === 0 ? EXIT.usage : EXIT.done);
+  }
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    onSignal(signal, () => isInterrupted = true);
+  }
+  let exitCode: number;
+  try {
+    const options = parseOptions(args, environment);
+    const open = makeOpen(platform, options);
+    exitCode = await move({
+      open,
+      connect: async (endpoint) =>
+        new RespClient(await open(endpoint), SILENCE_MS_MAX, REPLY_BYTES_MAX),
+      clock,
+      screen: new Screen({ columns: terminalColumns, write }, clock),
+      sleep: (durationMs) =>
+        new Promise((resolve) => setTimeout(resolve, durationMs)),
+      isInterrupted: () => isInterrupted,
+    }, options);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    write(`${error.message}\naikv-follow --help lists all options.\n`);
+    exitCode = EXIT.usage;
+  }
+  platform.exit(exitCode);
+}

@@ -1,0 +1,302 @@
+/**
+ * Moving from one server to another while clients go on: checks, following,
+ * watching, and the switch. `src/bin/follow.ts` is the program.
+ *
+ * @module
+ */
+
+import { count, megabytes } from "./_words.ts";
+import { check, isFollowing } from "./checks.ts";
+import { datatypeNotes } from "./datatypes.ts";
+import { factsOf } from "./facts.ts";
+import { tellFindings } from "./findings.ts";
+import {
+  MODULE_SETTING,
+  needsModuleFormat,
+  useModuleFormat,
+} from "./json_format.ts";
+import {
+  type Address,
+  addressOfNew,
+  checkHistory,
+  prepareLink,
+  restoreLink,
+  urlOf,
+} from "./link.ts";
+import type { MovingOptions } from "./options.ts";
+import { EXIT, type MovingParts } from "./parts.ts";
+import { Progress, type Standing } from "./progress.ts";
+import type { Screen } from "./screen.ts";
+import { type Info, Server, ServerError } from "./server.ts";
+import { SwitchError, switchOver } from "./switch.ts";
+
+export { parseOptions, USAGE, UsageError } from "./options.ts";
+export type { MovingOptions } from "./options.ts";
+export { EXIT } from "./parts.ts";
+export type { MovingParts } from "./parts.ts";
+export { Screen } from "./screen.ts";
+export type { Connect } from "./server.ts";
+
+const POLL_MS = 500;
+/** A server that was there may be gone for this long, as for a restart. */
+const ABSENCE_MS_MAX = 60_000;
+/** The new server may try this long to reach the old one. */
+const UNLINKED_MS_MAX = 60_000;
+/** Time for the old server to begin following the new one. */
+const WAY_BACK_MS_MAX = 15_000;
+
+/** Moves as the options say; resolves to the exit code. */
+export async function move(
+  parts: MovingParts,
+  options: MovingOptions,
+): Promise<number> {
+  const from = new Server(options.from, parts.connect);
+  const to = new Server(options.to, parts.connect);
+  try {
+    const isClustered = (await to.info()).number("cluster_enabled") === 1;
+    if (!isClustered) return await new Move(parts, options, from, to).run();
+    // It takes the table of all commands.
+    const { moveCluster } = await import("./cluster/mod.ts");
+    return await moveCluster(parts, options);
+  } catch (error) {
+    if (error instanceof SwitchError) {
+      parts.screen.line(`Not switched. ${error.message}`);
+      return EXIT.notSwitched;
+    }
+    if (!(error instanceof ServerError)) throw error;
+    parts.screen.line(error.message);
+    return EXIT.unusable;
+  } finally {
+    from.close();
+    to.close();
+  }
+}
+
+class Move {
+  readonly #parts: MovingParts;
+  readonly #screen: Screen;
+  readonly #options: MovingOptions;
+  readonly #from: Server;
+  readonly #to: Server;
+  /** Makes the new server what it was, if it follows because of this. */
+  #stopFollowing = async () => {};
+
+  constructor(
+    parts: MovingParts,
+    options: MovingOptions,
+    from: Server,
+    to: Server,
+  ) {
+    this.#parts = parts;
+    this.#screen = parts.screen;
+    this.#options = options;
+    this.#from = from;
+    this.#to = to;
+  }
+
+  async run(): Promise<number> {
+    const { isSwitching } = this.#options;
+    const from = await factsOf(this.#from, { isOld: true, isSwitching });
+    const to = await factsOf(this.#to, { isOld: false, isSwitching });
+    this.#screen.line(`Old: ${this.#from.name}, ${sizeText(from.info)}`);
+    this.#screen.line(`New: ${this.#to.name}, ${sizeText(to.info)}`);
+    if (isFollowing(to.info, from.info, this.#options.to)) {
+      this.#screen.line(
+        "The old server is already a replica of the new one. To switch back, swap --from and --to.",
+      );
+      return isSwitching ? EXIT.done : EXIT.checkFailed;
+    }
+    const findings = [
+      ...check(from, to, this.#options),
+      ...datatypeNotes(from.info, to.info),
+    ];
+    const exitCode = tellFindings(this.#screen, findings, this.#options);
+    if (exitCode !== undefined) return exitCode;
+    if (needsModuleFormat(from, to)) await useModuleFormat(this.#from);
+    if (isSwitching && needsModuleFormat(to, from)) {
+      await useModuleFormat(this.#to);
+      this.#screen.line(
+        `To allow switching back, the new server was set to ${MODULE_SETTING}.`,
+      );
+    }
+    await this.#follow(from.info, to.info);
+    return await this.#watch() ?? await this.#switch();
+  }
+
+  /** Has the new server follow the old one. */
+  async #follow(fromInfo: Info, toInfo: Info): Promise<void> {
+    const to = this.#to;
+    const { from } = this.#options;
+    if (isFollowing(fromInfo, toInfo, from)) {
+      this.#screen.line("The new server is already a replica of the old one.");
+      return;
+    }
+    const settings = await prepareLink(to, from);
+    const master = toInfo.get("role") === "slave"
+      ? [toInfo.get("master_host"), toInfo.get("master_port")]
+      : ["NO", "ONE"];
+    this.#stopFollowing = async () => {
+      await to.call("REPLICAOF", ...master);
+      await restoreLink(to, settings);
+    };
+    try {
+      await to.call("REPLICAOF", from.host, String(from.port));
+    } catch (error) {
+      await restoreLink(to, settings);
+      throw error;
+    }
+  }
+
+  /** Shows how things stand; undefined when it is time to switch. */
+  async #watch(): Promise<number | undefined> {
+    const { clock, sleep, isInterrupted } = this.#parts;
+    const progress = new Progress();
+    let wasInSync = false;
+    let seenMs = clock.monotonicMs();
+    let linkedMs = seenMs;
+    let wasLinked = false;
+    for (; !isInterrupted(); await sleep(POLL_MS)) {
+      let standing: Standing;
+      let info: Info;
+      try {
+        // In this order the new one never seems to be ahead.
+        info = await this.#from.info();
+        const toInfo = await this.#to.info();
+        standing = progress.add(clock.monotonicMs(), info, toInfo);
+        if (standing.isInSync) checkHistory(info, toInfo);
+      } catch (error) {
+        const isAbsent = error instanceof ServerError && error.isAbsence;
+        const absenceMs = clock.monotonicMs() - seenMs;
+        if (!isAbsent || absenceMs > ABSENCE_MS_MAX) throw error;
+        this.#screen.status(error.message, error.message);
+        continue;
+      }
+      seenMs = clock.monotonicMs();
+      this.#screen.status(standing.phase, standing.text);
+      if (standing.advice !== undefined) this.#screen.line(standing.advice);
+      if (standing.phase === "independent") {
+        this.#screen.line(
+          "The new server was made a master by a command or a restart. Run this command again to restart replication.",
+        );
+        return EXIT.unusable;
+      }
+      if (standing.phase !== "connecting") {
+        linkedMs = seenMs;
+        wasLinked = true;
+      } else if (seenMs - linkedMs > UNLINKED_MS_MAX) {
+        return await this.#giveUp(wasLinked);
+      }
+      if (standing.isHopeless) return await this.#giveUp(false);
+      if (standing.isInSync && !wasInSync) {
+        wasInSync = true;
+        const exitCode = this.#onSync(info);
+        if (exitCode !== "watch") return exitCode;
+      }
+    }
+    this.#screen.line(
+      "Monitoring stopped; the new server continues to replicate.",
+    );
+    return wasInSync ? EXIT.done : EXIT.interrupted;
+  }
+
+  /** The new server does not reach the old one any more, or never did. */
+  async #giveUp(wasLinked: boolean): Promise<number> {
+    if (wasLinked) {
+      this.#screen.line(
+        "The new server lost its connection to the old one and keeps retrying. Run this command again to resume monitoring.",
+      );
+    } else {
+      await this.#stopFollowing();
+      this.#screen.line(
+        "Giving up: the new server cannot replicate from the old one, so replication was stopped.",
+      );
+    }
+    return EXIT.unusable;
+  }
+
+  /** Continues once the new server has everything. */
+  #onSync(from: Info): number | undefined | "watch" {
+    const text = `In sync: the new server has all ${count(from.keys, "key")}.`;
+    if (this.#options.isSwitching) {
+      this.#screen.line(text);
+      return undefined;
+    }
+    this.#screen.line(
+      `${text} It is safe to switch: run the same command with --switch.`,
+    );
+    return this.#options.endsInSync ? EXIT.done : "watch";
+  }
+
+  async #switch(): Promise<number> {
+    const from = this.#from;
+    const to = this.#to;
+    const options = this.#options;
+    const address = addressOfNew(await from.info(), await to.info(), options);
+    if (address === undefined) {
+      throw new SwitchError(
+        `The old server cannot reach the new one at ${options.to.host}. For --to, use an address that the old server can reach.`,
+      );
+    }
+    const settings = await prepareLink(from, options.to);
+    let heldMs: number;
+    try {
+      const parts = { ...this.#parts, from, to };
+      heldMs = await switchOver(parts, address, options.holdMs);
+    } catch (error) {
+      await restoreLink(from, settings);
+      throw error;
+    }
+    this.#screen.line(
+      `Switched: ${to.name} is the master. Writes were paused for ${
+        Math.ceil(heldMs)
+      } ms.`,
+    );
+    await this.#confirmWayBack(address);
+    await this.#remember(to, "");
+    await this.#remember(
+      from,
+      `, so it will not be a replica after a restart: start it with --replicaof "${address.host} ${address.port}"`,
+    );
+    return EXIT.done;
+  }
+
+  /** Says whether the old server follows the new one now. */
+  async #confirmWayBack(address: Address): Promise<void> {
+    const { clock, sleep } = this.#parts;
+    const { from, to } = this.#options;
+    const deadlineMs = clock.monotonicMs() + WAY_BACK_MS_MAX;
+    while (clock.monotonicMs() < deadlineMs) {
+      const info = await this.#from.info().catch(() => undefined);
+      if (info?.get("master_link_status") === "up") {
+        this.#screen.line(
+          "The old server is now its replica, so you can switch back with " +
+            `--from ${urlOf({ ...to, ...address })} --to ${
+              urlOf(from)
+            } --switch`,
+        );
+        return;
+      }
+      await sleep(POLL_MS);
+    }
+    this.#screen.line(
+      `The old server is not yet replicating from the new one at ${address.host}:${address.port}; see its log for the reason. Until it is, switching back would lose new writes.`,
+    );
+  }
+
+  /** Has a server write its role to its configuration file. */
+  async #remember(server: Server, consequence: string): Promise<void> {
+    try {
+      await server.call("CONFIG", "REWRITE");
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+      if (consequence === "") return;
+      this.#screen.line(
+        `${server.name} has no writable configuration file${consequence}.`,
+      );
+    }
+  }
+}
+
+function sizeText(info: Info): string {
+  return `${count(info.keys, "key")}, ${megabytes(info.number("used_memory"))}`;
+}

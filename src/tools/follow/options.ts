@@ -1,0 +1,215 @@
+/** Command line of `aikv-follow`. */
+
+import { PORT_MAX } from "../../base/address.ts";
+import { didYouMean } from "../../base/suggestion.ts";
+
+/** A server as its URL names it. */
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+  readonly isTls: boolean;
+  /** Empty for the default user. */
+  readonly user: string;
+  readonly password: string;
+}
+
+/** Paths of PEM files, as `redis-cli` has them. */
+export interface TlsPaths {
+  readonly cacert?: string;
+  readonly cert?: string;
+  readonly key?: string;
+}
+
+/** Names of the warnings that `--waive` takes. */
+export const RISKS = [
+  "memory",
+  "modules",
+  "scripts",
+  "sentinel",
+  "version",
+  "writable-replica",
+] as const;
+export type Risk = typeof RISKS[number];
+
+export interface MovingOptions {
+  readonly from: Endpoint;
+  readonly to: Endpoint;
+  readonly isSwitching: boolean;
+  readonly isReplacing: boolean;
+  readonly isForced: boolean;
+  /** Warnings that do not stop the move, even without `--force`. */
+  readonly waived: ReadonlySet<Risk>;
+  readonly endsInSync: boolean;
+  readonly onlyChecks: boolean;
+  /** Longest time that writes are held back by the switch. */
+  readonly holdMs: number;
+  readonly tls: TlsPaths;
+}
+
+/** The command line cannot be understood; the message says why. */
+export class UsageError extends Error {
+  override readonly name = "UsageError";
+}
+
+export const USAGE = `Usage: aikv-follow --from URL --to URL [OPTION]...
+
+Migrates a running server without downtime: makes the target a replica of the
+source, shows progress, and reports when it is safe to cut over. Either side may
+be AiKv, Redis or Valkey. A URL is redis://[user:password@]host[:port], or
+rediss://... for TLS.
+
+If the target is a cluster node, the source (one server, or a whole cluster) is
+migrated to that cluster, and aikv-follow must keep running until the cutover.
+
+  --from URL      the source
+  --to URL        the target
+  --switch        cut over once in sync: the target becomes the master and the
+                  source its replica; with a cluster, the source refuses writes
+  --hold SECONDS  longest time that the cutover may pause writes (default 10)
+  --check         run the checks only, and change nothing
+  --until-synced  exit as soon as it is safe to cut over
+  --replace       allow deleting the target's data
+  --waive NAME    continue despite one warning; may be repeated. Names:
+                  ${RISKS.join(", ")}
+  --force         continue despite all warnings
+  --cacert FILE   CA certificates to trust (PEM)
+  --cert FILE     client certificate (PEM)
+  --key FILE      private key of the client certificate (PEM)
+  -h, --help      print this help
+
+Passwords can also be set in AIKV_FROM_PASSWORD and AIKV_TO_PASSWORD.
+
+Exit codes: 0 in sync, cut over, or checks passed; 1 a server is unusable; 2 bad
+command line; 3 a check failed and nothing was changed; 4 the cutover did not
+happen and was rolled back; 130 interrupted before the servers were in sync`;
+
+/**
+ * As `redis-cli -u` reads it: one word before the @ is the password. Providers end
+ * their URLs with the database 0; any other would promise to move only that.
+ */
+const URL_PATTERN =
+  /^(?:(?<scheme>rediss?):\/\/)?(?:(?:(?<user>[^:@]*):)?(?<secret>.*)@)?(?<host>\[[\da-fA-F:.]+\]|[^:/?#@\s]+)(?::(?<port>\d{1,5}))?(?:\/(?<database>\d*))?$/;
+const PORT_DEFAULT = 6379;
+const HOLD_SECONDS_DEFAULT = 10;
+const HOLD_SECONDS_MAX = 600;
+const FLAGS = [
+  "--switch",
+  "--check",
+  "--until-synced",
+  "--replace",
+  "--force",
+] as const;
+const VALUES = [
+  "--from",
+  "--to",
+  "--hold",
+  "--waive",
+  "--cacert",
+  "--cert",
+  "--key",
+] as const;
+type Flag = typeof FLAGS[number];
+type ValueName = typeof VALUES[number];
+
+/** Reads the command line; `environment` holds the passwords that are not in it. */
+export function parseOptions(
+  args: readonly string[],
+  environment: (name: string) => string | undefined,
+): MovingOptions {
+  const flags = new Set<Flag>();
+  const values = new Map<ValueName, string>();
+  const waived = new Set<Risk>();
+  for (let index = 0; index < args.length; index++) {
+    const [word, ...rest] = args[index].split("=");
+    const flag = FLAGS.find((one) => one === args[index]);
+    const name = VALUES.find((one) => one === word);
+    if (flag !== undefined) flags.add(flag);
+    else if (name !== undefined) {
+      const value = rest.length > 0 ? rest.join("=") : args[++index];
+      if (value === undefined) throw new UsageError(`${name} requires a value`);
+      if (name === "--waive") waived.add(riskOf(value));
+      else values.set(name, value);
+    } else {
+      const hint = didYouMean(word, [...FLAGS, ...VALUES, "--help"], ". ");
+      // An argument that is unknown may hold a password.
+      throw new UsageError(`Unknown option ${withoutSecrets(word)}${hint}`);
+    }
+  }
+  const endpoint = (name: "--from" | "--to", variable: string) => {
+    const url = values.get(name);
+    if (url === undefined) throw new UsageError(`${name} is missing`);
+    return parseEndpoint(name, url, environment(variable));
+  };
+  return {
+    from: endpoint("--from", "AIKV_FROM_PASSWORD"),
+    to: endpoint("--to", "AIKV_TO_PASSWORD"),
+    isSwitching: flags.has("--switch"),
+    isReplacing: flags.has("--replace"),
+    isForced: flags.has("--force"),
+    waived,
+    endsInSync: flags.has("--until-synced"),
+    onlyChecks: flags.has("--check"),
+    holdMs: holdMs(values.get("--hold")),
+    tls: {
+      cacert: values.get("--cacert"),
+      cert: values.get("--cert"),
+      key: values.get("--key"),
+    },
+  };
+}
+
+function withoutSecrets(word: string): string {
+  return word.replace(/\/\/.*@/, "//…@");
+}
+
+function riskOf(text: string): Risk {
+  const risk = RISKS.find((one) => one === text);
+  if (risk !== undefined) return risk;
+  throw new UsageError(`--waive must be one of ${RISKS.join(", ")}`);
+}
+
+function holdMs(text: string | undefined): number {
+  const seconds = Number(text ?? HOLD_SECONDS_DEFAULT);
+  if (!(seconds > 0 && seconds <= HOLD_SECONDS_MAX)) {
+    throw new UsageError(
+      `--hold must be a number of seconds up to ${HOLD_SECONDS_MAX}`,
+    );
+  }
+  return seconds * 1000;
+}
+
+function parseEndpoint(
+  name: string,
+  text: string,
+  password: string | undefined,
+): Endpoint {
+  const match = URL_PATTERN.exec(text);
+  const port = Number(match?.groups?.port ?? PORT_DEFAULT);
+  if (match === null || port < 1 || port > PORT_MAX) {
+    throw new UsageError(
+      `${name} must be redis://[user:password@]host[:port], or rediss:// for TLS`,
+    );
+  }
+  const { scheme, host, user = "", secret, database = "" } = match.groups!;
+  if (Number(database) !== 0) {
+    throw new UsageError(
+      `${name} cannot select a database, because all databases are replicated: remove /${database}`,
+    );
+  }
+  return {
+    host: host.replace(/^\[|\]$/g, ""),
+    port,
+    isTls: scheme === "rediss",
+    user: decode(user),
+    password: decode(secret ?? "") || password || "",
+  };
+}
+
+function decode(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    // A lone % stands for itself.
+    return part;
+  }
+}

@@ -1,0 +1,28 @@
+/** The parts of the world that moving is given, and the exit codes that it ends with. */
+
+import type { Clock, Stream } from "../../base/interfaces.ts";
+import type { Endpoint } from "./options.ts";
+import type { Screen } from "./screen.ts";
+import type { Connect } from "./server.ts";
+
+/** Exit codes of the program; scripts know them. */
+export const EXIT = {
+  done: 0,
+  unusable: 1,
+  usage: 2,
+  checkFailed: 3,
+  notSwitched: 4,
+  interrupted: 130,
+} as const;
+
+/** See the top of the file. */
+export interface MovingParts {
+  readonly connect: Connect;
+  /** Rejects with `ConnectError`. */
+  open(endpoint: Endpoint): Promise<Stream>;
+  readonly clock: Clock;
+  readonly screen: Screen;
+  sleep(durationMs: number): Promise<void>;
+  /** The user wants to end the program. */
+  isInterrupted(): boolean;
+}

@@ -1,0 +1,267 @@
+/** One of the two servers, as the tool speaks to it. */
+
+import { fromBytes, fromText, toText } from "../../base/byte_string.ts";
+import { ConnectError } from "../../base/connect_error.ts";
+import {
+  RespConnectionError,
+  RespError,
+  type RespReply,
+} from "../../base/resp_client.ts";
+import type { Endpoint } from "./options.ts";
+
+/** A connection to a server, as `RespClient` is one. */
+export interface Connection {
+  readonly isClosed: boolean;
+  call(...args: readonly string[]): Promise<RespReply>;
+  close(): void;
+}
+
+/** Rejects with `ConnectError`. */
+export type Connect = (endpoint: Endpoint) => Promise<Connection>;
+
+/** A server cannot be reached, or says no; the message is for the user. */
+export class ServerError extends Error {
+  override readonly name = "ServerError";
+  /** The server is not there, or gone: nobody knows whether it did what it was told. */
+  readonly isAbsence: boolean;
+
+  constructor(message: string, isAbsence = false) {
+    super(message);
+    this.isAbsence = isAbsence;
+  }
+}
+
+/** Fields of INFO. */
+export class Info {
+  readonly text: string;
+  readonly #fields: ReadonlyMap<string, string>;
+
+  constructor(text: string) {
+    this.text = text;
+    this.#fields = new Map(
+      text.split("\r\n").filter((line) => line.includes(":")).map((line) => {
+        const end = line.indexOf(":");
+        return [line.slice(0, end), line.slice(end + 1)];
+      }),
+    );
+  }
+
+  /** Empty if there is no such field. */
+  get(name: string): string {
+    return this.#fields.get(name) ?? "";
+  }
+
+  /** 0 if there is no such field. */
+  number(name: string): number {
+    return Number(this.get(name)) || 0;
+  }
+
+  /** Values of all lines that a pattern matches, by its groups. */
+  lines(pattern: RegExp): RegExpExecArray[] {
+    return [...this.text.matchAll(pattern)];
+  }
+
+  /** Keys of all databases. */
+  get keys(): number {
+    return this.lines(/^db\d+:keys=(\d+)/gm)
+      .reduce((sum, [, keys]) => sum + Number(keys), 0);
+  }
+
+  /** `AiKv 0.1.0`, `Redis 7.0.15`, `Valkey 8.0.1` */
+  get product(): string {
+    const aikv = this.get("aikv_version");
+    if (aikv !== "") return `AiKv ${aikv}`;
+    const valkey = this.get("valkey_version");
+    return valkey !== ""
+      ? `Valkey ${valkey}`
+      : `Redis ${this.get("redis_version")}`;
+  }
+
+  get isAikv(): boolean {
+    return this.get("aikv_version") !== "";
+  }
+
+  get isValkey(): boolean {
+    return !this.isAikv && this.get("valkey_version") !== "";
+  }
+
+  /** Whether it is a Valkey of this version, or of a later one. */
+  isValkeySince(major: number, minor: number): boolean {
+    return this.isValkey && this.#isSince("valkey_version", major, minor);
+  }
+
+  /** Whether the server offers what this version of Redis does. */
+  isSince(major: number, minor: number): boolean {
+    return this.#isSince("redis_version", major, minor);
+  }
+
+  #isSince(field: string, major: number, minor: number): boolean {
+    const [ownMajor, ownMinor] = this.get(field).split(".").map(Number);
+    return ownMajor > major || ownMajor === major && ownMinor >= minor;
+  }
+}
+
+/** `host:port`, as it is written. */
+export function addressOf({ host, port }: Endpoint): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** See the top of the file. A connection that is lost is made anew by the next call. */
+export class Server {
+  readonly endpoint: Endpoint;
+  /** Its product, once that is known, and its address. */
+  name: string;
+  readonly #connect: Connect;
+  #connection: Connection | undefined = undefined;
+
+  constructor(endpoint: Endpoint, connect: Connect) {
+    this.endpoint = endpoint;
+    this.name = addressOf(endpoint);
+    this.#connect = connect;
+  }
+
+  close(): void {
+    this.#connection?.close();
+  }
+
+  /** The reply to a command of texts; rejects with {@linkcode ServerError}, also where it is an error. */
+  async call(...args: readonly string[]): Promise<RespReply> {
+    return this.#accepted(args, await this.#reply(args));
+  }
+
+  /** Commands that are carried out together, or not at all; the replies to them. */
+  async transaction(
+    ...commands: readonly (readonly string[])[]
+  ): Promise<readonly RespReply[]> {
+    await this.call("MULTI");
+    // On a new connection they would be carried out at once.
+    const connection = this.#connection!;
+    try {
+      for (const command of commands) {
+        this.#accepted(command, await this.#reply(command, connection));
+      }
+      const exec = ["EXEC"];
+      const replies = this.#accepted(exec, await this.#reply(exec, connection));
+      return (replies as readonly RespReply[]).map((reply, index) =>
+        this.#accepted(commands[index], reply)
+      );
+    } catch (error) {
+      // Further commands would be queued where the transaction is still open.
+      connection.close();
+      throw error;
+    }
+  }
+
+  /** The reply, whatever it is; by the present connection unless one is given. */
+  async #reply(
+    args: readonly string[],
+    connection?: Connection,
+  ): Promise<RespReply> {
+    try {
+      const present = connection ?? await this.#connected();
+      return await present.call(...args.map(fromText));
+    } catch (error) {
+      const isAbsence = error instanceof ConnectError ||
+        error instanceof RespConnectionError;
+      if (!isAbsence) throw error;
+      const text = `${this.name} cannot be reached: ${error.message}`;
+      throw new ServerError(text, true);
+    }
+  }
+
+  async #connected(): Promise<Connection> {
+    if (this.#connection === undefined || this.#connection.isClosed) {
+      const connection = await this.#connect(this.endpoint);
+      await this.#logIn(connection);
+      this.#connection = connection;
+    }
+    return this.#connection;
+  }
+
+  async #logIn(connection: Connection): Promise<void> {
+    const { user, password } = this.endpoint;
+    if (password === "") return;
+    const names = user === "" ? [] : [user];
+    const reply = await connection.call(
+      ...["AUTH", ...names, password].map(fromText),
+    );
+    if (!(reply instanceof RespError)) return;
+    connection.close();
+    throw new ServerError(
+      `Authentication with ${this.name} failed: ${toText(reply.text)}`,
+    );
+  }
+
+  #accepted(command: readonly string[], reply: RespReply): RespReply {
+    if (!(reply instanceof RespError)) return reply;
+    const text = toText(reply.text);
+    throw new ServerError(
+      text.startsWith("NOAUTH")
+        ? `${this.name} requires a password: put it in the URL, or in AIKV_FROM_PASSWORD or AIKV_TO_PASSWORD.`
+        : `${this.name} replied to ${command[0]} with: ${text}`,
+    );
+  }
+
+  /**
+   * The server's reason not to carry out a command, as far as it tells beforehand;
+   * the command is not run.
+   */
+  async refusalOf(...command: readonly string[]): Promise<string | undefined> {
+    // Without arguments no server runs it, and one that does not know it says so.
+    const reply = await this.#reply([command[0]]);
+    if (
+      reply instanceof RespError && !/wrong number of arg/i.test(reply.text)
+    ) return toText(reply.text).replace(/, with args.*/, "");
+    const user = this.endpoint.user || "default";
+    const verdict = await this.#reply(["ACL", "DRYRUN", user, ...command]);
+    // An error means that the server cannot be asked, because it is old or strict.
+    return verdict instanceof Uint8Array ? textOf(verdict) : undefined;
+  }
+
+  async info(): Promise<Info> {
+    const info = new Info(textOf(await this.call("INFO")));
+    this.name = `${info.product} at ${addressOf(this.endpoint)}`;
+    return info;
+  }
+
+  /** The same with what AiKv reports on request only: the kinds of data that it holds. */
+  async infoWithDatatypes(): Promise<Info> {
+    const info = await this.info();
+    if (!info.isAikv) return info;
+    return new Info(info.text + textOf(await this.call("INFO", "datatypes")));
+  }
+
+  /** Whether the server knows a command by this name; it must need arguments. */
+  async hasCommand(name: string): Promise<boolean> {
+    const reply = await this.#reply([name]);
+    return !(reply instanceof RespError && /unknown command/.test(reply.text));
+  }
+
+  /** Settings by their names; none where the server does not tell. */
+  async settings(): Promise<ReadonlyMap<string, string>> {
+    const texts = await this.#textsIfAllowed("CONFIG", "GET", "*");
+    return new Map(
+      texts.flatMap((name, index) =>
+        index % 2 === 0 ? [[name, texts[index + 1]]] : []
+      ),
+    );
+  }
+
+  /** Users as `ACL LIST` has them; none where the server does not tell. */
+  async users(): Promise<readonly string[]> {
+    return await this.#textsIfAllowed("ACL", "LIST");
+  }
+
+  async #textsIfAllowed(...args: readonly string[]): Promise<string[]> {
+    try {
+      return (await this.call(...args) as readonly RespReply[]).map(textOf);
+    } catch (error) {
+      if (error instanceof ServerError && !error.isAbsence) return [];
+      throw error;
+    }
+  }
+}
+
+export function textOf(reply: RespReply): string {
+  return toText(reply instanceof Uint8Array ? fromBytes(reply) : `${reply}`);
+}

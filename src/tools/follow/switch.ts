@@ -1,0 +1,173 @@
+/**
+ * Exchanges the roles of a master and its replica. No write that was acknowledged
+ * is lost, whatever fails on the way, because never more than one of them takes
+ * writes, and the new master has all that the old one had:
+ *
+ * 1. The old server holds back writes: `CLIENT PAUSE … WRITE`.
+ * 2. The new one gets to the end of the old one's stream.
+ * 3. The old one becomes a replica of the new one. Its stream must not have grown
+ *    meanwhile; else it becomes the master again, and all begins anew.
+ * 4. The new one becomes the master.
+ * 5. The old one closes its clients, so that they look for the master again, and
+ *    holds back nothing any more.
+ *
+ * Up to 4 all can be as before. Should this program die, the pause ends by itself.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import { count } from "./_words.ts";
+import type { Address } from "./link.ts";
+import { Info, type Server, ServerError, textOf } from "./server.ts";
+
+export interface SwitchParts {
+  readonly from: Server;
+  readonly to: Server;
+  readonly clock: Clock;
+  sleep(durationMs: number): Promise<void>;
+  /** The user wants to end the program. */
+  isInterrupted(): boolean;
+}
+
+/** The switch did not happen; the message says why, and whether all is as before. */
+export class SwitchError extends Error {
+  override readonly name = "SwitchError";
+}
+
+const POLL_MS = 5;
+/** A PING to the replicas may come in between, which the next try is free of. */
+const TRIES_MAX = 3;
+/** Left of the pause when the old server must have been told to follow. */
+const MARGIN_MS = 500;
+/** The new server may be asked this long whether it has become the master. */
+const PROMOTION_MS_MAX = 5000;
+
+/**
+ * See the top of the file. Rejects with {@linkcode SwitchError}.
+ * @param toAddress where the old server finds the new one
+ * @returns for how long writes were held back, in milliseconds
+ */
+export async function switchOver(
+  parts: SwitchParts,
+  toAddress: Address,
+  holdMs: number,
+): Promise<number> {
+  const { from, clock } = parts;
+  const startMs = clock.monotonicMs();
+  const deadlineMs = startMs + holdMs;
+  try {
+    await from.call("CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE");
+    for (let tries = 1;; tries++) {
+      const offset = await catchUp(parts, deadlineMs);
+      if (await demote(from, toAddress, offset)) break;
+      if (tries === TRIES_MAX) {
+        throw new SwitchError("The old server kept writing while paused.");
+      }
+    }
+  } catch (error) {
+    await restore(parts);
+    throw switchErrorOf(error);
+  }
+  if (!await promote(parts)) {
+    await restore(parts);
+    throw new SwitchError(
+      `${parts.to.name} is not responding, so ${from.name} is the master again. ` +
+        "Keep clients away from the new server when it comes back: it may also have become a master.",
+    );
+  }
+  await release(from);
+  return clock.monotonicMs() - startMs;
+}
+
+function switchErrorOf(error: unknown): SwitchError {
+  if (error instanceof SwitchError) return error;
+  if (error instanceof ServerError) return new SwitchError(error.message);
+  throw error;
+}
+
+/** Resolves to the end of the old server's stream once the new one has it all. */
+async function catchUp(
+  { from, to, clock, sleep, isInterrupted }: SwitchParts,
+  deadlineMs: number,
+): Promise<number> {
+  while (true) {
+    if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
+    const offset = (await from.info()).number("master_repl_offset");
+    const info = await to.info();
+    const isLinked = info.get("master_link_status") === "up";
+    const missing = offset - info.number("slave_repl_offset");
+    if (clock.monotonicMs() > deadlineMs) {
+      throw new SwitchError(
+        isLinked
+          ? `The new server was still ${
+            count(missing, "byte")
+          } behind when the --hold time ran out.`
+          : "The new server lost its connection to the old one.",
+      );
+    }
+    if (isLinked && missing === 0) return offset;
+    await sleep(POLL_MS);
+  }
+}
+
+/** Makes the old server a replica; false if it had more to send than was known. */
+async function demote(
+  from: Server,
+  { host, port }: Address,
+  offset: number,
+): Promise<boolean> {
+  const [info] = await from.transaction(
+    ["INFO", "replication"],
+    ["REPLICAOF", host, String(port)],
+  );
+  const isSame = new Info(textOf(info)).number("master_repl_offset") === offset;
+  if (!isSame) await from.call("REPLICAOF", "NO", "ONE");
+  return isSame;
+}
+
+/** Makes the new server the master; false if it does not say that it is. */
+async function promote({ to, clock, sleep }: SwitchParts): Promise<boolean> {
+  const deadlineMs = clock.monotonicMs() + PROMOTION_MS_MAX;
+  do {
+    try {
+      await to.call("REPLICAOF", "NO", "ONE");
+      return true;
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+    }
+    await sleep(POLL_MS);
+  } while (clock.monotonicMs() < deadlineMs);
+  return false;
+}
+
+/** The old server is the master, and holds back nothing. */
+async function restore({ from }: SwitchParts): Promise<void> {
+  try {
+    const info = await from.info();
+    if (info.get("role") === "slave") {
+      await from.call("REPLICAOF", "NO", "ONE");
+    }
+    await from.call("CLIENT", "UNPAUSE");
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    throw new SwitchError(
+      `${error.message}. If ${from.name} comes back, check with ROLE that it is a master, and send it ` +
+        "REPLICAOF NO ONE if it is not. If it is permanently lost, send REPLICAOF NO ONE to the new server.",
+    );
+  }
+}
+
+/**
+ * Clients that waited to write find the new master when they connect again. As
+ * Sentinel does, closes the others as well: they would read old data, or be told
+ * READONLY.
+ */
+async function release(from: Server): Promise<void> {
+  try {
+    await from.call("CLIENT", "KILL", "TYPE", "normal");
+    await from.call("CLIENT", "KILL", "TYPE", "pubsub");
+    await from.call("CLIENT", "UNPAUSE");
+  } catch (error) {
+    // The pause ends by itself, and the switch has been made.
+    if (!(error instanceof ServerError)) throw error;
+  }
+}

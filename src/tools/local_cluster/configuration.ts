@@ -1,0 +1,103 @@
+/**
+ * Configuration files of the nodes: directives are put into them, and read as a node
+ * would read them. All texts are byte strings.
+ */
+
+import { lowerCase, toText } from "../../base/byte_string.ts";
+import type { Files, OpenFile } from "../../base/interfaces.ts";
+import {
+  Config,
+  type ConfigValues,
+  findOption,
+  Loader,
+  quoteArgument,
+  splitArguments,
+  StartupError,
+} from "../../config/mod.ts";
+
+/** Line of a configuration file: a name in lower case, and its arguments. */
+export type Directive = readonly [name: string, ...args: string[]];
+
+/** Text of a configuration that no node can start with; the message says why. */
+export class ConfigurationError extends Error {
+  override readonly name = "ConfigurationError";
+}
+
+const PLAIN = /^[\w.:/@%+*-]+$/;
+
+/** All directives of a text, in order. */
+export function directivesIn(text: string): readonly Directive[] {
+  return text.split("\n").flatMap((line) => {
+    const words = line.trim().startsWith("#") ? [] : splitArguments(line) ?? [];
+    const [name, ...args] = words;
+    return name === undefined ? [] : [[lowerCase(name), ...args]];
+  });
+}
+
+/**
+ * The text with these directives in place of all others of their names. Files are
+ * included first, so that what the text says itself counts.
+ */
+export function withDirectives(
+  text: string,
+  directives: readonly Directive[],
+): string {
+  const names = new Set(directives.map(([name]) => optionName(name)));
+  const kept = text.split("\n").filter((line) => {
+    const words = line.trim().startsWith("#") ? [] : splitArguments(line) ?? [];
+    return line !== "" && !names.has(optionName(words[0] ?? ""));
+  });
+  const included = directives.filter(([name]) => name === "include");
+  const others = directives.filter(([name]) => name !== "include");
+  return [...included.map(lineOf), ...kept, ...others.map(lineOf)]
+    .map((line) => `${line}\n`).join("");
+}
+
+/** Options have aliases. */
+function optionName(word: string): string {
+  return findOption(word)?.option.name ?? lowerCase(word);
+}
+
+function lineOf([name, ...args]: Directive): string {
+  const words = args.map((arg) => PLAIN.test(arg) ? arg : quoteArgument(arg));
+  return [name, ...words].join(" ");
+}
+
+/** Values of all options, as a node reads them. Throws {@linkcode ConfigurationError}. */
+export function readConfiguration(files: Files, text: string): ConfigValues {
+  const warnings: string[] = [];
+  const config = new Config({
+    files: unchanged(files),
+    log: (_level, message) => void warnings.push(message),
+    temporarySuffix: () => "unused",
+  });
+  const loader = new Loader(config, {
+    readStandardInput: () => new Uint8Array(),
+  });
+  try {
+    loader.loadText(text);
+  } catch (error) {
+    if (!(error instanceof StartupError)) throw error;
+    // Some errors are only logged.
+    const reason = toText(error.stderr).trim() || warnings.join("\n");
+    throw new ConfigurationError(reason);
+  }
+  return config.values;
+}
+
+/**
+ * Files as far as reading a configuration takes them. A node would go to its folder
+ * then, and begin its log.
+ */
+function unchanged(files: Files): Files {
+  let directory = files.currentDirectory();
+  const used: Partial<Files> = {
+    stat: (path) => files.stat(path),
+    readFile: (path) => files.readFile(path),
+    readDirectory: (path) => files.readDirectory(path),
+    open: () => ({ close() {} }) as OpenFile,
+    currentDirectory: () => directory,
+    changeDirectory: (path) => void (directory = path),
+  };
+  return used as Files;
+}

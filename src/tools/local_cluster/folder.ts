@@ -1,0 +1,358 @@
+/**
+ * Folder of a cluster on this machine:
+ *
+ * ```
+ * cluster.json        how many nodes there are, and how many have become a cluster
+ * cluster.log         log of the program that looks after them, which holds a lock on it
+ * store/              where the nodes agree (`cluster-store`)
+ * node1/redis.conf    configuration of a node, which aikv-server can also be started with
+ * node1/…             its data and its log
+ * ```
+ */
+
+import {
+  fromBytes,
+  fromText,
+  toBytes,
+  toText,
+} from "../../base/byte_string.ts";
+import { FileError } from "../../base/file_error.ts";
+import type { Files, OpenFile } from "../../base/interfaces.ts";
+import type { ConfigValues } from "../../config/mod.ts";
+import {
+  type Directive,
+  directivesIn,
+  readConfiguration,
+  withDirectives,
+} from "./configuration.ts";
+import type { StartOptions } from "./options.ts";
+
+/** Folder that cannot be used as it was asked to; the message says why. */
+export class FolderError extends Error {
+  override readonly name = "FolderError";
+}
+
+/** Facts about the whole cluster, in `cluster.json`. */
+interface ClusterFacts {
+  readonly nodes: number;
+  /** Of each master; they are among the nodes. */
+  readonly replicas: number;
+  /** So many of the nodes, the first ones, are in the cluster with their slots and roles. */
+  readonly joined: number;
+}
+
+/** A node and its settings. */
+export interface LocalNode {
+  /** `node1`, `node2`, … */
+  readonly name: string;
+  readonly directory: string;
+  readonly configurationPath: string;
+  readonly settings: ConfigValues;
+}
+
+const FORMAT = 1;
+const NEW_LINE = 10;
+/** Only the user may read it: it may hold passwords. */
+const PRIVATE = 0o600;
+/** Of a new folder. One that is in use keeps the ports that its clients know. */
+export const DIRECT_PORT_OFFSET = 5000;
+const FIRST_CONFIGURATION =
+  `# Settings of one node of a cluster. "aikv-cluster start --OPTION VALUE" changes an
+# option for all nodes, and an edit or CONFIG REWRITE for this one.
+port 6379
+logfile server.log
+appendonly yes
+cluster-forward yes
+cluster-direct-port-offset ${DIRECT_PORT_OFFSET}
+`;
+
+/** See the top of the file. */
+export class ClusterFolder {
+  readonly path: string;
+  readonly #files: Files;
+  #log: OpenFile | undefined = undefined;
+
+  constructor(files: Files, path: string) {
+    this.#files = files;
+    this.path = path;
+  }
+
+  get #factsPath(): string {
+    return `${this.path}/cluster.json`;
+  }
+
+  /** Whether there is a cluster in it. */
+  get isUsed(): boolean {
+    return this.#files.stat(this.#factsPath) !== null;
+  }
+
+  /** Facts as they are now: another process may change them. Throws {@linkcode FolderError}. */
+  get facts(): ClusterFacts {
+    if (!this.isUsed) {
+      throw new FolderError(
+        `No cluster found in ${this.path}. Use --dir to specify its directory.`,
+      );
+    }
+    const text = toText(fromBytes(this.#files.readFile(this.#factsPath)));
+    const { format, nodes, replicas, joined } = parseObject(text);
+    const isSound = format === FORMAT &&
+      [nodes, replicas, joined].every(Number.isInteger);
+    if (isSound) return { nodes, replicas, joined };
+    throw new FolderError(
+      `${this.#factsPath} is corrupt or was written by a newer version of AiKv.`,
+    );
+  }
+
+  /** The nodes with their present settings. Throws `ConfigurationError`. */
+  get nodes(): readonly LocalNode[] {
+    return Array.from({ length: this.facts.nodes }, (_, index) => {
+      const directory = this.#directoryOf(index);
+      const configurationPath = `${directory}/redis.conf`;
+      const text = fromBytes(this.#files.readFile(configurationPath));
+      return {
+        name: `node${index + 1}`,
+        directory,
+        configurationPath,
+        settings: readConfiguration(this.#files, text),
+      };
+    });
+  }
+
+  #directoryOf(index: number): string {
+    return `${this.path}/node${index + 1}`;
+  }
+
+  // ------------------------------------------------------------- the keeper
+
+  get #logPath(): string {
+    return `${this.path}/cluster.log`;
+  }
+
+  /** Takes the folder for this process, until it ends; false if another has it. */
+  lock(): boolean {
+    const log = this.#files.open(this.#logPath, {
+      mode: "append",
+      isShared: true,
+    });
+    if (log.tryLock()) {
+      this.#log = log;
+      return true;
+    }
+    log.close();
+    return false;
+  }
+
+  unlock(): void {
+    this.#log?.close();
+    this.#log = undefined;
+  }
+
+  /** Whether a process looks after the nodes. */
+  isLocked(): boolean {
+    if (!this.lock()) return true;
+    this.unlock();
+    return false;
+  }
+
+  /** Adds a line to the log of the process that has the folder, if the disk takes it. */
+  log(time: string, text: string): void {
+    try {
+      this.#log?.write(toBytes(fromText(`${time} ${text}\n`)));
+    } catch (error) {
+      // The nodes have to be looked after all the same.
+      if (!(error instanceof FileError)) throw error;
+    }
+  }
+
+  /** Returns a function that gives the texts logged since its last call. */
+  followLog(): () => readonly string[] {
+    let from = this.#files.stat(this.#logPath)?.sizeBytes ?? 0;
+    return () => {
+      const bytes = this.#files.readFile(this.#logPath).subarray(from);
+      const end = bytes.lastIndexOf(NEW_LINE) + 1;
+      from += end;
+      const lines = toText(fromBytes(bytes.subarray(0, end))).split("\n");
+      return lines.slice(0, -1).map((line) => line.replace(/^\S+ /, ""));
+    };
+  }
+
+  // ---------------------------------------------------------------- changes
+
+  /**
+   * Makes a cluster's folder of it, or changes the settings of all nodes, or has more of
+   * them. Throws {@linkcode FolderError} or `ConfigurationError`.
+   * @param cores number of nodes if nobody says another
+   */
+  configure(options: StartOptions, cores: number): void {
+    const { directives } = options;
+    // Before there is a file that no node can start with.
+    check(readConfiguration(this.#files, withDirectives("", directives)));
+    const facts = this.isUsed
+      ? changedFacts(this.facts, options)
+      : newFacts(options, cores);
+    this.#files.makeDirectory(this.path);
+    for (let index = 0; index < facts.nodes; index++) {
+      this.#configureNode(index, directives);
+    }
+    this.#keepFacts(facts);
+  }
+
+  #configureNode(index: number, directives: readonly Directive[]): void {
+    const files = this.#files;
+    const directory = this.#directoryOf(index);
+    files.makeOwnDirectory(directory);
+    const path = `${directory}/redis.conf`;
+    const old = files.stat(path) === null
+      ? this.#newConfiguration(index)
+      : fromBytes(files.readFile(path));
+    const given = withDirectives(old, [
+      ...directives.map((directive) => forNode(directive, index)),
+      // Whatever is here came with the folder, which may be a copy.
+      ["dir", fromText(directory)],
+      ["cluster-enabled", "yes"],
+    ]);
+    const text = withDirectives(
+      given,
+      [
+        ...this.#common(readConfiguration(files, given)),
+        ...index > 0 ? this.#withoutFilesOfFirst(given) : [],
+      ],
+    );
+    if (text !== old) this.#write(path, text);
+  }
+
+  /** The settings of the first node, for another one. */
+  #newConfiguration(index: number): string {
+    if (index === 0) return FIRST_CONFIGURATION;
+    const path = `${this.#directoryOf(0)}/redis.conf`;
+    const text = fromBytes(this.#files.readFile(path));
+    const ports = directivesIn(text)
+      .map((directive) => forNode(directive, index));
+    return withDirectives(text, ports);
+  }
+
+  /** Another node that had the same socket would take it from the first one. */
+  #withoutFilesOfFirst(text: string): Directive[] {
+    const path = `${this.#directoryOf(0)}/redis.conf`;
+    const first = readConfiguration(
+      this.#files,
+      fromBytes(this.#files.readFile(path)),
+    );
+    const own = readConfiguration(this.#files, text);
+    const isShared = (name: "pidfile" | "unixsocket") =>
+      own[name] !== null && own[name] === first[name];
+    return (["pidfile", "unixsocket"] as const).filter(isShared)
+      .map((name) => [name, ""]);
+  }
+
+  /** Directives that follow from others. */
+  #common(settings: ConfigValues): Directive[] {
+    const { clusterStore, masteruser, requirepass } = settings;
+    const directives: Directive[] = [];
+    if (clusterStore.startsWith("file:")) {
+      directives.push(["cluster-store", fromText(`file:${this.path}/store`)]);
+    }
+    // Nodes log in to each other as the default user unless told of another.
+    if (masteruser === null && requirepass !== null) {
+      directives.push(["masterauth", requirepass]);
+    }
+    return directives;
+  }
+
+  /** Remembers that so many nodes are in the cluster. */
+  noteJoined(joined: number): void {
+    this.#keepFacts({ ...this.facts, joined });
+  }
+
+  #keepFacts(facts: ClusterFacts): void {
+    const text = JSON.stringify({ format: FORMAT, ...facts });
+    this.#write(this.#factsPath, `${text}\n`);
+  }
+
+  /** Replaces a file as a whole. */
+  #write(path: string, text: string): void {
+    const temporary = `${path}.new`;
+    const mode = "truncate";
+    const file = this.#files.open(temporary, { mode, permissions: PRIVATE });
+    try {
+      file.write(toBytes(text));
+      file.sync();
+    } finally {
+      file.close();
+    }
+    this.#files.rename(temporary, path);
+  }
+}
+
+// deno-lint-ignore no-explicit-any
+function parseObject(text: string): any {
+  try {
+    return Object(JSON.parse(text));
+  } catch (error) {
+    if (error instanceof SyntaxError) return {};
+    throw error;
+  }
+}
+
+function newFacts(options: StartOptions, cores: number): ClusterFacts {
+  const { replicas = 0 } = options;
+  const nodes = options.nodes ?? Math.max(cores, replicas + 1);
+  if (nodes <= replicas) {
+    throw new FolderError(
+      `A master with ${replicas} replicas requires --nodes ${
+        replicas + 1
+      } or more.`,
+    );
+  }
+  return { nodes, replicas, joined: 0 };
+}
+
+function changedFacts(
+  facts: ClusterFacts,
+  options: StartOptions,
+): ClusterFacts {
+  const { nodes = facts.nodes, replicas = facts.replicas } = options;
+  if (replicas !== facts.replicas) {
+    throw new FolderError(
+      `This cluster was created with --replicas ${facts.replicas}, which cannot be changed. To create another cluster, use a different --dir.`,
+    );
+  }
+  const added = nodes - facts.nodes;
+  if (added < 0) {
+    throw new FolderError(
+      `This cluster already has ${facts.nodes} nodes. Nodes can be added but not removed.`,
+    );
+  }
+  if (added % (replicas + 1) !== 0) {
+    throw new FolderError(
+      `A master and its replicas must be added together, ${
+        replicas + 1
+      } nodes at a time.`,
+    );
+  }
+  return { ...facts, nodes };
+}
+
+/** Ports count up from node to node. */
+function forNode([name, ...args]: Directive, index: number): Directive {
+  const isPort = /(?:^|-)port$/.test(name) && Number(args[0]) > 0;
+  return isPort ? [name, String(Number(args[0]) + index)] : [name, ...args];
+}
+
+/** Addresses of which one lets this machine in at 127.0.0.1. */
+const LOCAL_ADDRESSES =
+  /^-?(?:127\.0\.0\.1|localhost|0\.0\.0\.0|::|(?:::)?\*)$/;
+
+/** Refuses settings with which the nodes could not be looked after. */
+function check({ port, bind }: ConfigValues): void {
+  if (!bind.some((address) => LOCAL_ADDRESSES.test(address))) {
+    throw new FolderError(
+      "--bind must include 127.0.0.1, which aikv-cluster uses to manage the nodes.",
+    );
+  }
+  if (port === 0) {
+    throw new FolderError(
+      "--port cannot be 0, because aikv-cluster uses it to manage the nodes. For TLS clients, set --tls-port in addition to --port.",
+    );
+  }
+}

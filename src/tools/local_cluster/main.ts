@@ -1,0 +1,91 @@
+/**
+ * `aikv-cluster start|status|stop`: runs a cluster of several nodes on this machine.
+ *
+ * @module
+ */
+
+import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { FileError } from "../../base/file_error.ts";
+import type { ToolPlatform } from "../../base/tool_platform.ts";
+import {
+  ConfigurationError,
+  FolderError,
+  NodeError,
+  parseOptions,
+  run,
+  USAGE,
+  UsageError,
+} from "./mod.ts";
+
+const SIGINT_COPIES_MS = 500;
+const CONNECT_MS_MAX = 5000;
+const encoder = new TextEncoder();
+
+/** Nobody may be there to read any more; the nodes go on. */
+function writerTo(write: (bytes: Uint8Array) => void): (line: string) => void {
+  return (line) => {
+    try {
+      write(encoder.encode(`${line}\n`));
+    } catch {
+      // The log has it, too.
+    }
+  };
+}
+
+/** Runs `aikv-cluster` with these arguments, and exits. */
+export async function runCluster(
+  platform: ToolPlatform,
+  args: readonly string[],
+): Promise<void> {
+  const { clock, files, network, onSignal, programs } = platform;
+  const print = writerTo(platform.writeStandardOutput);
+  const printError = writerTo(platform.writeStandardError);
+  if (args.length === 0 || args.includes("--help") || args.includes("-h")) {
+    print(USAGE);
+    platform.exit(args.length === 0 ? EXIT_ENVIRONMENT : EXIT_OK);
+  }
+  const parts = {
+    files,
+    clock,
+    programs,
+    serverPath: platform.programPath("aikv-server"),
+    ownPath: platform.programPath("aikv-cluster"),
+    cores: platform.coreCount(),
+    print,
+    printError,
+    connect: (port: number) =>
+      network.connect({ kind: "tcp", host: "127.0.0.1", port }, CONNECT_MS_MAX),
+    sleep: (durationMs: number) =>
+      new Promise<void>((resolve) => setTimeout(resolve, durationMs)),
+    onInterrupt: (listener: () => void) => {
+      // The terminal and `deno task` each deliver one Ctrl-C; a second one skips saving.
+      let lastMs = -Infinity;
+      onSignal("SIGINT", () => {
+        const nowMs = clock.monotonicMs();
+        if (nowMs - lastMs < SIGINT_COPIES_MS) return;
+        lastMs = nowMs;
+        listener();
+      });
+      onSignal("SIGTERM", listener);
+      // As other servers, it outlives its terminal.
+      onSignal("SIGHUP", () => {});
+    },
+  };
+  try {
+    const request = parseOptions(args, files.currentDirectory());
+    platform.exit(await run(parts, request));
+  } catch (error) {
+    const expected = [
+      ...[ConfigurationError, FileError, FolderError, NodeError, UsageError],
+    ];
+    if (!expected.some((kind) => error instanceof kind)) throw error;
+    const { message } = error as Error;
+    printError(
+      error instanceof FileError ? `${error.path}: ${message}` : message,
+    );
+    if (error instanceof UsageError) {
+      printError("aikv-cluster --help lists all options.");
+    }
+    platform.exit(EXIT_ENVIRONMENT);
+  }
+}

@@ -1,0 +1,200 @@
+/**
+ * A cluster of several nodes on one machine: `aikv-cluster` starts, shows and stops it.
+ * `src/bin/local_cluster.ts` is the program.
+ *
+ * @module
+ */
+
+import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { notReadyLine, readyLines } from "./announcements.ts";
+import { ClusterFolder, type LocalNode } from "./folder.ts";
+import { NodeClient, NodeError } from "./node_client.ts";
+import type { Request, StartOptions } from "./options.ts";
+import { awaitReplication } from "./replication.ts";
+import { Service, type ServiceParts } from "./service.ts";
+import { statusText } from "./status.ts";
+import { awaitNodes } from "./waiting.ts";
+
+export { ConfigurationError } from "./configuration.ts";
+export { FolderError } from "./folder.ts";
+export { NodeError } from "./node_client.ts";
+export { parseOptions, USAGE, UsageError } from "./options.ts";
+
+/** Parts of the world that the program takes. */
+export interface LocalClusterParts extends Omit<ServiceParts, "log"> {
+  /** Path of `aikv-cluster`. */
+  readonly ownPath: string;
+  /** Processors of the machine. */
+  readonly cores: number;
+  /** Writes a line for people. */
+  print(line: string): void;
+  /** Writes a line that says what went wrong. */
+  printError(line: string): void;
+  /** Calls `listener` when the user wants the program to end. */
+  onInterrupt(listener: () => void): void;
+}
+
+const POLL_MS = 50;
+
+/** Does what was asked for; resolves to the exit code. Rejects with the errors above. */
+export async function run(
+  parts: LocalClusterParts,
+  request: Request,
+): Promise<number> {
+  const folder = new ClusterFolder(parts.files, request.directory);
+  switch (request.command) {
+    case "start":
+      return await start(parts, folder, request.options);
+    case "stop":
+      return await stop(parts, folder);
+    case "status": {
+      const { text, isWell } = await statusText(parts, folder);
+      parts.print(text);
+      return isWell ? EXIT_OK : EXIT_ENVIRONMENT;
+    }
+  }
+}
+
+async function start(
+  parts: LocalClusterParts,
+  folder: ClusterFolder,
+  options: StartOptions,
+): Promise<number> {
+  const { clock, cores, onInterrupt, print, printError } = parts;
+  if (folder.isUsed && folder.isLocked()) {
+    return await extend(parts, folder, options);
+  }
+  folder.configure(options, cores);
+  if (options.isInBackground) return await startInBackground(parts, folder);
+  if (folder.facts.joined > 0) await endOrphans(parts, folder);
+  if (!folder.lock()) {
+    printError(
+      `Another process has just started the cluster in ${folder.path}.`,
+    );
+    return EXIT_ENVIRONMENT;
+  }
+  const log = (text: string) => {
+    print(text);
+    folder.log(new Date(clock.nowMs()).toISOString(), text);
+  };
+  const service = new Service({ ...parts, log }, folder);
+  onInterrupt(() => service.end());
+  const failure = await service.run();
+  if (failure !== undefined) {
+    printError(failure);
+    return EXIT_ENVIRONMENT;
+  }
+  log("All nodes have stopped.");
+  return EXIT_OK;
+}
+
+/** Has more nodes in a cluster that runs; the process that looks after it does the rest. */
+async function extend(
+  parts: LocalClusterParts,
+  folder: ClusterFolder,
+  options: StartOptions,
+): Promise<number> {
+  const { cores, print, printError, sleep } = parts;
+  const { nodes = 0, directives } = options;
+  if (nodes <= folder.facts.nodes || directives.length > 0) {
+    printError(
+      `The cluster in ${folder.path} is already running. While it runs, the only possible change is to increase --nodes.`,
+    );
+    return EXIT_ENVIRONMENT;
+  }
+  const newLines = folder.followLog();
+  folder.configure(options, cores);
+  for (let isDone = false; !isDone; await sleep(POLL_MS)) {
+    isDone = folder.facts.joined === nodes;
+    for (const line of newLines()) print(line);
+    if (!folder.isLocked()) {
+      printError("The cluster has stopped.");
+      return EXIT_ENVIRONMENT;
+    }
+  }
+  const waiting = { ...parts, log: print };
+  const problem = await awaitReplication(waiting, folder.nodes, () => false);
+  if (problem === undefined) return EXIT_OK;
+  printError(notReadyLine(problem));
+  return EXIT_ENVIRONMENT;
+}
+
+/** Ends nodes that have outlived the process that looked after them. */
+async function endOrphans(
+  parts: LocalClusterParts,
+  folder: ClusterFolder,
+): Promise<void> {
+  try {
+    await shutDown(parts, folder);
+  } catch (error) {
+    // Another server may be there, which the nodes will find in their way.
+    if (!(error instanceof NodeError)) throw error;
+  }
+}
+
+/** Leaves another process of this program behind, once the cluster serves. */
+async function startInBackground(
+  parts: LocalClusterParts,
+  folder: ClusterFolder,
+): Promise<number> {
+  const { onInterrupt, ownPath, print, printError, programs, sleep } = parts;
+  const program = programs.start(ownPath, {
+    args: ["start", "--dir", folder.path],
+    directory: folder.path,
+    hasOutput: false,
+  });
+  onInterrupt(() => program.signal("SIGTERM"));
+  const serve = async () => {
+    while (folder.facts.joined === 0) await sleep(POLL_MS);
+    const { nodes } = folder;
+    const waiting = { ...parts, log: print };
+    await awaitNodes(waiting, nodes, "cluster_state:ok", () => false);
+    const problem = await awaitReplication(waiting, nodes, () => false);
+    if (problem !== undefined) return notReadyLine(problem);
+    for (const line of readyLines(nodes)) print(line);
+  };
+  const end = program.end.then(({ errorText }) => errorText.trim());
+  const failure = await Promise.race([end, serve()]);
+  if (failure === undefined) return EXIT_OK;
+  printError(failure);
+  return EXIT_ENVIRONMENT;
+}
+
+async function stop(
+  parts: LocalClusterParts,
+  folder: ClusterFolder,
+): Promise<number> {
+  const hasRun = await shutDown(parts, folder);
+  parts.print(hasRun ? "All nodes have stopped." : "No nodes are running.");
+  return EXIT_OK;
+}
+
+/** Ends nodes, and with them the process that looks after them; whether there were any. */
+async function shutDown(
+  parts: LocalClusterParts,
+  folder: ClusterFolder,
+): Promise<boolean> {
+  const { nodes } = folder;
+  for (let hasRun = false;; hasRun = true) {
+    const wereThere = await Promise.all(
+      nodes.map((node) => shutDownNode(parts, node)),
+    );
+    if (!wereThere.includes(true) && !folder.isLocked()) return hasRun;
+    await parts.sleep(POLL_MS);
+  }
+}
+
+/** Resolves when a node has ended, to whether it ran. */
+async function shutDownNode(
+  parts: LocalClusterParts,
+  node: LocalNode,
+): Promise<boolean> {
+  try {
+    using client = await NodeClient.connect(parts, node);
+    await client.shutDown();
+    return true;
+  } catch (error) {
+    if (error instanceof NodeError && error.isAbsence) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,139 @@
+/** Connections to the nodes, which log in as the nodes do among themselves. */
+
+import { fromBytes, toText } from "../../base/byte_string.ts";
+import { ConnectError } from "../../base/connect_error.ts";
+import type { Files, Stream } from "../../base/interfaces.ts";
+import {
+  RespClient,
+  RespConnectionError,
+  RespError,
+  type RespReply,
+} from "../../base/resp_client.ts";
+import type { LocalNode } from "./folder.ts";
+
+/** A node is not there, or says no; the message is for people. */
+export class NodeError extends Error {
+  override readonly name = "NodeError";
+  /** The message without the node's name. */
+  readonly problem: string;
+  /** There is no such node at its port, or it has gone. */
+  readonly isAbsence: boolean;
+
+  constructor(node: LocalNode, problem: string, isAbsence = false) {
+    super(`${node.name} ${problem}`);
+    this.problem = problem;
+    this.isAbsence = isAbsence;
+  }
+}
+
+/** Parts of the world that connections take. */
+export interface ClientParts {
+  readonly files: Files;
+  /** Connects to a port of this machine; rejects with `ConnectError`. */
+  connect(port: number): Promise<Stream>;
+}
+
+/** A node may be busy for a while, as with a slow command. */
+const SILENCE_MS_MAX = 10_000;
+/** The longest time that a timer takes. */
+const ANY_TIME_MS = 2 ** 31 - 1;
+
+/** See the top of the file. */
+export class NodeClient {
+  readonly #node: LocalNode;
+  readonly #client: RespClient;
+
+  private constructor(node: LocalNode, client: RespClient) {
+    this.#node = node;
+    this.#client = client;
+  }
+
+  /** Rejects with {@linkcode NodeError}, also if another server has the node's port. */
+  static async connect(
+    { files, connect }: ClientParts,
+    node: LocalNode,
+  ): Promise<NodeClient> {
+    const { port, masteruser, masterauth } = node.settings;
+    let stream: Stream;
+    try {
+      stream = await connect(port);
+    } catch (error) {
+      if (!(error instanceof ConnectError)) throw error;
+      throw new NodeError(node, "is not responding", true);
+    }
+    const client = new NodeClient(
+      node,
+      new RespClient(stream, SILENCE_MS_MAX),
+    );
+    try {
+      if (masterauth !== null) {
+        const user = masteruser === null ? [] : [masteruser];
+        await client.call("AUTH", ...user, masterauth);
+      }
+      const info = await client.call("INFO", "server");
+      const path = infoField(info, "config_file");
+      if (isSame(files, path, node.configurationPath)) return client;
+      throw new NodeError(
+        node,
+        `is not responding: another server is using port ${port}`,
+        true,
+      );
+    } catch (error) {
+      client.close();
+      throw error;
+    }
+  }
+
+  /** The reply to a command of byte strings as text, elements on lines of their own; rejects with {@linkcode NodeError} if it is an error. */
+  async call(...args: readonly (string | number)[]): Promise<string> {
+    let reply: RespReply;
+    try {
+      reply = await this.#client.call(...args);
+    } catch (error) {
+      if (!(error instanceof RespConnectionError)) throw error;
+      const { isTimeout, message } = error;
+      throw new NodeError(this.#node, `is unreachable: ${message}`, !isTimeout);
+    }
+    if (!(reply instanceof RespError)) return textOf(reply);
+    throw new NodeError(
+      this.#node,
+      `replied to ${args[0]} with: ${toText(reply.text)}`,
+    );
+  }
+
+  /** Resolves when the node has ended, which takes as long as saving its data. */
+  async shutDown(): Promise<void> {
+    this.#client.timeoutMs = ANY_TIME_MS;
+    try {
+      await this.call("SHUTDOWN");
+    } catch (error) {
+      // Success is not answered.
+      if (!(error instanceof NodeError && error.isAbsence)) throw error;
+    }
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}
+
+/** A field of the reply to INFO; empty if it is not there. */
+export function infoField(info: string, name: string): string {
+  return new RegExp(`^${name}:(.*?)\\r?$`, "m").exec(info)?.[1] ?? "";
+}
+
+function textOf(reply: RespReply): string {
+  if (Array.isArray(reply)) return reply.map(textOf).join("\n");
+  return toText(reply instanceof Uint8Array ? fromBytes(reply) : `${reply}`);
+}
+
+/** Whether two paths lead to one file. */
+function isSame(files: Files, one: string, other: string): boolean {
+  if (one === other) return true;
+  const [a, b] = [one, other].map((path) => path && files.stat(path));
+  return !!a && !!b && a.device === b.device && a.inode === b.inode;
+}

@@ -1,0 +1,174 @@
+/** Command line of `aikv-cluster`. */
+
+import { fromText, lowerCase, toText } from "../../base/byte_string.ts";
+import { didYouMean } from "../../base/suggestion.ts";
+import {
+  absolutePath,
+  findOption,
+  parseCommandLine,
+  splitArguments,
+} from "../../config/mod.ts";
+import type { Directive } from "./configuration.ts";
+
+/** Command line that cannot be understood; the message says why. */
+export class UsageError extends Error {
+  override readonly name = "UsageError";
+}
+
+/** Options of `start` that are not the nodes' own. */
+export interface StartOptions {
+  /** Undefined: as the folder says, or one for each core. */
+  readonly nodes: number | undefined;
+  /** Replicas of each master. Undefined: as the folder says, or none. */
+  readonly replicas: number | undefined;
+  readonly isInBackground: boolean;
+  /** Configuration of all nodes, by the file's rules. */
+  readonly directives: readonly Directive[];
+}
+
+/** Request of a command line. */
+export type Request =
+  & {
+    /** Absolute path of the cluster's folder. */
+    readonly directory: string;
+  }
+  & (
+    | { readonly command: "status" | "stop" }
+    | { readonly command: "start"; readonly options: StartOptions }
+  );
+
+export const USAGE =
+  `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
+       aikv-cluster status [--dir DIRECTORY]
+       aikv-cluster stop [--dir DIRECTORY]
+
+Runs an AiKv cluster on this machine, to use more cores and more memory than one
+process can. Nodes that crash are restarted.
+
+  --nodes N         total number of nodes (default: one per core)
+  --replicas R      replicas per master, counted in --nodes (default 0)
+  --port PORT       port of the first node; the others count up (default 6379).
+                    Cluster-aware clients are redirected to ports 5000 higher
+                    (--cluster-direct-port-offset)
+  --forward no      redirect clients instead of forwarding their commands, as
+                    Redis Cluster does
+  --daemonize yes   return once the cluster is ready, and leave it running
+  --dir DIRECTORY   where data, logs and settings go (default ./aikv-cluster)
+  -h, --help        print this help
+
+Any other server option, such as --maxmemory 3gb, applies to every node. Options
+are saved in the directory, so start without options restarts the same cluster.`;
+
+const COMMANDS = ["start", "status", "stop"];
+const OWN_OPTIONS = ["nodes", "replicas", "dir", "daemonize"];
+const DIRECTORY = "aikv-cluster";
+/** As many as Redis Cluster is made for. */
+const NODES_MAX = 1000;
+
+/** Settings that every node has to itself, or that make it a node of this cluster. */
+const OWN_SETTINGS: Readonly<Record<string, string>> = {
+  "cluster-enabled": "Cluster mode is always enabled",
+  "cluster-config-file": "Each node keeps this file in its own directory",
+};
+
+/** Reads the words behind `aikv-cluster` by the rules of `aikv-server`. */
+export function parseOptions(
+  args: readonly string[],
+  currentDirectory: string,
+): Request {
+  const absolute = (path: string) =>
+    absolutePath(path, fromText(currentDirectory));
+  const [command, ...rest] = args;
+  if (command !== "start" && command !== "status" && command !== "stop") {
+    throw new UsageError(
+      command === undefined
+        ? "Missing command: expected start, status or stop"
+        : `Unknown command ${command}: expected start, status or stop${
+          didYouMean(command, COMMANDS, ". ")
+        }`,
+    );
+  }
+  const own = new Map<string, string>();
+  const directives: Directive[] = [];
+  for (const directive of directivesOf(rest, absolute)) {
+    const [name, ...values] = directive;
+    if (OWN_OPTIONS.includes(name)) {
+      if (values.length !== 1) {
+        throw new UsageError(`--${name} requires a value`);
+      }
+      own.set(name, toText(values[0]));
+    } else directives.push(directive);
+  }
+  const directory = toText(absolute(fromText(own.get("dir") ?? DIRECTORY)));
+  if (command === "start") {
+    const options = {
+      nodes: count("--nodes", own.get("nodes"), 1),
+      replicas: count("--replicas", own.get("replicas"), 0),
+      isInBackground: yesOrNo("--daemonize", own.get("daemonize") ?? "no"),
+      directives,
+    };
+    return { command, directory, options };
+  }
+  own.delete("dir");
+  const [unknown] = [...own.keys(), ...directives.map(([name]) => name)];
+  if (unknown === undefined) return { command, directory };
+  throw new UsageError(`${command} accepts only --dir, not ${unknown}`);
+}
+
+/** Lines of configuration that the words stand for. */
+function directivesOf(
+  args: readonly string[],
+  absolute: (path: string) => string,
+): Directive[] {
+  const line = parseCommandLine(args);
+  if (line.action === "exit") {
+    throw new UsageError(`aikv-cluster does not support the option ${args[0]}`);
+  }
+  if (line.readsStandardInput) {
+    throw new UsageError(
+      "aikv-cluster cannot read its configuration from standard input",
+    );
+  }
+  const options = line.options.split("\n").flatMap((text) => {
+    const words = splitArguments(text);
+    return words === null || words.length === 0 ? [] : [readDirective(words)];
+  });
+  if (line.file === null) return options;
+  return [["include", absolute(line.file)], ...options];
+}
+
+function readDirective([word, ...values]: readonly string[]): Directive {
+  const name = lowerCase(word);
+  const reason = OWN_SETTINGS[name];
+  if (reason !== undefined) {
+    throw new UsageError(`${reason}: remove --${name}`);
+  }
+  // The nodes' configuration suggests the names of server options.
+  const hint = findOption(name) === undefined
+    ? didYouMean(
+      `--${name}`,
+      [...OWN_OPTIONS, "forward"].map((own) => `--${own}`),
+      ". ",
+    )
+    : "";
+  if (hint !== "") throw new UsageError(`Unknown option --${name}${hint}`);
+  return [name === "forward" ? "cluster-forward" : name, ...values];
+}
+
+function count(
+  name: string,
+  text: string | undefined,
+  least: number,
+): number | undefined {
+  if (text === undefined) return undefined;
+  const number = /^\d+$/.test(text) ? Number(text) : NaN;
+  if (number >= least && number <= NODES_MAX) return number;
+  throw new UsageError(
+    `${name} must be a number from ${least} to ${NODES_MAX}`,
+  );
+}
+
+function yesOrNo(name: string, text: string): boolean {
+  if (text === "yes" || text === "no") return text === "yes";
+  throw new UsageError(`${name} must be yes or no`);
+}

@@ -1,0 +1,60 @@
+/** Deleting values of arrays. An array of which none is left is deleted, too. */
+
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+} from "../../../commands/spec.ts";
+import { deleteValues, needIndexes } from "./_array.ts";
+
+/** `ARDEL` */
+export const ardel: CommandSpec = {
+  name: "ardel",
+  summary: "Deletes elements at the specified indices in an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(N) where N is the number of indices to delete",
+  arity: -3,
+  flags: ["write", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RW", "delete")],
+  arguments: [key("key"), integer("index", MULTIPLE)],
+  handler: ardelHandler,
+};
+
+/** `ARDELRANGE` */
+export const ardelrange: CommandSpec = {
+  name: "ardelrange",
+  summary: "Deletes elements in one or more ranges.",
+  since: "8.8.0",
+  group: "array",
+  complexity:
+    "Proportional to the number of existing elements / slices touched, not to the numeric span of the requested ranges",
+  arity: -4,
+  flags: ["write"],
+  acl: ["array"],
+  keys: [keyAt(1, "RW", "delete")],
+  arguments: [
+    key("key"),
+    block("range", [integer("start"), integer("end")], MULTIPLE),
+  ],
+  handler: ardelrangeHandler,
+};
+
+function ardelHandler(call: Call): void {
+  const { db, x } = call;
+  if (!needIndexes(call, 2)) return;
+  deleteValues(call, "ardel", (entry) => x.arrayDeleteIndexes(db, entry));
+}
+
+function ardelrangeHandler(call: Call): void {
+  const { db, reply, x } = call;
+  if (call.argc % 2 !== 0) return reply.error(errors.wrongArity("ardelrange"));
+  if (!needIndexes(call, 2)) return;
+  deleteValues(call, "ardelrange", (entry) => x.arrayDeleteRanges(db, entry));
+}

@@ -1,0 +1,165 @@
+/** Reading arrays by index. */
+
+import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  OPTIONAL,
+  token,
+} from "../../../commands/spec.ts";
+import { needIndexes, needIndexesAt } from "./_array.ts";
+
+/** `ARGET` */
+export const arget: CommandSpec = {
+  name: "arget",
+  summary: "Gets the value at an index in an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["readonly", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), integer("index")],
+  handler: argetHandler,
+};
+
+/** `ARMGET` */
+export const armget: CommandSpec = {
+  name: "armget",
+  summary: "Gets values at multiple indices in an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(N) where N is the number of indices",
+  arity: -3,
+  flags: ["readonly", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), integer("index", MULTIPLE)],
+  handler: armgetHandler,
+};
+
+/** `ARGETRANGE` */
+export const argetrange: CommandSpec = {
+  name: "argetrange",
+  summary: "Gets values in a range of indices.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(N) where N is the range length",
+  arity: 4,
+  flags: ["readonly"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), integer("start"), integer("end")],
+  handler: argetrangeHandler,
+};
+
+/** `ARSCAN` */
+export const arscan: CommandSpec = {
+  name: "arscan",
+  summary:
+    "Iterates existing elements in a range, returning index-value pairs.",
+  since: "8.8.0",
+  group: "array",
+  complexity:
+    "O(P) where P is visited positions in touched slices (dense scanned slots + sparse entries), with worst-case O(|end-start|+1) and typical case close to O(N), where N is the number of existing elements in range.",
+  arity: -4,
+  flags: ["readonly"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [
+    key("key"),
+    integer("start"),
+    integer("end"),
+    integer("limit", { token: "LIMIT", optional: true }),
+  ],
+  handler: arscanHandler,
+};
+
+/** `ARLASTITEMS` */
+export const arlastitems: CommandSpec = {
+  name: "arlastitems",
+  summary: "Returns the most recently inserted elements.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(N) where N is the count",
+  arity: -3,
+  flags: ["readonly"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [
+    key("key"),
+    integer("count"),
+    token("rev", "REV", OPTIONAL),
+  ],
+  handler: arlastitemsHandler,
+};
+
+function argetHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG || !needIndexesAt(call, 2)) return;
+  call.x.arrayGetReply(entry, 2);
+}
+
+function armgetHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG || !needIndexes(call, 2)) return;
+  call.x.arrayGetManyReply(entry, 2);
+}
+
+/** Indexes of which ARGETRANGE tells at once: holes cost as much as values. */
+const RANGE_MAX = 1_000_000;
+
+function argetrangeHandler(call: Call): void {
+  const { reply, x } = call;
+  if (!needIndexesAt(call, 2, 3)) return;
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG) return;
+  if (x.arraySpan(2, 3) > RANGE_MAX) {
+    return reply.error(`ERR range exceeds maximum of ${RANGE_MAX} items`);
+  }
+  x.arrayRangeReply(entry, 2, 3);
+}
+
+/** The limit in an argument, which must be positive; else replies so. */
+export function needLimit(call: Call, index: number): number | undefined {
+  const limit = call.needInteger(index);
+  if (limit === undefined) return undefined;
+  if (limit > 0n) return Number(limit);
+  call.reply.error("ERR LIMIT must be positive");
+  return undefined;
+}
+
+function arscanHandler(call: Call): void {
+  const { argc, reply } = call;
+  if (!needIndexesAt(call, 2, 3)) return;
+  let limit: number | undefined = Infinity;
+  if (argc === 6) {
+    if (!call.argIs(4, "limit")) return reply.error(errors.SYNTAX);
+    limit = needLimit(call, 5);
+    if (limit === undefined) return;
+  } else if (argc !== 4) return reply.error(errors.wrongArity("arscan"));
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG) return;
+  if (entry === 0) reply.array(0);
+  else call.x.arrayScanReply(entry, 2, 3, limit);
+}
+
+function arlastitemsHandler(call: Call): void {
+  const { argc, reply } = call;
+  const count = call.needInteger(2, "ERR invalid COUNT");
+  if (count === undefined) return;
+  if (count <= 0n) return reply.array(0);
+  if (argc > 4) return reply.error(errors.wrongArity("arlastitems"));
+  const isReversed = argc === 4;
+  if (isReversed && !call.argIs(3, "rev")) return reply.error(errors.SYNTAX);
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG) return;
+  if (entry === 0) reply.array(0);
+  else call.x.arrayLastReply(entry, Number(count), isReversed ? 1 : 0);
+}

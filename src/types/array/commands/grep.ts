@@ -1,0 +1,236 @@
+/** `ARGREP`: searching the values of an array. */
+
+import type { LinearRegex } from "../../../base/linear_regex.ts";
+import {
+  GREP_ALL,
+  GREP_ASK,
+  GREP_CONTAINS,
+  GREP_EXACT,
+  GREP_GLOB,
+  GREP_IGNORE_CASE,
+  GREP_OUT_OF_MEMORY,
+  GREP_REGEX,
+  GREP_VALUES,
+} from "../../../core/mod.ts";
+import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  oneOf,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import { replyMark } from "../../string/commands/_values.ts";
+import { INVALID_INDEX } from "./_array.ts";
+import { compilePosix, invalid, RegexError } from "./_regex.ts";
+import { needLimit } from "./get.ts";
+
+/** `ARGREP` */
+export const argrep: CommandSpec = {
+  name: "argrep",
+  summary: "Searches array elements in a range using textual predicates.",
+  since: "8.8.0",
+  group: "array",
+  complexity:
+    "O(P * C) where P is the number of visited positions in touched slices and C is the cost of evaluating the predicates on one existing element.",
+  arity: -6,
+  flags: ["readonly"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [
+    key("key"),
+    string("start"),
+    string("end"),
+    oneOf("predicate", [
+      block("exact", [token("exact", "EXACT"), string("string")]),
+      block("match", [token("match", "MATCH"), string("string")]),
+      block("glob", [token("glob", "GLOB"), string("pattern")]),
+      block("re", [token("re", "RE"), string("pattern")]),
+    ], MULTIPLE),
+    oneOf("options", [
+      token("and", "AND"),
+      token("or", "OR"),
+      integer("limit", { token: "LIMIT" }),
+      token("withvalues", "WITHVALUES"),
+      token("nocase", "NOCASE"),
+    ], { optional: true, multiple: true }),
+  ],
+  handler: argrepHandler,
+};
+
+/** Conditions of one command, and bytes of a regular expression. */
+const CONDITIONS_MAX = 250;
+const REGEX_BYTES_MAX = 2048;
+
+/**
+ * Instructions of all regular expressions of one command: a few bytes make many of
+ * them (`.{0,255}`), and the server would be held up while they are compiled.
+ */
+const INSTRUCTIONS_MAX = 2 ** 16;
+
+/**
+ * Milliseconds that the regular expressions of one command may take, and how many more
+ * for each value, and each character of it. Most need a tenth of that; some a hundred
+ * times as long, which nobody can tell from their size.
+ */
+const REGEX_MS_MAX = 1000;
+const VALUE_MS = 0.01;
+const CHARACTER_MS = 0.001;
+
+const KINDS: ReadonlyMap<string, number> = new Map([
+  ["exact", GREP_EXACT],
+  ["match", GREP_CONTAINS],
+  ["glob", GREP_GLOB],
+  ["re", GREP_REGEX],
+]);
+
+/** A condition: its kind, and the argument that has its text. */
+interface Condition {
+  readonly kind: number;
+  readonly argument: number;
+}
+
+/** Conditions and options of one command. */
+interface Search {
+  readonly conditions: readonly Condition[];
+  readonly regexes: readonly LinearRegex[];
+  /** GREP_… */
+  readonly flags: number;
+  readonly limit: number;
+}
+
+function argrepHandler(call: Call): void {
+  const { reply, x } = call;
+  if (!x.arrayBoundIsValid(2) || !x.arrayBoundIsValid(3)) {
+    return reply.error(INVALID_INDEX);
+  }
+  const search = readSearch(call);
+  if (search === undefined) return;
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG) return;
+  if (entry === 0) reply.array(0);
+  else replyFound(call, entry, search);
+}
+
+/** The conditions and options, in any order; undefined if they are wrong, which has been replied. */
+function readSearch(call: Call): Search | undefined {
+  const conditions: Condition[] = [];
+  let flags = 0;
+  let limit = Infinity;
+  for (let i = 4; i < call.argc; i++) {
+    const word = call.argWord(i);
+    const kind = KINDS.get(word);
+    const hasValue = kind !== undefined || word === "limit";
+    if (hasValue && i + 1 === call.argc) return fail(call, errors.SYNTAX);
+    if (kind !== undefined) {
+      const problem = checkCondition(call, kind, ++i, conditions.length);
+      if (problem !== undefined) return fail(call, problem);
+      conditions.push({ kind, argument: i });
+    } else if (word === "limit") {
+      const value = needLimit(call, ++i);
+      if (value === undefined) return undefined;
+      limit = value;
+    } else if (word === "withvalues") flags |= GREP_VALUES;
+    else if (word === "nocase") flags |= GREP_IGNORE_CASE;
+    else if (word === "and") flags |= GREP_ALL;
+    else if (word === "or") flags &= ~GREP_ALL;
+    else return fail(call, errors.SYNTAX);
+  }
+  if (conditions.length === 0) return fail(call, errors.SYNTAX);
+  const regexes = compileAll(call, conditions, flags);
+  return regexes && { conditions, regexes, flags, limit };
+}
+
+function fail(call: Call, error: string): undefined {
+  call.reply.error(error);
+}
+
+/** The error of one more condition, if there is one. */
+function checkCondition(
+  call: Call,
+  kind: number,
+  argument: number,
+  count: number,
+): string | undefined {
+  if (count === CONDITIONS_MAX) {
+    return `ERR too many predicates, maximum is ${CONDITIONS_MAX}`;
+  }
+  if (kind === GREP_REGEX && call.argLength(argument) > REGEX_BYTES_MAX) {
+    return `ERR regular expression is too long, maximum is ${REGEX_BYTES_MAX} bytes`;
+  }
+}
+
+/** The regular expressions among the conditions; undefined if one is none, which has been replied. */
+function compileAll(
+  call: Call,
+  conditions: readonly Condition[],
+  flags: number,
+): LinearRegex[] | undefined {
+  const ignoresCase = (flags & GREP_IGNORE_CASE) !== 0;
+  const regexes: LinearRegex[] = [];
+  let instructions = 0;
+  try {
+    for (const { kind, argument } of conditions) {
+      if (kind !== GREP_REGEX) continue;
+      const regex = compilePosix(call.argText(argument), ignoresCase);
+      instructions += regex.size;
+      if (instructions > INSTRUCTIONS_MAX) throw invalid("Out of memory");
+      regexes.push(regex);
+    }
+    return regexes;
+  } catch (error) {
+    if (!(error instanceof RegexError)) throw error;
+    return fail(call, error.message);
+  }
+}
+
+function replyFound(call: Call, entry: number, search: Search): void {
+  const { x } = call;
+  const { conditions, flags, limit } = search;
+  call.keyspace.need(x.arrayGrepBegin(conditions.length));
+  try {
+    for (const { kind, argument } of conditions) x.arrayGrepAdd(kind, argument);
+    const mark = replyMark(call);
+    x.arrayGrepStart(entry, flags, limit);
+    const problem = run(call, search);
+    if (problem === undefined) return x.arrayGrepReplied();
+    const output = x.outputSelected();
+    if (output !== 0) x.outputTruncate(output, mark);
+    call.reply.error(problem);
+  } finally {
+    x.arrayGrepEnd();
+  }
+}
+
+/** Searches to the end; returns why it could not. */
+function run(call: Call, { regexes, flags }: Search): string | undefined {
+  const { core, services: { clock }, x } = call;
+  const wantsAll = (flags & GREP_ALL) !== 0;
+  let endMs = clock.monotonicMs() + REGEX_MS_MAX;
+  for (;;) {
+    const state = x.arrayGrepRun();
+    if (state === GREP_OUT_OF_MEMORY) return errors.OUT_OF_MEMORY;
+    if (state !== GREP_ASK) return undefined;
+    const length = x.arrayGrepTextLength() >>> 0;
+    const text = core.text(x.arrayGrepTextPtr(), length);
+    endMs += VALUE_MS + length * CHARACTER_MS;
+    if (clock.monotonicMs() > endMs) {
+      return "ERR regular expression is too expensive to evaluate";
+    }
+    let matches: boolean | undefined = wantsAll;
+    for (const regex of regexes) {
+      matches = regex.test(text);
+      if (matches === undefined) {
+        return "ERR text too long for the regular expression";
+      }
+      if (matches !== wantsAll) break;
+    }
+    if (matches) x.arrayGrepFound();
+  }
+}

@@ -1,0 +1,78 @@
+/** Figures of arrays. */
+
+import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  OPTIONAL,
+  token,
+} from "../../../commands/spec.ts";
+
+/** `ARLEN` */
+export const arlen: CommandSpec = {
+  name: "arlen",
+  summary: "Returns the length of an array (max index + 1).",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["readonly", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key")],
+  handler: arlenHandler,
+};
+
+/** `ARCOUNT` */
+export const arcount: CommandSpec = {
+  name: "arcount",
+  summary: "Returns the number of non-empty elements in an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["readonly", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key")],
+  handler: arcountHandler,
+};
+
+/** `ARINFO` */
+export const arinfo: CommandSpec = {
+  name: "arinfo",
+  summary: "Returns metadata about an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(1), or O(N) with FULL option where N is the number of slices.",
+  arity: -2,
+  flags: ["readonly"],
+  acl: ["array"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), token("full", "FULL", OPTIONAL)],
+  handler: arinfoHandler,
+};
+
+function arlenHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry !== WRONG) call.x.arrayLengthReply(entry);
+}
+
+function arcountHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG) return;
+  call.reply.integer(entry === 0 ? 0 : call.x.arrayValues(entry) >>> 0);
+}
+
+function arinfoHandler(call: Call): void {
+  const { argc, reply } = call;
+  const isFull = argc === 3 && call.argIs(2, "full");
+  if (argc > 2 && !isFull) return reply.error(errors.SYNTAX);
+  const entry = call.lookupReadOf(1, TYPE_ARRAY);
+  if (entry === WRONG) return;
+  if (entry === 0) return reply.error(errors.NO_SUCH_KEY);
+  call.x.arrayInfoReply(entry, isFull ? 1 : 0);
+}

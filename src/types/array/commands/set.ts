@@ -1,0 +1,75 @@
+/** Putting values into arrays by index. */
+
+import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+import { changeArray, needIndexes, needIndexesAt } from "./_array.ts";
+
+/** `ARSET` */
+export const arset: CommandSpec = {
+  name: "arset",
+  summary:
+    "Sets one or more contiguous values starting at an index in an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(N) where N is the number of values",
+  arity: -4,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RW", "update")],
+  arguments: [key("key"), integer("index"), string("value", MULTIPLE)],
+  handler: arsetHandler,
+};
+
+/** `ARMSET` */
+export const armset: CommandSpec = {
+  name: "armset",
+  summary: "Sets multiple index-value pairs in an array.",
+  since: "8.8.0",
+  group: "array",
+  complexity: "O(N) where N is the number of pairs",
+  arity: -4,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["array"],
+  keys: [keyAt(1, "RW", "update")],
+  arguments: [
+    key("key"),
+    block("data", [integer("index"), string("value")], MULTIPLE),
+  ],
+  handler: armsetHandler,
+};
+
+function arsetHandler(call: Call): void {
+  const { db, reply, x } = call;
+  if (!needIndexesAt(call, 2)) return;
+  if (!x.arraySetFits()) return reply.error("ERR array index overflow");
+  const found = call.lookupWriteOf(1, TYPE_ARRAY);
+  if (found === WRONG) return;
+  const added = changeArray(
+    call,
+    found,
+    (entry) => x.arraySetArguments(db, entry),
+  );
+  call.notify("array", "arset", 1);
+  reply.integer(added);
+}
+
+function armsetHandler(call: Call): void {
+  const { db, reply, x } = call;
+  if (call.argc % 2 !== 0) return reply.error(errors.wrongArity("armset"));
+  if (!needIndexes(call, 2, 2)) return;
+  const found = call.lookupWriteOf(1, TYPE_ARRAY);
+  if (found === WRONG) return;
+  const added = changeArray(call, found, (entry) => x.arraySetPairs(db, entry));
+  call.notify("array", "armset", 1);
+  reply.integer(added);
+}

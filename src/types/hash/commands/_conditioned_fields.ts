@@ -1,0 +1,66 @@
+/**
+ * `[NX | XX | GT | LT] FIELDS numfields field [field ...]`, in either order, as HEXPIRE
+ * has it, and SEXPIRE with MEMBERS.
+ */
+
+import type { Call } from "../../../commands/call.ts";
+import type { FieldList } from "./_field_list.ts";
+import { kindOf } from "./_kinds.ts";
+
+/** Fields, and the condition on which each of them changes. */
+export interface ConditionedFields {
+  readonly fields: FieldList;
+  /** The argument that is the condition, 0 for none. */
+  readonly condition: number;
+}
+
+const CONDITIONS = ["nx", "xx", "gt", "lt"];
+const COUNT_MAX = 2n ** 31n - 1n;
+
+/**
+ * Reads them from argument 3 on. Replies with an error and returns undefined if they
+ * are wrong; `countError` is the one for a number of fields that is none.
+ */
+export function readConditionedFields(
+  call: Call,
+  countError: string,
+): ConditionedFields | undefined {
+  const fail = (error: string) => void call.reply.error(error);
+  const elements = kindOf(call).word;
+  const name = elements.toUpperCase();
+  let fields: FieldList | undefined;
+  let condition = 0;
+  for (let index = 3; index < call.argc; index++) {
+    const word = call.argWord(index);
+    if (CONDITIONS.includes(word)) {
+      if (condition !== 0 && call.argWord(condition) !== word) {
+        return fail("ERR Multiple condition flags specified");
+      }
+      condition = index;
+      continue;
+    }
+    if (word !== elements) {
+      return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
+    }
+    if (fields !== undefined) {
+      return fail(`ERR ${name} keyword specified multiple times`);
+    }
+    const first = index + 2;
+    if (first >= call.argc) {
+      return fail(
+        `ERR ${name} requires at least num${elements} and one ${
+          elements.slice(0, -1)
+        } argument`,
+      );
+    }
+    const count = call.argInteger(index + 1);
+    if (count === undefined || count < 1n || count > COUNT_MAX) {
+      return fail(countError);
+    }
+    if (count > call.argc - first) return fail("ERR wrong number of arguments");
+    fields = { first, count: Number(count), step: 1 };
+    index = first + fields.count - 1;
+  }
+  if (fields === undefined) return fail(`ERR missing ${name} argument`);
+  return { fields, condition };
+}

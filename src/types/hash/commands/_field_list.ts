@@ -1,0 +1,81 @@
+/** `FIELDS numfields field [field ...]`, as the commands on expiries of fields have it. */
+
+import { INT64_MAX } from "../../../base/int64.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  type ArgumentSpec,
+  block,
+  integer,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+import { kindOf } from "./_kinds.ts";
+
+/** How `COMMAND DOCS` describes it. */
+export const FIELDS_ARGUMENT: ArgumentSpec = block("fields", [
+  integer("numfields"),
+  string("field", MULTIPLE),
+], { token: "FIELDS" });
+
+/** The error of HTTL and HPERSIST about a number that is none, or not positive. */
+export function noElement(call: Call): string {
+  return `ERR Number of ${kindOf(call).word} must be a positive integer`;
+}
+
+/** Fields that arguments name. */
+export interface FieldList {
+  /** The first of those arguments. */
+  readonly first: number;
+  readonly count: number;
+  /** From each name to the next: 2 where a value stands between. */
+  readonly step: number;
+}
+
+/** The field at argument 2, of commands that have one. */
+export const ONE_FIELD: FieldList = { first: 2, count: 1, step: 1 };
+
+/** The arguments that name fields. */
+export function* indexesOf(
+  { first, count, step }: FieldList,
+): Generator<number> {
+  for (let i = 0; i < count; i++) yield first + i * step;
+}
+
+/**
+ * The fields after the word FIELDS (members after MEMBERS), which must be argument `index`. Replies with
+ * an error and returns undefined if they are not there; `countError` is the one
+ * for their number.
+ */
+export function readFieldList(
+  call: Call,
+  index: number,
+  countError: string,
+): FieldList | undefined {
+  const { word } = kindOf(call);
+  if (!call.argIs(index, word)) {
+    const name = word.toUpperCase();
+    call.reply.error(
+      `ERR Mandatory argument ${name} is missing or not at the right position`,
+    );
+    return undefined;
+  }
+  const count = call.argInteger(index + 1);
+  if (count === undefined || count < 1n || count > INT64_MAX) {
+    call.reply.error(countError);
+    return undefined;
+  }
+  const first = index + 2;
+  if (count !== BigInt(call.argc - first)) {
+    call.reply.error(
+      `ERR The \`num${word}\` parameter must match the number of arguments`,
+    );
+    return undefined;
+  }
+  return { first, count: call.argc - first, step: 1 };
+}
+
+/** The reply where there is no hash: none of the fields is there. */
+export function replyNoFields(call: Call, { count }: FieldList): void {
+  call.reply.array(count);
+  for (let i = 0; i < count; i++) call.reply.integer(-2);
+}

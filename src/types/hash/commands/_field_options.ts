@@ -1,0 +1,142 @@
+/**
+ * Options of HGETEX, HSETEX and SADDEX: each stands anywhere among the others, also behind
+ * the fields.
+ */
+
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type ArgumentSpec,
+  integer,
+  oneOf,
+  OPTIONAL,
+  token,
+  unixTime,
+} from "../../../commands/spec.ts";
+import type { FieldList } from "./_field_list.ts";
+import { kindOf } from "./_kinds.ts";
+import { readFieldTime } from "./_field_time.ts";
+
+/** Words of which a command takes one at most. */
+export interface Choice {
+  readonly words: readonly string[];
+  /** The reply to two of them. */
+  readonly error: string;
+}
+
+/** Arguments that a command takes besides its key. */
+export interface FieldOptionRules {
+  readonly choices: readonly Choice[];
+  /** Arguments that each field has: 2 with a value. */
+  readonly step: number;
+}
+
+/** Options as they were given. */
+export interface FieldOptions {
+  readonly fields: FieldList;
+  /** The words, without those that give a time. */
+  readonly words: ReadonlySet<string>;
+  /** When the fields are to expire, in milliseconds of Unix time; undefined if that was not given. */
+  readonly whenMs: bigint | undefined;
+}
+
+/** Words that a time follows: how much it counts, and whether from now on. */
+const TIMES: Readonly<
+  Record<string, readonly [unitMs: bigint, isRelative: boolean]>
+> = {
+  ex: [1000n, true],
+  px: [1n, true],
+  exat: [1000n, false],
+  pxat: [1n, false],
+};
+
+const COUNT_MAX = 2n ** 31n - 1n;
+
+/** The choice of a time, or of another word in its place. */
+export function expiryChoice(word: string): Choice {
+  return {
+    words: [...Object.keys(TIMES), word],
+    error:
+      `ERR Only one of EX, PX, EXAT, PXAT or ${word.toUpperCase()} arguments can be specified`,
+  };
+}
+
+/** How `COMMAND DOCS` describes that choice. */
+export function expiryArgument(word: string): ArgumentSpec {
+  return oneOf("expiration", [
+    integer("seconds", { token: "EX" }),
+    integer("milliseconds", { token: "PX" }),
+    unixTime("unix-time-seconds", { token: "EXAT" }),
+    unixTime("unix-time-milliseconds", { token: "PXAT" }),
+    token(word, word.toUpperCase()),
+  ], OPTIONAL);
+}
+
+/** Reads the options from argument 2 on; replies with an error and returns undefined. */
+export function readFieldOptions(
+  call: Call,
+  rules: FieldOptionRules,
+): FieldOptions | undefined {
+  const fail = (error: string) => void call.reply.error(error);
+  const elements = kindOf(call).word;
+  const words = new Set<string>();
+  const made = new Set<Choice>();
+  let fields: FieldList | undefined;
+  let whenMs: bigint | undefined;
+  for (let index = 2; index < call.argc; index++) {
+    const word = call.argWord(index);
+    if (word === elements) {
+      if (fields !== undefined) {
+        const name = elements.toUpperCase();
+        return fail(`ERR ${name} keyword specified multiple times`);
+      }
+      fields = readCountedFields(call, index + 1, rules.step);
+      if (fields === undefined) return undefined;
+      index += 1 + fields.count * rules.step;
+      continue;
+    }
+    const choice = rules.choices.find((one) => one.words.includes(word));
+    if (choice === undefined) {
+      return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
+    }
+    if (made.has(choice)) return fail(choice.error);
+    made.add(choice);
+    const time = TIMES[word];
+    if (time === undefined) {
+      words.add(word);
+      continue;
+    }
+    if (++index === call.argc) return fail("ERR missing expire time");
+    const [unitMs, isRelative] = time;
+    const baseMs = isRelative ? BigInt(call.nowMs) : 0n;
+    whenMs = readFieldTime(call, index, baseMs, unitMs);
+    if (whenMs === undefined) return undefined;
+  }
+  if (fields === undefined) {
+    return fail(`ERR missing ${elements.toUpperCase()} argument`);
+  }
+  return { fields, words, whenMs };
+}
+
+/** The fields whose number is at an argument; there may be more arguments behind them. */
+function readCountedFields(
+  call: Call,
+  index: number,
+  step: number,
+): FieldList | undefined {
+  if (index === call.argc) {
+    call.reply.error(errors.wrongArity(call.entry.fullName));
+    return undefined;
+  }
+  const count = call.argInteger(index);
+  if (count === undefined || count < 1n || count > COUNT_MAX) {
+    call.reply.error(`ERR invalid number of ${kindOf(call).word}`);
+    return undefined;
+  }
+  const first = index + 1;
+  if (count * BigInt(step) > call.argc - first) {
+    call.reply.error("ERR wrong number of arguments");
+    return undefined;
+  }
+  return { first, count: Number(count), step };
+}

@@ -1,0 +1,32 @@
+/** Times at which fields expire, as arguments give them. */
+
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+
+/** No field expires later than this (Redis: HFE_MAX_ABS_TIME_MSEC). */
+const TIME_MS_MAX = 2n ** 46n - 1n;
+
+/**
+ * The time at an argument, which counts `unitMs` milliseconds each from `baseMs`
+ * on, in milliseconds of Unix time; replies with an error and returns undefined if
+ * it is none, or out of range.
+ */
+export function readFieldTime(
+  call: Call,
+  index: number,
+  baseMs: bigint,
+  unitMs: bigint,
+): bigint | undefined {
+  const value = call.needInteger(index);
+  if (value === undefined) return undefined;
+  if (value < 0n) {
+    call.reply.error("ERR invalid expire time, must be >= 0");
+    return undefined;
+  }
+  const whenMs = value * unitMs + baseMs;
+  if (whenMs > TIME_MS_MAX) {
+    call.reply.error(errors.invalidExpire(call.entry.fullName));
+    return undefined;
+  }
+  return whenMs;
+}

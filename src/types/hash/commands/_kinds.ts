@@ -1,0 +1,56 @@
+/** Fields of hashes and members of sets: they expire alike, and commands on that differ in words. */
+
+import { TYPE_HASH, TYPE_SET } from "../../../keyspace/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  type ArgumentSpec,
+  block,
+  integer,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+
+/** Words of the commands on one kind of elements. */
+export interface ElementKind {
+  readonly type: number;
+  readonly eventClass: "hash" | "set";
+  /** The word before the elements, as errors have it too. */
+  readonly word: "fields" | "members";
+  readonly effects: {
+    readonly expire: string;
+    readonly persist: string;
+    readonly remove: string;
+  };
+  readonly events: {
+    readonly expire: string;
+    readonly persist: string;
+    readonly remove: string;
+  };
+}
+
+const FIELDS: ElementKind = {
+  type: TYPE_HASH,
+  eventClass: "hash",
+  word: "fields",
+  effects: { expire: "HPEXPIREAT", persist: "HPERSIST", remove: "HDEL" },
+  events: { expire: "hexpire", persist: "hpersist", remove: "hdel" },
+};
+
+const MEMBERS: ElementKind = {
+  type: TYPE_SET,
+  eventClass: "set",
+  word: "members",
+  effects: { expire: "SPEXPIREAT", persist: "SPERSIST", remove: "SREM" },
+  events: { expire: "sexpire", persist: "spersist", remove: "srem" },
+};
+
+/** How `COMMAND DOCS` describes members, as `FIELDS_ARGUMENT` fields. */
+export const MEMBERS_ARGUMENT: ArgumentSpec = block("members", [
+  integer("nummembers"),
+  string("member", MULTIPLE),
+], { token: "MEMBERS" });
+
+/** The kind that a command is about. */
+export function kindOf(call: Call): ElementKind {
+  return call.entry.spec.group === "set" ? MEMBERS : FIELDS;
+}

@@ -1,0 +1,25 @@
+/** Sets of which no member has ever had an expiry: they have no place for one. */
+
+import { ENCODING_TABLE, TYPE_SET } from "../../../core/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import { type FieldList, indexesOf } from "./_field_list.ts";
+
+/** Whether the entry is such a set. */
+export function isLasting({ x }: Call, entry: number): boolean {
+  return x.entryType(entry) === TYPE_SET &&
+    x.entryEncoding(entry) !== ENCODING_TABLE;
+}
+
+/** Replies for each member that it does not expire, or is not there. */
+export function replyLasting(
+  call: Call,
+  entry: number,
+  members: FieldList,
+): void {
+  call.reply.array(members.count);
+  for (const index of indexesOf(members)) {
+    const ptr = call.argPtr(index);
+    const has = call.x.setHas(entry, ptr, call.argLength(index));
+    call.reply.integer(has ? -1 : -2);
+  }
+}

@@ -1,0 +1,169 @@
+/** Reading fields of hashes that are deleted by it, or expire at another time. */
+
+import { EXPIRE_DONE, EXPIRE_OUT_OF_MEMORY } from "../../../core/mod.ts";
+import { TYPE_HASH } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import { type CommandSpec, key, keyAt } from "../../../commands/spec.ts";
+import {
+  type FieldList,
+  FIELDS_ARGUMENT,
+  noElement,
+  readFieldList,
+} from "./_field_list.ts";
+import {
+  expiryArgument,
+  expiryChoice,
+  readFieldOptions,
+} from "./_field_options.ts";
+import {
+  changeFields,
+  deleteIfEmpty,
+  expireNamed,
+  FIELD_EXPIRED,
+  FIELD_FOUND,
+  notifyFields,
+  presentFields,
+  takeFields,
+} from "./_fields.ts";
+import { TimedFields } from "./_timed_fields.ts";
+
+/** `HGETDEL` */
+export const hgetdel: CommandSpec = {
+  name: "hgetdel",
+  summary: "Returns the value of a field and deletes it from the hash.",
+  since: "8.0.0",
+  group: "hash",
+  complexity: "O(N) where N is the number of specified fields",
+  arity: -5,
+  flags: ["write", "fast"],
+  acl: ["hash"],
+  keys: [keyAt(1, "RW", "access", "delete")],
+  arguments: [key("key"), FIELDS_ARGUMENT],
+  handler: hgetdelHandler,
+};
+
+/** `HGETEX` */
+export const hgetex: CommandSpec = {
+  name: "hgetex",
+  summary:
+    "Get the value of one or more fields of a given hash key, and optionally set their expiration.",
+  since: "8.0.0",
+  group: "hash",
+  complexity: "O(N) where N is the number of specified fields",
+  arity: -5,
+  flags: ["write", "fast"],
+  acl: ["hash"],
+  keys: [{
+    ...keyAt(1, "RW", "access", "update"),
+    notes: "RW and UPDATE because it changes the TTL",
+  }],
+  arguments: [key("key"), expiryArgument("persist"), FIELDS_ARGUMENT],
+  handler: hgetexHandler,
+};
+
+const HGETEX_RULES = { choices: [expiryChoice("persist")], step: 1 };
+
+function replyNoValues(call: Call, { count }: FieldList): void {
+  call.reply.array(count);
+  for (let i = 0; i < count; i++) call.reply.null();
+}
+
+function hgetdelHandler(call: Call): void {
+  const { db, x } = call;
+  const found = call.lookupWriteOf(1, TYPE_HASH);
+  if (found === WRONG) return;
+  const fields = readFieldList(call, 2, noElement(call));
+  if (fields === undefined) return;
+  const entry = expireNamed(call, found, fields);
+  if (entry === 0) return replyNoValues(call, fields);
+  call.reply.array(fields.count);
+  const present = presentFields(call, entry, fields);
+  const taken = takeFields(
+    call,
+    () => x.hashGetDelete(db, entry, fields.first, fields.count),
+  );
+  if (taken === 0) return;
+  call.rewrite([
+    "HDEL",
+    call.effectArg(1),
+    ...call.effectArgs(fields.first, fields.count),
+  ]);
+  notifyFields(call, "hdel", present);
+  deleteIfEmpty(call, entry);
+}
+
+function hgetexHandler(call: Call): void {
+  const found = call.lookupWriteOf(1, TYPE_HASH);
+  if (found === WRONG) return;
+  const options = readFieldOptions(call, HGETEX_RULES);
+  if (options === undefined) return;
+  const { fields, whenMs, words } = options;
+  const entry = expireNamed(call, found, fields);
+  if (entry === 0) return replyNoValues(call, fields);
+  call.reply.array(fields.count);
+  if (whenMs !== undefined) getAndExpire(call, entry, fields, whenMs);
+  else if (words.has("persist")) getAndPersist(call, entry, fields);
+  else replyValues(call, entry, fields, () => true);
+}
+
+/**
+ * Replies with the values, and does something with each field that is there.
+ * Returns a negative number as soon as `then` returns false.
+ */
+function replyValues(
+  call: Call,
+  entry: number,
+  { first, count }: FieldList,
+  then: (index: number) => boolean,
+): number {
+  for (let index = first; index < first + count; index++) {
+    const ptr = call.argPtr(index);
+    const found = call.x.hashGetReply(entry, ptr, call.argLength(index));
+    if (found === FIELD_EXPIRED) call.reply.null();
+    if (found === FIELD_FOUND && !then(index)) return -1;
+  }
+  return 0;
+}
+
+function getAndExpire(
+  call: Call,
+  entry: number,
+  fields: FieldList,
+  whenMs: bigint,
+): void {
+  const timed = new TimedFields(call, whenMs);
+  changeFields(call, entry, () => {
+    if (!call.x.hashAllowExpiry(entry)) return -1;
+    return replyValues(call, entry, fields, (index) => timed.add(entry, index));
+  });
+  if (!timed.isOver && timed.indexes.length > 0) {
+    const names = timed.indexes.map((index) => call.effectArg(index));
+    const key = call.effectArg(1);
+    call.rewrite(["HPEXPIREAT", key, whenMs, "FIELDS", names.length, ...names]);
+  }
+  timed.finish(entry);
+}
+
+function getAndPersist(call: Call, entry: number, fields: FieldList): void {
+  const { db, x } = call;
+  const indexes: number[] = [];
+  changeFields(call, entry, () =>
+    replyValues(call, entry, fields, (index) => {
+      const ptr = call.argPtr(index);
+      const length = call.argLength(index);
+      const result = x.hashPersistField(db, entry, ptr, length);
+      if (result === EXPIRE_DONE) indexes.push(index);
+      return result !== EXPIRE_OUT_OF_MEMORY;
+    }));
+  if (indexes.length === 0) return;
+  call.addDirty(1);
+  const names = indexes.map((index) => call.effectArg(index));
+  call.rewrite([
+    "HPERSIST",
+    call.effectArg(1),
+    "FIELDS",
+    names.length,
+    ...names,
+  ]);
+  notifyFields(call, "hpersist", indexes);
+}

@@ -1,0 +1,115 @@
+/** Reading the time a field of a hash expires. */
+
+import { type Call, WRONG } from "../../../commands/call.ts";
+import { type CommandSpec, key, keyAt } from "../../../commands/spec.ts";
+import {
+  FIELDS_ARGUMENT,
+  noElement,
+  readFieldList,
+  replyNoFields,
+} from "./_field_list.ts";
+import { kindOf } from "./_kinds.ts";
+import { isLasting, replyLasting } from "./_lasting.ts";
+
+/** `HTTL` */
+export const httl: CommandSpec = {
+  name: "httl",
+  summary: "Returns the TTL in seconds of a hash field.",
+  since: "7.4.0",
+  group: "hash",
+  complexity: "O(N) where N is the number of specified fields",
+  arity: -5,
+  flags: ["readonly", "fast"],
+  acl: ["hash"],
+  tips: ["nondeterministic_output"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), FIELDS_ARGUMENT],
+  handler: httlHandler,
+};
+
+/** `HPTTL` */
+export const hpttl: CommandSpec = {
+  name: "hpttl",
+  summary: "Returns the TTL in milliseconds of a hash field.",
+  since: "7.4.0",
+  group: "hash",
+  complexity: "O(N) where N is the number of specified fields",
+  arity: -5,
+  flags: ["readonly", "fast"],
+  acl: ["hash"],
+  tips: ["nondeterministic_output"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), FIELDS_ARGUMENT],
+  handler: hpttlHandler,
+};
+
+/** `HEXPIRETIME` */
+export const hexpiretime: CommandSpec = {
+  name: "hexpiretime",
+  summary:
+    "Returns the expiration time of a hash field as a Unix timestamp, in seconds.",
+  since: "7.4.0",
+  group: "hash",
+  complexity: "O(N) where N is the number of specified fields",
+  arity: -5,
+  flags: ["readonly", "fast"],
+  acl: ["hash"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), FIELDS_ARGUMENT],
+  handler: hexpiretimeHandler,
+};
+
+/** `HPEXPIRETIME` */
+export const hpexpiretime: CommandSpec = {
+  name: "hpexpiretime",
+  summary:
+    "Returns the expiration time of a hash field as a Unix timestamp, in msec.",
+  since: "7.4.0",
+  group: "hash",
+  complexity: "O(N) where N is the number of specified fields",
+  arity: -5,
+  flags: ["readonly", "fast"],
+  acl: ["hash"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), FIELDS_ARGUMENT],
+  handler: hpexpiretimeHandler,
+};
+
+/** `HTTL` and `STTL` */
+export function httlHandler(call: Call): void {
+  const nowMs = BigInt(call.nowMs);
+  replyTimes(call, (whenMs) => (whenMs + 999n - nowMs) / 1000n);
+}
+
+/** `HPTTL` and `SPTTL` */
+export function hpttlHandler(call: Call): void {
+  const nowMs = BigInt(call.nowMs);
+  replyTimes(call, (whenMs) => whenMs - nowMs);
+}
+
+/** `HEXPIRETIME` and `SEXPIRETIME` */
+export function hexpiretimeHandler(call: Call): void {
+  replyTimes(call, (whenMs) => (whenMs + 999n) / 1000n);
+}
+
+/** `HPEXPIRETIME` and `SPEXPIRETIME` */
+export function hpexpiretimeHandler(call: Call): void {
+  replyTimes(call, (whenMs) => whenMs);
+}
+
+/** For each field -2 if it is not there, -1 if it does not expire, or what `shown` makes of the time. */
+function replyTimes(call: Call, shown: (whenMs: bigint) => bigint): void {
+  const entry = call.lookupReadOf(1, kindOf(call).type);
+  if (entry === WRONG) return;
+  const fields = readFieldList(call, 2, noElement(call));
+  if (fields === undefined) return;
+  if (entry === 0) return replyNoFields(call, fields);
+  if (isLasting(call, entry)) return replyLasting(call, entry, fields);
+  call.reply.array(fields.count);
+  for (let index = fields.first; index < call.argc; index++) {
+    const ptr = call.argPtr(index);
+    const length = call.argLength(index);
+    const whenMs = call.x.hashFieldExpiry(entry, ptr, length);
+    call.reply.bigInteger(whenMs < 0n ? whenMs : shown(whenMs));
+  }
+}

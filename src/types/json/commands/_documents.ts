@@ -1,0 +1,186 @@
+/** Documents and values that the arguments of a command name. */
+
+import {
+  cloneValue,
+  compilePath,
+  type JsonDocument,
+  type JsonEdit,
+  type JsonLocation,
+  type JsonPath,
+  JsonPathError,
+  type JsonValue,
+  keysTo,
+  PATH_LENGTH_MAX,
+  valueBytes,
+} from "../documents/mod.ts";
+import { TYPE_JSON } from "../../../keyspace/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import { JsonError, NO_KEY, WRONG_KEY_TYPE } from "./_errors.ts";
+
+/** The path of a command that was given none. */
+export const DEFAULT_PATH = ".";
+const WORD_BYTES_MAX = 64;
+/** Longer ones have more characters than a path may have, whatever these are. */
+const PATH_BYTES_MAX = 4 * PATH_LENGTH_MAX;
+
+/** The document that a reading command sees; undefined if the key is not there. */
+export function readDocument(
+  call: Call,
+  index: number,
+): JsonDocument | undefined {
+  const entry = checked(call, call.lookupRead(index));
+  return entry === 0 ? undefined : call.services.json.of(entry);
+}
+
+/** The entry of a document that a command writes; 0 if the key is not there. */
+export function documentEntry(call: Call, index: number): number {
+  return checked(call, call.lookupWrite(index));
+}
+
+/** As `documentEntry` of a key that must be there. */
+export function needDocumentEntry(call: Call, index: number): number {
+  const entry = documentEntry(call, index);
+  if (entry === 0) throw new JsonError(NO_KEY);
+  return entry;
+}
+
+function checked(call: Call, entry: number): number {
+  if (entry !== 0 && call.x.entryType(entry) !== TYPE_JSON) {
+    throw new JsonError(WRONG_KEY_TYPE);
+  }
+  return entry;
+}
+
+/** The text of the path at an argument, or that of the default one. @throws JsonPathError */
+export function pathText(call: Call, index: number): string {
+  if (index >= call.argc) return DEFAULT_PATH;
+  if (call.argLength(index) > PATH_BYTES_MAX) {
+    throw new JsonPathError("ERR path too long");
+  }
+  return call.argText(index);
+}
+
+export function pathAt(call: Call, index: number): JsonPath {
+  return compilePath(pathText(call, index), call.services.json.work);
+}
+
+/** The values at the path of an argument. @throws JsonPathError, JsonLimitError */
+export function valuesAt(
+  call: Call,
+  { root }: JsonDocument,
+  index: number,
+): JsonValue[] {
+  return pathAt(call, index).values(root, call.services.json.work);
+}
+
+/** An argument that may be one of some words; empty if it is longer than any. */
+export function shortText(call: Call, index: number): string {
+  return call.argLength(index) > WORD_BYTES_MAX ? "" : call.argText(index);
+}
+
+/** The JSON value at an argument; a log has whole documents, which may be deeper than a client's text. */
+export function valueAt(
+  call: Call,
+  index: number,
+  otherBytes = 0,
+): JsonValue {
+  const { json } = call.services;
+  const bytes = call.core.view(call.argPtr(index), call.argLength(index));
+  return call.isReplay
+    ? json.parseReplayed(bytes, otherBytes)
+    : json.parse(bytes, otherBytes);
+}
+
+/** The JSON values from an argument on. */
+export function valuesFrom(call: Call, index: number): JsonValue[] {
+  const values: JsonValue[] = [];
+  let bytes = 0;
+  for (let i = index; i < call.argc; i++) {
+    const value = valueAt(call, i, bytes);
+    values.push(value);
+    if (i + 1 < call.argc) bytes += valueBytes(value);
+  }
+  return values;
+}
+
+/** Gives values out several times: themselves first, then copies. */
+export class ValueSource {
+  #isGiven = false;
+
+  constructor(readonly values: readonly JsonValue[]) {}
+
+  /** Before they are given to so many places of a document. @throws JsonTooLarge */
+  reserve(edit: JsonEdit, places: number): void {
+    if (places < 2) return;
+    let bytes = 0;
+    for (const value of this.values) bytes += valueBytes(value);
+    edit.reserve(places, bytes);
+  }
+
+  next(): readonly JsonValue[] {
+    if (this.#isGiven) return this.values.map(cloneValue);
+    this.#isGiven = true;
+    return this.values;
+  }
+}
+
+/** Heap that a place to be changed takes, with its result. */
+const CHANGE_BYTES = 96;
+
+/** How `changeEach` goes about it. */
+export interface ChangeOptions {
+  /** Of the places; else that in which they were found. */
+  readonly order?: (left: JsonLocation, right: JsonLocation) => number;
+  /** Values that each of the places is given. */
+  readonly source?: ValueSource;
+}
+
+/**
+ * Changes what a path names, one place after the other. What is given to
+ * `change` is the value that stands there then; if an earlier change took it
+ * away, or made it one that `accepts` does not like, there is nothing to change
+ * and the result is null. What moves elements of arrays must begin within
+ * (`fromWithin`), or it would not find the places that are left.
+ */
+export function changeEach<V extends JsonValue, R>(
+  edit: JsonEdit,
+  path: JsonPath,
+  accepts: (value: JsonValue) => value is V,
+  change: (value: V, location: JsonLocation) => R,
+  { order, source }: ChangeOptions = {},
+): (R | null)[] {
+  const nodes = path.find(edit.document.root, edit.work);
+  const results: (R | null)[] = new Array(nodes.length).fill(null);
+  const places: { index: number; location: JsonLocation }[] = [];
+  for (let index = 0; index < nodes.length; index++) {
+    if (!accepts(nodes[index].value)) continue;
+    edit.work.hold(CHANGE_BYTES);
+    places.push({ index, location: keysTo(nodes[index], edit.work) });
+  }
+  source?.reserve(edit, places.length);
+  if (order !== undefined) {
+    places.sort((left, right) => order(left.location, right.location));
+  }
+  for (const { index, location } of places) {
+    const value = edit.valueAt(location);
+    if (value !== undefined && accepts(value)) {
+      results[index] = change(value, location);
+    }
+  }
+  return results;
+}
+
+/**
+ * RedisJSON's order of places whose arrays change: what is within before what
+ * it is in, later elements before earlier ones, members by name.
+ */
+export function fromWithin(left: JsonLocation, right: JsonLocation): number {
+  const common = Math.min(left.length, right.length);
+  for (let i = 0; i < common; i++) {
+    const [one, other] = [left[i], right[i]];
+    if (one === other) continue;
+    if (typeof one === "number") return Number(other) - one;
+    return one < other ? -1 : 1;
+  }
+  return right.length - left.length;
+}

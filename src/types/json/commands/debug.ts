@@ -1,0 +1,113 @@
+/** Documents in the server's own terms: as RESP, and by the memory they take. */
+
+import {
+  isLegacyPath,
+  type JsonDocument,
+  type JsonValue,
+  valueBytes,
+  withRoot,
+} from "../documents/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+import { pathText, readDocument, shortText, valuesAt } from "./_documents.ts";
+import { JsonError, noPath, replying } from "./_errors.ts";
+import { replyEach, replyResp } from "./_replies.ts";
+
+/** `JSON.RESP` */
+export const jsonResp: CommandSpec = {
+  name: "json.resp",
+  summary:
+    "Returns the JSON value at path in Redis Serialization Protocol (RESP)",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(N) when path is evaluated to a single value, where N is the size of the value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+  arity: -2,
+  flags: ["readonly"],
+  docFlags: ["deprecated"],
+  deprecatedSince: "2.6",
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(respHandler),
+};
+
+/** `JSON.DEBUG`, one command as in RedisJSON: its MEMORY has a key. */
+export const jsonDebug: CommandSpec = {
+  name: "json.debug",
+  summary: "Debugging container command",
+  since: "1.0.0",
+  group: "json",
+  complexity: "N/A",
+  arity: -2,
+  flags: ["readonly"],
+  keys: [keyAt(2, "RO", "access")],
+  arguments: [
+    string("subcommand"),
+    key("key", OPTIONAL),
+    string("path", OPTIONAL),
+  ],
+  handler: replying(debugHandler),
+};
+
+/** Bytes measured in about the time of a step. */
+const BYTES_A_STEP = 16;
+
+const HELP = [
+  "MEMORY <key> [path] - reports memory usage",
+  "HELP                - this message",
+];
+
+/** The first of them, for a legacy path. */
+function firstAt(call: Call, document: JsonDocument, index: number): JsonValue {
+  const values = valuesAt(call, document, index);
+  if (values.length === 0) throw noPath(withRoot(pathText(call, index)));
+  return values[0];
+}
+
+function respHandler(call: Call): void {
+  const document = readDocument(call, 1);
+  if (document === undefined) return call.reply.null();
+  if (isLegacyPath(pathText(call, 2))) {
+    return replyResp(call, firstAt(call, document, 2));
+  }
+  const values = valuesAt(call, document, 2);
+  call.reply.array(values.length);
+  for (const value of values) replyResp(call, value);
+}
+
+function debugHandler(call: Call): void {
+  const subcommand = shortText(call, 1).toLowerCase();
+  if (subcommand === "help") return call.reply.texts(HELP);
+  if (subcommand !== "memory") {
+    throw new JsonError("ERR unknown subcommand - try `JSON.DEBUG HELP`");
+  }
+  if (call.argc < 3) {
+    throw new JsonError(errors.wrongArity(call.entry.fullName));
+  }
+  debugMemory(call);
+}
+
+function debugMemory(call: Call): void {
+  const { reply, services: { json: { work } } } = call;
+  const document = readDocument(call, 2);
+  const bytesOf = (value: JsonValue) => {
+    const bytes = valueBytes(value);
+    work.step(bytes / BYTES_A_STEP);
+    return bytes;
+  };
+  if (isLegacyPath(pathText(call, 3))) {
+    reply.integer(
+      document === undefined ? 0 : valueBytes(firstAt(call, document, 3)),
+    );
+    return;
+  }
+  const values = document === undefined ? [] : valuesAt(call, document, 3);
+  replyEach(call, values.map(bytesOf), (bytes) => reply.integer(bytes));
+}

@@ -1,0 +1,115 @@
+/** Removing and clearing values. */
+
+import {
+  isContainer,
+  isNumber,
+  JsonObject,
+  type JsonValue,
+  toDouble,
+  withRoot,
+} from "../documents/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  type Handler,
+  key,
+  keyAt,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+import {
+  changeEach,
+  documentEntry,
+  needDocumentEntry,
+  pathAt,
+  pathText,
+} from "./_documents.ts";
+import { replying } from "./_errors.ts";
+
+const DEL = {
+  summary: "Deletes a value",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(N) when path is evaluated to a single value where N is the size of the deleted value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+  arity: -2,
+  flags: ["write"],
+  keys: [keyAt(1, "RW", "access", "delete")],
+  arguments: [key("key"), string("path", OPTIONAL)],
+} as const;
+
+const del: Handler = replying(delHandler);
+
+/** `JSON.DEL` */
+export const jsonDel: CommandSpec = { name: "json.del", ...DEL, handler: del };
+
+/** `JSON.FORGET` */
+export const jsonForget: CommandSpec = {
+  name: "json.forget",
+  ...DEL,
+  handler: del,
+};
+
+/** `JSON.CLEAR` */
+export const jsonClear: CommandSpec = {
+  name: "json.clear",
+  summary:
+    "Clears all values from an array or an object and sets numeric values to `0`",
+  since: "2.0.0",
+  group: "json",
+  complexity:
+    "O(N) when path is evaluated to a single value where N is the size of the values, O(N) when path is evaluated to multiple values, where N is the size of the key",
+  arity: -2,
+  flags: ["write"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(clearHandler),
+};
+
+function delHandler(call: Call): void {
+  const { services: { json }, db } = call;
+  const entry = documentEntry(call, 1);
+  if (entry === 0) return call.reply.integer(0);
+  let deleted = 1;
+  if (withRoot(pathText(call, 2)) === "$") {
+    call.keyspace.need(call.x.deleteEntry(db, entry));
+  } else {
+    const path = pathAt(call, 2);
+    deleted = json.edit(
+      db,
+      entry,
+      (edit) => edit.removeNodes(path.find(edit.document.root, edit.work)),
+    );
+  }
+  if (deleted > 0) call.notify("module", "json.del", 1);
+  call.reply.integer(deleted);
+}
+
+/** Whether there is anything to clear in a value. */
+function canBeCleared(value: JsonValue): value is JsonValue {
+  if (Array.isArray(value)) return value.length > 0;
+  if (value instanceof JsonObject) return value.size > 0;
+  return isNumber(value) && toDouble(value) !== 0;
+}
+
+/** Remains of a value that is cleared. */
+function cleared(value: JsonValue): JsonValue {
+  if (!isContainer(value)) return 0;
+  return Array.isArray(value) ? [] : new JsonObject();
+}
+
+function clearHandler(call: Call): void {
+  const { services: { json }, db } = call;
+  const entry = needDocumentEntry(call, 1);
+  const path = pathAt(call, 2);
+  const results = json.edit(db, entry, (edit) =>
+    changeEach(
+      edit,
+      path,
+      canBeCleared,
+      (value, location) => edit.replaceAt(location, cleared(value)),
+    ));
+  const count = results.filter((result) => result === true).length;
+  if (count > 0) call.notify("module", "json.clear", 1);
+  call.reply.integer(count);
+}

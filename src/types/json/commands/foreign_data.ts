@@ -1,0 +1,116 @@
+/**
+ * Effects of data that Redis does not have, while some replica is a Redis: a JSON
+ * document is a string there, with the document's text. Replicas that know
+ * documents hear of it by a capability, which Redis passes over:
+ *
+ *   SET key text [PXAT ms]
+ *   REPLCONF capa json:key
+ *
+ * With `json-export-format redisjson` all replicas get a RESTORE of the module's value.
+ */
+
+import type { EffectArgument } from "../../../effects/mod.ts";
+import { TYPE_JSON, TYPE_STRING } from "../../../keyspace/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import { recordValue } from "../../../commands/effects_by_slot.ts";
+
+/** Capability that says of a key that its string is a document. */
+const DOCUMENT_CAPABILITY = "json:";
+
+/**
+ * Records for a Redis, too, what the command has done to documents, the keys at these
+ * arguments; `record` does so in its own words.
+ */
+export function recordDocuments(
+  call: Call,
+  keys: readonly number[],
+  record: () => void,
+): void {
+  const { effects } = call.services;
+  effects.forLogs(record);
+  effects.forReplicas(() => {
+    for (const key of keys) recordDocument(call, key);
+  });
+}
+
+/** Arguments that name the documents that the command may have changed. */
+export function documentKeys(call: Call): readonly number[] {
+  const { entry: { foreignData } } = call;
+  if (foreignData === "any") {
+    const entry = call.lookupWrite(1);
+    return entry !== 0 && call.x.entryType(entry) === TYPE_JSON ? [1] : [];
+  }
+  const { firstKey, lastKey, keyStep } = call.entry;
+  const last = lastKey < 0 ? call.argc + lastKey : lastKey;
+  const keys: number[] = [];
+  for (let index = firstKey; index <= last; index += keyStep) keys.push(index);
+  return keys;
+}
+
+function recordDocument(call: Call, key: number): void {
+  const { services: { config, effects, json }, x, db } = call;
+  if (config.values.jsonExportFormat === "redisjson") {
+    return recordValue(call, effects, key);
+  }
+  const entry = call.lookupWrite(key);
+  const name = call.effectArg(key);
+  if (entry === 0) {
+    effects.emit(db, ["DEL", name]);
+    return;
+  }
+  const whenMs = x.expiryOf(entry);
+  const expiry: EffectArgument[] = whenMs < 0n ? [] : ["PXAT", whenMs];
+  effects.emit(db, ["SET", name, json.text(entry), ...expiry]);
+  effects.emit(db, [
+    "REPLCONF",
+    "capa",
+    `${DOCUMENT_CAPABILITY}${call.argText(key)}`,
+  ]);
+}
+
+/**
+ * A master has sent a capability: if it says so, the string of a key becomes the
+ * document that it is there.
+ */
+export function takeDocument(call: Call, value: number): void {
+  const prefix = DOCUMENT_CAPABILITY.length;
+  if (!call.argText(value).startsWith(DOCUMENT_CAPABILITY)) return;
+  const { db, keyspace, services: { core, json }, x } = call;
+  const keyPtr = call.argPtr(value) + prefix;
+  const keyLength = call.argLength(value) - prefix;
+  const entry = keyspace.lookupWrite(db, keyPtr, keyLength);
+  if (entry === 0 || x.entryType(entry) !== TYPE_STRING) return;
+  const whenMs = x.expiryOf(entry);
+  x.stringView(entry);
+  const text = core.bytes(x.stringViewPtr(), x.stringViewLength());
+  const stored = json.storeText(db, keyPtr, keyLength, text);
+  if (stored !== undefined && whenMs >= 0n) {
+    keyspace.need(x.setExpiry(db, stored, whenMs));
+  }
+}
+
+/**
+ * The reverse: a stream uses a document as a string, because it comes from a Redis,
+ * which was sent the text. The document becomes that; returns its new entry.
+ */
+export function documentToString(
+  call: Call,
+  key: number,
+  entry: number,
+): number {
+  const { db, keyspace, services: { core, json }, x } = call;
+  json.begin(true);
+  const text = json.text(entry);
+  const ptr = keyspace.need(x.alloc(text.length));
+  core.view(ptr, text.length).set(text);
+  const stored = x.stringSet(
+    db,
+    x.argPtr(key),
+    x.argLength(key),
+    ptr,
+    text.length,
+    1,
+  );
+  x.free(ptr);
+  return keyspace.need(stored);
+}

@@ -1,0 +1,233 @@
+/** Reading documents. */
+
+import {
+  COMPACT,
+  compilePath,
+  decodeText,
+  type JsonDocument,
+  type JsonFormat,
+  type JsonPath,
+  JsonPathError,
+  type JsonValue,
+  type JsonWork,
+} from "../documents/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  keyRange,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+import {
+  DEFAULT_PATH,
+  pathAt,
+  pathText,
+  readDocument,
+  shortText,
+} from "./_documents.ts";
+import {
+  JsonError,
+  noPath,
+  replying,
+  RESP3_ONLY,
+  WRONG_REPLY_FORMAT,
+} from "./_errors.ts";
+import {
+  isResp3,
+  replyBytes,
+  replyExpanded,
+  type ReplyFormat,
+  replyJson,
+} from "./_replies.ts";
+import { TYPE_JSON } from "../../../keyspace/mod.ts";
+
+/** `JSON.GET` */
+export const jsonGet: CommandSpec = {
+  name: "json.get",
+  summary: "Gets the value at one or more paths in JSON serialized form",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(N) when path is evaluated to a single value where N is the size of the value, O(N) when path is evaluated to multiple values, where N is the size of the key",
+  arity: -2,
+  flags: ["readonly"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [
+    key("key"),
+    string("indent", { token: "INDENT", optional: true }),
+    string("newline", { token: "NEWLINE", optional: true }),
+    string("space", { token: "SPACE", optional: true }),
+    string("path", { optional: true, multiple: true }),
+  ],
+  handler: replying(getHandler),
+};
+
+/** `JSON.MGET` */
+export const jsonMget: CommandSpec = {
+  name: "json.mget",
+  summary: "Returns the values at a path from one or more keys",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(M*N) when path is evaluated to a single value where M is the number of keys and N is the size of the value, O(N1+N2+...+Nm) when path is evaluated to multiple values where m is the number of keys and Ni is the size of the i-th key",
+  arity: -3,
+  flags: ["readonly"],
+  keys: [keyRange(1, -2, 1, "RO", "access")],
+  arguments: [key("key", MULTIPLE), string("path")],
+  handler: replying(mgetHandler),
+};
+
+/** Longest text that INDENT, NEWLINE and SPACE may have. */
+const OPTION_BYTES_MAX = 64 * 1024;
+
+interface GetOptions {
+  readonly format: JsonFormat;
+  readonly replyFormat: ReplyFormat;
+  /** Texts of paths, as byte strings. */
+  readonly paths: readonly string[];
+}
+
+/** The value of the option at an argument. */
+function optionText(call: Call, index: number): string {
+  if (index >= call.argc) {
+    throw new JsonError(errors.wrongArity(call.entry.fullName));
+  }
+  if (call.argLength(index) > OPTION_BYTES_MAX) {
+    throw new JsonError("ERR option too long");
+  }
+  return decodeText(call.core.view(call.argPtr(index), call.argLength(index)));
+}
+
+function replyFormatOf(text: string): ReplyFormat {
+  if (text === "STRING" || text === "EXPAND1" || text === "EXPAND") return text;
+  throw new JsonError(WRONG_REPLY_FORMAT);
+}
+
+/** Options and paths may stand in any order. */
+function optionsOf(call: Call): GetOptions {
+  const formatting = { indent: "", newline: "", space: "" };
+  let isFormatted = false;
+  let replyFormat: ReplyFormat = "STRING";
+  const paths: string[] = [];
+  for (let i = 2; i < call.argc; i++) {
+    const word = shortText(call, i).toLowerCase();
+    if (word === "indent" || word === "newline" || word === "space") {
+      formatting[word] = optionText(call, ++i);
+      isFormatted = true;
+    } else if (word === "format") {
+      // RedisJSON forgives it to RESP2 behind a path, and does nothing then.
+      if (!isResp3(call) && paths.length === 0) throw new JsonError(RESP3_ONLY);
+      const given = replyFormatOf(optionText(call, ++i));
+      if (isResp3(call)) replyFormat = given;
+    } else if (word !== "noescape") paths.push(pathText(call, i));
+  }
+  return {
+    format: isFormatted ? formatting : COMPACT,
+    replyFormat,
+    paths: paths.length === 0 ? [DEFAULT_PATH] : paths,
+  };
+}
+
+function getHandler(call: Call): void {
+  const { format, replyFormat, paths } = optionsOf(call);
+  const document = readDocument(call, 1);
+  if (document === undefined) return call.reply.null();
+  const { work } = call.services.json;
+  const compiled = paths.map((path) => compilePath(path, work));
+  if (replyFormat !== "STRING") {
+    replyValues(call, document, compiled, replyFormat);
+  } else if (compiled.length === 1) {
+    const [path] = compiled;
+    replyJson(call, valueOf(document, path, path.fullText, work), format);
+  } else replyMembers(call, document, compiled, format);
+}
+
+/** Reply for a path: an array of all values, or the first alone if it is a legacy one. */
+function valueOf(
+  { root }: JsonDocument,
+  path: JsonPath,
+  name: string,
+  work: JsonWork,
+  isLegacy = path.isLegacy,
+): JsonValue {
+  const found = path.values(root, work);
+  if (!isLegacy) return found;
+  if (found.length === 0) throw noPath(name);
+  return found[0];
+}
+
+/** An object with a member for each path; one path that is not legacy makes arrays of all. */
+function replyMembers(
+  call: Call,
+  document: JsonDocument,
+  paths: readonly JsonPath[],
+  format: JsonFormat,
+): void {
+  const { writer, work } = call.services.json;
+  const isLegacy = paths.every((path) => path.isLegacy);
+  const members = new Map(
+    paths.map((path) => [
+      path.text,
+      valueOf(document, path, path.text, work, isLegacy),
+    ]),
+  );
+  writer.begin(format, work);
+  writer.object(
+    [...members].map(([text, value]) => [text, () => writer.value(value, 1)]),
+  );
+  replyBytes(call, writer.end());
+}
+
+/** For each path an array of its values. */
+function replyValues(
+  call: Call,
+  { root }: JsonDocument,
+  paths: readonly JsonPath[],
+  format: ReplyFormat,
+): void {
+  call.reply.array(paths.length);
+  for (const path of paths) {
+    const found = path.values(root, call.services.json.work);
+    call.reply.array(found.length);
+    for (const value of found) replyExpanded(call, value, format);
+  }
+}
+
+function mgetHandler(call: Call): void {
+  const { reply, x, services: { json } } = call;
+  const last = call.argc - 1;
+  const path = pathIfAny(call, last);
+  reply.array(last - 1);
+  for (let i = 1; i < last; i++) {
+    const entry = call.lookupRead(i);
+    const value =
+      path !== undefined && entry !== 0 && x.entryType(entry) === TYPE_JSON
+        ? valueIfAny(json.of(entry), path, json.work)
+        : undefined;
+    if (value === undefined) reply.null();
+    else replyJson(call, value);
+  }
+}
+
+/** Undefined for a path that cannot be understood. */
+function pathIfAny(call: Call, index: number): JsonPath | undefined {
+  try {
+    return pathAt(call, index);
+  } catch (error) {
+    if (error instanceof JsonPathError) return undefined;
+    throw error;
+  }
+}
+
+/** Undefined where a legacy path leads nowhere. */
+function valueIfAny(
+  { root }: JsonDocument,
+  path: JsonPath,
+  work: JsonWork,
+): JsonValue | undefined {
+  const found = path.values(root, work);
+  return path.isLegacy ? found[0] : found;
+}

@@ -1,0 +1,232 @@
+/** Lengths, keys and places: what containers hold. */
+
+import {
+  isLegacyPath,
+  isSame,
+  JsonObject,
+  type JsonValue,
+  type JsonWork,
+  typeOf,
+  withRoot,
+} from "../documents/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+import { pathText, readDocument, valueAt, valuesAt } from "./_documents.ts";
+import {
+  JsonError,
+  NO_KEY,
+  noPath,
+  noPathOr,
+  NOT_AN_INTEGER,
+  replying,
+  wrongValueType,
+} from "./_errors.ts";
+import { replyEach, replyKeys } from "./_replies.ts";
+
+const READ_KEY = keyAt(1, "RO", "access");
+const O1 =
+  "O(1) when path is evaluated to a single value, O(N) when path is evaluated to multiple values, where N is the size of the key";
+
+/** `JSON.ARRLEN` */
+export const jsonArrlen: CommandSpec = {
+  name: "json.arrlen",
+  summary: "Returns the length of the array at path",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(1) where path is evaluated to a single value, O(N) where path is evaluated to multiple values, where N is the size of the key",
+  arity: -2,
+  flags: ["readonly"],
+  keys: [READ_KEY],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(arrlenHandler),
+};
+
+/** `JSON.ARRINDEX` */
+export const jsonArrindex: CommandSpec = {
+  name: "json.arrindex",
+  summary:
+    "Returns the index of the first occurrence of a JSON scalar value in the array at path",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(N) when path is evaluated to a single value where N is the size of the array, O(N) when path is evaluated to multiple values, where N is the size of the key",
+  arity: -4,
+  flags: ["readonly"],
+  keys: [READ_KEY],
+  arguments: [
+    key("key"),
+    string("path"),
+    string("value"),
+    block("range", [integer("start"), integer("stop", OPTIONAL)], OPTIONAL),
+  ],
+  handler: replying(arrindexHandler),
+};
+
+/** `JSON.OBJKEYS` */
+export const jsonObjkeys: CommandSpec = {
+  name: "json.objkeys",
+  summary: "Returns the JSON keys of the object at path",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(N) when path is evaluated to a single value, where N is the number of keys in the object, O(N) when path is evaluated to multiple values, where N is the size of the key",
+  arity: -2,
+  flags: ["readonly"],
+  keys: [READ_KEY],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(objkeysHandler),
+};
+
+/** `JSON.OBJLEN` */
+export const jsonObjlen: CommandSpec = {
+  name: "json.objlen",
+  summary: "Returns the number of keys of the object at path",
+  since: "1.0.0",
+  group: "json",
+  complexity: O1,
+  arity: -2,
+  flags: ["readonly"],
+  keys: [READ_KEY],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(objlenHandler),
+};
+
+function arrlenHandler(call: Call): void {
+  const { reply } = call;
+  const document = readDocument(call, 1);
+  const text = pathText(call, 2);
+  const isLegacy = isLegacyPath(text);
+  if (document === undefined) {
+    if (isLegacy) return reply.null();
+    throw new JsonError(NO_KEY);
+  }
+  const values = valuesAt(call, document, 2);
+  if (!isLegacy) {
+    const lengths = values.map((each) =>
+      Array.isArray(each) ? each.length : null
+    );
+    return replyEach(call, lengths, (length) => reply.integer(length));
+  }
+  if (values.length === 0) throw noPath(text);
+  const [first] = values;
+  if (!Array.isArray(first)) throw noPathOr(text, "not an array");
+  reply.integer(first.length);
+}
+
+/** Where JSON.ARRINDEX looks; `stop` 0 is the end. */
+interface SearchRange {
+  readonly start: number;
+  readonly stop: number;
+}
+
+/** The index of a value in an array, -1 if it is not there; null if that is no array. */
+function indexIn(
+  array: JsonValue,
+  value: JsonValue,
+  { start, stop }: SearchRange,
+  work: JsonWork,
+): number | null {
+  if (!Array.isArray(array)) return null;
+  const { length } = array;
+  const from = start < 0
+    ? Math.max(0, length + start)
+    : Math.min(start, length - 1);
+  const to = stop === 0
+    ? length
+    : stop < 0
+    ? Math.max(0, length + stop)
+    : Math.min(stop, length);
+  for (let i = Math.max(0, from); i < to; i++) {
+    if (isSame(array[i], value, work)) return i;
+  }
+  return -1;
+}
+
+/** The integer at an argument that may be left out. */
+function optionalInteger(call: Call, index: number): number {
+  if (index >= call.argc) return 0;
+  const value = call.argInteger(index);
+  if (value === undefined) throw new JsonError(NOT_AN_INTEGER);
+  return Number(value);
+}
+
+function arrindexHandler(call: Call): void {
+  const { reply, services: { json: { work } } } = call;
+  const range = {
+    start: optionalInteger(call, 4),
+    stop: optionalInteger(call, 5),
+  };
+  if (call.argc > 6) {
+    throw new JsonError(errors.wrongArity(call.entry.fullName));
+  }
+  const document = readDocument(call, 1);
+  const value = valueAt(call, 3);
+  const text = pathText(call, 2);
+  if (document === undefined) throw noPath(text);
+  const values = valuesAt(call, document, 2);
+  if (!isLegacyPath(text)) {
+    const indexes = values.map((each) => indexIn(each, value, range, work));
+    return replyEach(call, indexes, (index) => reply.integer(index));
+  }
+  if (values.length === 0) throw noPath(withRoot(text));
+  const index = indexIn(values[0], value, range, work);
+  if (index === null) throw wrongValueType("array", typeOf(values[0]));
+  reply.integer(index);
+}
+
+function objkeysHandler(call: Call): void {
+  const document = readDocument(call, 1);
+  const text = pathText(call, 2);
+  const isLegacy = isLegacyPath(text);
+  if (document === undefined) {
+    if (isLegacy) return call.reply.null();
+    throw new JsonError(NO_KEY);
+  }
+  const values = valuesAt(call, document, 2);
+  if (!isLegacy) {
+    const objects = values.map((each) =>
+      each instanceof JsonObject ? each : null
+    );
+    return replyEach(call, objects, (object) => replyKeys(call, object));
+  }
+  if (values.length === 0) return call.reply.null();
+  const [first] = values;
+  if (!(first instanceof JsonObject)) {
+    throw noPathOr(withRoot(text), "not an object");
+  }
+  replyKeys(call, first);
+}
+
+function objlenHandler(call: Call): void {
+  const { reply } = call;
+  const document = readDocument(call, 1);
+  const text = pathText(call, 2);
+  const isLegacy = isLegacyPath(text);
+  if (document === undefined) {
+    if (isLegacy) return reply.null();
+    throw noPathOr(text, "not an object");
+  }
+  const values = valuesAt(call, document, 2);
+  if (!isLegacy) {
+    const sizes = values.map((each) =>
+      each instanceof JsonObject ? each.size : null
+    );
+    return replyEach(call, sizes, (size) => reply.integer(size));
+  }
+  if (values.length === 0) return reply.null();
+  const [first] = values;
+  if (!(first instanceof JsonObject)) {
+    throw wrongValueType("object", typeOf(first));
+  }
+  reply.integer(first.size);
+}

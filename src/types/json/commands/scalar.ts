@@ -1,0 +1,214 @@
+/** Types of values, booleans, and strings. */
+
+import {
+  CHARACTERS_A_STEP,
+  compilePath,
+  concatenate,
+  isLegacyPath,
+  type JsonValue,
+  typeOf,
+  utf8Length,
+} from "../documents/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+import {
+  changeEach,
+  DEFAULT_PATH,
+  needDocumentEntry,
+  pathAt,
+  pathText,
+  readDocument,
+  valueAt,
+} from "./_documents.ts";
+import {
+  JsonError,
+  NO_KEY,
+  noPath,
+  noPathOr,
+  replying,
+  wrongValueType,
+} from "./_errors.ts";
+import { isResp3, replyEach } from "./_replies.ts";
+
+const O1 =
+  "O(1) when path is evaluated to a single value, O(N) when path is evaluated to multiple values, where N is the size of the key";
+
+/** `JSON.TYPE` */
+export const jsonType: CommandSpec = {
+  name: "json.type",
+  summary: "Returns the type of the JSON value at path",
+  since: "1.0.0",
+  group: "json",
+  complexity: O1,
+  arity: -2,
+  flags: ["readonly"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(typeHandler),
+};
+
+/** `JSON.TOGGLE` */
+export const jsonToggle: CommandSpec = {
+  name: "json.toggle",
+  summary: "Toggles a boolean value",
+  since: "2.0.0",
+  group: "json",
+  complexity: O1,
+  arity: -3,
+  flags: ["write", "denyoom"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), string("path")],
+  handler: replying(toggleHandler),
+};
+
+/** `JSON.STRAPPEND` */
+export const jsonStrappend: CommandSpec = {
+  name: "json.strappend",
+  summary: "Appends a string to a JSON string value at path",
+  since: "1.0.0",
+  group: "json",
+  complexity: O1,
+  arity: -3,
+  flags: ["write", "denyoom"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), string("path", OPTIONAL), string("value")],
+  handler: replying(strappendHandler),
+};
+
+/** `JSON.STRLEN` */
+export const jsonStrlen: CommandSpec = {
+  name: "json.strlen",
+  summary: "Returns the length of the JSON String at path in key",
+  since: "1.0.0",
+  group: "json",
+  complexity: O1,
+  arity: -2,
+  flags: ["readonly"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("path", OPTIONAL)],
+  handler: replying(strlenHandler),
+};
+
+function isString(value: JsonValue): value is string {
+  return typeof value === "string";
+}
+
+function isBoolean(value: JsonValue): value is boolean {
+  return typeof value === "boolean";
+}
+
+function typeHandler(call: Call): void {
+  const { reply } = call;
+  const document = readDocument(call, 1);
+  if (isResp3(call)) reply.array(1);
+  if (document === undefined) return reply.null();
+  const path = typePath(call);
+  const found = path?.values(document.root, call.services.json.work) ?? [];
+  if (path !== undefined && !path.isLegacy) {
+    reply.texts(found.map(typeOf));
+  } else if (found.length === 0) reply.null();
+  else reply.text(typeOf(found[0]));
+}
+
+/** Undefined for a legacy path that cannot be understood: it leads nowhere. */
+function typePath(call: Call) {
+  try {
+    return pathAt(call, 2);
+  } catch (error) {
+    if (isLegacyPath(pathText(call, 2))) return undefined;
+    throw error;
+  }
+}
+
+function toggleHandler(call: Call): void {
+  const { services: { json }, db, reply } = call;
+  const entry = needDocumentEntry(call, 1);
+  const path = pathAt(call, 2);
+  const results = json.edit(
+    db,
+    entry,
+    (edit) =>
+      changeEach(edit, path, isBoolean, (value, location) => {
+        edit.replaceAt(location, !value);
+        return !value;
+      }),
+  );
+  const last = results.findLast((result) => result !== null);
+  if (last !== undefined) call.notify("module", "json.toggle", 1);
+  if (!path.isLegacy) replyEach(call, results, (value) => reply.flag(value));
+  else if (last === undefined) throw noPathOr(path.fullText, "not a bool");
+  else reply.text(String(last));
+}
+
+/** Bytes of a string, which take the longer to count the more there are. */
+function lengthOf(call: Call, text: string): number {
+  call.services.json.work.step(text.length / CHARACTERS_A_STEP);
+  return utf8Length(text);
+}
+
+/** Bytes of an argument that an error shows. */
+const SHOWN_BYTES_MAX = 4096;
+
+/** The string at the last argument. */
+function suffixOf(call: Call, index: number): string {
+  const value = valueAt(call, index);
+  if (isString(value)) return value;
+  const length = Math.min(call.argLength(index), SHOWN_BYTES_MAX);
+  const shown = call.core.bytes(call.argPtr(index), length);
+  throw wrongValueType("string", new TextDecoder().decode(shown));
+}
+
+function strappendHandler(call: Call): void {
+  const { services: { json }, db, reply } = call;
+  const hasPath = call.argc > 3;
+  const text = hasPath ? pathText(call, 2) : DEFAULT_PATH;
+  const entry = needDocumentEntry(call, 1);
+  const path = compilePath(text, json.work);
+  let suffix: string | undefined = undefined;
+  const results = json.edit(
+    db,
+    entry,
+    (edit) =>
+      changeEach(edit, path, isString, (value, location) => {
+        suffix ??= suffixOf(call, hasPath ? 3 : 2);
+        const longer = concatenate(value, suffix);
+        edit.replaceAt(location, longer);
+        return lengthOf(call, longer);
+      }),
+  );
+  const last = results.findLast((result) => result !== null);
+  if (last !== undefined) call.notify("module", "json.strappend", 1);
+  if (!path.isLegacy) {
+    replyEach(call, results, (length) => reply.integer(length));
+  } else if (last === undefined) throw noPathOr(path.fullText, "not a string");
+  else reply.integer(last);
+}
+
+function strlenHandler(call: Call): void {
+  const { reply } = call;
+  const document = readDocument(call, 1);
+  const isLegacy = isLegacyPath(pathText(call, 2));
+  if (document === undefined) {
+    if (isLegacy) return reply.null();
+    throw new JsonError(NO_KEY);
+  }
+  const path = pathAt(call, 2);
+  const values = path.values(document.root, call.services.json.work);
+  if (!isLegacy) {
+    return replyEach(
+      call,
+      values.map((value) => isString(value) ? lengthOf(call, value) : null),
+      (length) => reply.integer(length),
+    );
+  }
+  if (values.length === 0) throw noPath(path.fullText);
+  const [first] = values;
+  if (!isString(first)) throw wrongValueType("string", typeOf(first));
+  reply.integer(utf8Length(first));
+}

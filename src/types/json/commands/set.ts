@@ -1,0 +1,361 @@
+/** Storing values in documents. */
+
+import {
+  compilePath,
+  FLOAT_FORMATS,
+  type JsonEdit,
+  type JsonLocation,
+  JsonObject,
+  type JsonPath,
+  type JsonValue,
+  type JsonWork,
+  keysTo,
+  roundArrays,
+  type Rounding,
+  valueBytes,
+  withRoot,
+} from "../documents/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  key,
+  keyAt,
+  keyRange,
+  MULTIPLE,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import {
+  documentEntry,
+  pathText,
+  shortText,
+  valueAt,
+  ValueSource,
+} from "./_documents.ts";
+import { JsonError, NEW_AT_ROOT, replying } from "./_errors.ts";
+
+/** `JSON.SET` */
+export const jsonSet: CommandSpec = {
+  name: "json.set",
+  summary: "Sets or updates the JSON value at a path",
+  since: "1.0.0",
+  group: "json",
+  complexity:
+    "O(M+N) when path is evaluated to a single value where M is the size of the original value (if it exists) and N is the size of the new value, O(M+N) when path is evaluated to multiple values where M is the size of the key and N is the size of the new value * the number of original values in the key",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [
+    key("key"),
+    string("path"),
+    string("value"),
+    oneOf("condition", [token("nx", "NX"), token("xx", "XX")], OPTIONAL),
+  ],
+  handler: replying(setHandler),
+};
+
+/** `JSON.MSET` */
+export const jsonMset: CommandSpec = {
+  name: "json.mset",
+  summary: "Sets or updates the JSON value of one or more keys",
+  since: "2.6.0",
+  group: "json",
+  complexity:
+    "O(K*(M+N)) where k is the number of keys in the command, when path is evaluated to a single value where M is the size of the original value (if it exists) and N is the size of the new value, or O(K*(M+N)) when path is evaluated to multiple values where M is the size of the key and N is the size of the new value * the number of original values in the key",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  keys: [keyRange(1, -1, 3, "RW", "access", "update")],
+  arguments: [
+    block("triplet", [key("key"), string("path"), string("value")], MULTIPLE),
+  ],
+  handler: replying(msetHandler),
+};
+
+/** `JSON.MERGE` */
+export const jsonMerge: CommandSpec = {
+  name: "json.merge",
+  summary:
+    "Merges a given JSON value into matching paths. Consequently, JSON values at matching paths are updated, deleted, or expanded with new children",
+  since: "2.6.0",
+  group: "json",
+  complexity:
+    "O(M+N) when path is evaluated to a single value where M is the size of the original value (if it exists) and N is the size of the new value, O(M+N) when path is evaluated to multiple values where M is the size of the key and N is the size of the new value * the number of original values in the key",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), string("path"), string("value")],
+  handler: replying(mergeHandler),
+};
+
+/** Whether the path must lead somewhere (`xx`) or nowhere (`nx`) now. */
+type Condition = "nx" | "xx" | undefined;
+
+/** A value to replace, or a key to add to an object. */
+interface Update {
+  readonly location: JsonLocation;
+  readonly newKey?: string;
+}
+
+interface SetOptions {
+  readonly condition: Condition;
+  /** `FPHA`, which only a master or its log may ask for. */
+  readonly rounding: Rounding | undefined;
+}
+
+/** @throws JsonError about an option that is none */
+function optionsFrom(
+  call: Call,
+  index: number,
+  hasCondition: boolean,
+): SetOptions {
+  let condition: Condition = undefined;
+  let rounding: Rounding | undefined = undefined;
+  for (let i = index; i < call.argc; i++) {
+    const word = shortText(call, i).toLowerCase();
+    if (hasCondition && condition === undefined && isCondition(word)) {
+      condition = word;
+    } else if (word === "format") {
+      if (++i === call.argc) {
+        throw new JsonError(errors.wrongArity(call.entry.fullName));
+      }
+      // BSON, which RedisJSON once took, is none of the documented ones.
+      if (!["STRING", "JSON"].includes(shortText(call, i))) {
+        throw new JsonError("ERR wrong format");
+      }
+    } else if (word === "fpha" && call.isReplay && ++i < call.argc) {
+      rounding = FLOAT_FORMATS.get(shortText(call, i).toLowerCase());
+      if (rounding === undefined) throw new JsonError("ERR invalid FPHA type");
+    } else throw new JsonError(errors.SYNTAX);
+  }
+  return { condition, rounding };
+}
+
+function isCondition(word: string): word is "nx" | "xx" {
+  return word === "nx" || word === "xx";
+}
+
+/** Effect that storing at a path has on a document. */
+function findUpdates(
+  path: JsonPath,
+  root: JsonValue,
+  condition: Condition,
+  work: JsonWork,
+): Update[] {
+  if (condition !== "nx") {
+    const found = path.find(root, work);
+    if (found.length > 0) {
+      return found.map((node) => ({ location: keysTo(node, work) }));
+    }
+  }
+  return condition === "xx" ? [] : findAdditions(path, root);
+}
+
+/** A path that leads nowhere may name a key to be added to an object. */
+function findAdditions(path: JsonPath, root: JsonValue): Update[] {
+  const keys = path.staticKeys;
+  if (keys === undefined) throw new JsonError("Err wrong static path");
+  if (keys.length === 0) {
+    throw new JsonError("Err path must end with object key to set");
+  }
+  const newKey = keys[keys.length - 1];
+  if (typeof newKey === "string") {
+    const parent = path.findParent(root);
+    return parent === undefined ? [] : [{ location: keysTo(parent), newKey }];
+  }
+  if (path.find(root).length > 0) return [];
+  throw new JsonError("ERR array index out of range");
+}
+
+/** Whether anything was stored. */
+function applyUpdates(
+  edit: JsonEdit,
+  updates: readonly Update[],
+  source: ValueSource,
+  replace: (location: JsonLocation, value: JsonValue) => boolean,
+): boolean {
+  let isChanged = false;
+  source.reserve(edit, updates.length);
+  for (const { location, newKey } of updates) {
+    if (newKey === undefined) {
+      isChanged = replace(location, source.next()[0]) || isChanged;
+      continue;
+    }
+    const object = edit.valueAt(location);
+    if (!(object instanceof JsonObject) || object.has(newKey)) continue;
+    edit.addKey(object, location.length, newKey, source.next()[0]);
+    isChanged = true;
+  }
+  return isChanged;
+}
+
+function storeNew(call: Call, index: number, value: JsonValue): void {
+  const { services: { json }, db } = call;
+  json.store(db, call.argPtr(index), call.argLength(index), value);
+}
+
+/** Replies whether a value was stored, and tells listeners. */
+function replyStored(call: Call, isStored: boolean, isNew = false): void {
+  if (!isStored) return call.reply.null();
+  if (isNew) call.notify("new", "new", 1);
+  call.notify("module", call.entry.fullName, 1);
+  call.reply.ok();
+}
+
+function setHandler(call: Call): void {
+  const { services: { json }, db } = call;
+  const { condition, rounding } = optionsFrom(call, 4, true);
+  const text = pathText(call, 2);
+  const isRoot = withRoot(text) === "$";
+  const entry = documentEntry(call, 1);
+  const value = valueAt(call, 3);
+  if (rounding !== undefined && !roundArrays(value, rounding)) {
+    throw new JsonError("ERR value out of range for the FPHA type");
+  }
+  if (entry === 0) {
+    if (condition === "xx") return replyStored(call, false);
+    if (!isRoot) throw new JsonError(NEW_AT_ROOT);
+    storeNew(call, 1, value);
+    return replyStored(call, true, true);
+  }
+  if (isRoot && condition === "nx") return replyStored(call, false);
+  const isStored = json.edit(db, entry, (edit) => {
+    if (isRoot) return edit.replaceAt([], value);
+    const { root } = edit.document;
+    const updates = findUpdates(
+      compilePath(text, json.work),
+      root,
+      condition,
+      json.work,
+    );
+    return applyUpdates(
+      edit,
+      updates,
+      new ValueSource([value]),
+      (location, each) => edit.replaceAt(location, each),
+    );
+  });
+  replyStored(call, isStored);
+}
+
+/** One key of JSON.MSET; no updates where the document is replaced whole. */
+interface Action {
+  readonly index: number;
+  readonly value: JsonValue;
+  readonly updates: readonly Update[] | undefined;
+}
+
+/** Action for the key at an argument, found out before anything is done. */
+function actionAt(call: Call, index: number, otherBytes: number): Action {
+  const { services: { json } } = call;
+  const entry = documentEntry(call, index);
+  const text = pathText(call, index + 1);
+  if (withRoot(text) === "$") {
+    const value = valueAt(call, index + 2, otherBytes);
+    return { index, value, updates: undefined };
+  }
+  if (entry === 0) throw new JsonError(NEW_AT_ROOT);
+  const { root } = json.of(entry);
+  const updates = findUpdates(
+    compilePath(text, json.work),
+    root,
+    undefined,
+    json.work,
+  );
+  return { index, value: valueAt(call, index + 2, otherBytes), updates };
+}
+
+/** Outcome of an action. */
+type Outcome = "new" | "changed" | "unchanged";
+
+function act(call: Call, { index, value, updates }: Action): Outcome {
+  const { services: { json }, db } = call;
+  const entry = documentEntry(call, index);
+  if (entry === 0) {
+    storeNew(call, index, value);
+    return "new";
+  }
+  const isStored = json.edit(db, entry, (edit) => {
+    const replace = (location: JsonLocation, each: JsonValue) =>
+      edit.replaceAt(location, each);
+    return updates === undefined
+      ? replace([], value)
+      : applyUpdates(edit, updates, new ValueSource([value]), replace);
+  });
+  return isStored ? "changed" : "unchanged";
+}
+
+/** All actions, or none and what made one fail is thrown. */
+function actAll(call: Call, actions: readonly Action[]): Outcome[] {
+  const { x } = call;
+  const dirty = x.dirtyCount();
+  const isNested = x.undoIsOpen() !== 0;
+  const mark = isNested ? x.undoMark() : 0;
+  if (!isNested) x.undoBegin();
+  let outcomes: Outcome[];
+  try {
+    outcomes = actions.map((action) => act(call, action));
+  } catch (error) {
+    const isUndone = x.undoRollback(mark) !== 0;
+    x.dirtyAdd(dirty - x.dirtyCount());
+    if (!isUndone) throw new Error("no memory to undo JSON.MSET");
+    throw error;
+  }
+  if (!isNested) x.undoCommit();
+  return outcomes;
+}
+
+function msetHandler(call: Call): void {
+  if (call.argc % 3 !== 1) {
+    throw new JsonError(errors.wrongArity(call.entry.fullName));
+  }
+  const actions: Action[] = [];
+  let bytes = 0;
+  for (let i = 1; i < call.argc; i += 3) {
+    const action = actionAt(call, i, bytes);
+    actions.push(action);
+    if (i + 3 < call.argc) bytes += valueBytes(action.value);
+  }
+  const outcomes = actAll(call, actions);
+  actions.forEach(({ index }, place) => {
+    if (outcomes[place] === "new") call.notify("new", "new", index);
+    if (outcomes[place] !== "unchanged") {
+      call.notify("module", "json.mset", index);
+    }
+  });
+  call.reply.ok();
+}
+
+function mergeHandler(call: Call): void {
+  const { services: { json }, db } = call;
+  optionsFrom(call, 4, false);
+  const text = pathText(call, 2);
+  const isRoot = withRoot(text) === "$";
+  const entry = documentEntry(call, 1);
+  const value = valueAt(call, 3);
+  if (entry === 0) {
+    if (!isRoot) throw new JsonError(NEW_AT_ROOT);
+    storeNew(call, 1, value);
+    return replyStored(call, true, true);
+  }
+  const isMerged = json.edit(db, entry, (edit) => {
+    if (isRoot) return edit.merge([], value);
+    const { root } = edit.document;
+    const updates = findUpdates(
+      compilePath(text, json.work),
+      root,
+      undefined,
+      json.work,
+    );
+    return applyUpdates(
+      edit,
+      updates,
+      new ValueSource([value]),
+      (location, patch) => edit.merge(location, patch),
+    );
+  });
+  replyStored(call, isMerged);
+}

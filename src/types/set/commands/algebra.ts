@@ -1,0 +1,178 @@
+/** Unions, intersections and differences. */
+
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  keyRange,
+  MULTIPLE,
+} from "../../../commands/spec.ts";
+import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
+
+/** `SUNION` */
+export const sunion: CommandSpec = {
+  name: "sunion",
+  summary: "Returns the union of multiple sets.",
+  since: "1.0.0",
+  group: "set",
+  complexity: OF_ALL_MEMBERS,
+  arity: -2,
+  flags: ["readonly"],
+  acl: ["set"],
+  tips: ["nondeterministic_output_order"],
+  keys: [keyRange(1, -1, 1, "RO", "access")],
+  arguments: [key("key", MULTIPLE)],
+  handler: sunionHandler,
+};
+
+/** `SINTER` */
+export const sinter: CommandSpec = {
+  name: "sinter",
+  summary: "Returns the intersect of multiple sets.",
+  since: "1.0.0",
+  group: "set",
+  complexity: OF_THE_SMALLEST,
+  arity: -2,
+  flags: ["readonly"],
+  acl: ["set"],
+  tips: ["nondeterministic_output_order"],
+  keys: [keyRange(1, -1, 1, "RO", "access")],
+  arguments: [key("key", MULTIPLE)],
+  handler: sinterHandler,
+};
+
+/** `SDIFF` */
+export const sdiff: CommandSpec = {
+  name: "sdiff",
+  summary: "Returns the difference of multiple sets.",
+  since: "1.0.0",
+  group: "set",
+  complexity: OF_ALL_MEMBERS,
+  arity: -2,
+  flags: ["readonly"],
+  acl: ["set"],
+  tips: ["nondeterministic_output_order"],
+  keys: [keyRange(1, -1, 1, "RO", "access")],
+  arguments: [key("key", MULTIPLE)],
+  handler: sdiffHandler,
+};
+
+const DESTINATION_AND_KEYS = [
+  key("destination"),
+  key("key", { keySpecIndex: 1, multiple: true }),
+];
+
+/** `SUNIONSTORE` */
+export const sunionstore: CommandSpec = {
+  name: "sunionstore",
+  summary: "Stores the union of multiple sets in a key.",
+  since: "1.0.0",
+  group: "set",
+  complexity: OF_ALL_MEMBERS,
+  arity: -3,
+  flags: ["write", "denyoom"],
+  acl: ["set"],
+  keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
+  arguments: DESTINATION_AND_KEYS,
+  handler: sunionstoreHandler,
+};
+
+/** `SINTERSTORE` */
+export const sinterstore: CommandSpec = {
+  name: "sinterstore",
+  summary: "Stores the intersect of multiple sets in a key.",
+  since: "1.0.0",
+  group: "set",
+  complexity: OF_THE_SMALLEST,
+  arity: -3,
+  flags: ["write", "denyoom"],
+  acl: ["set"],
+  keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
+  arguments: DESTINATION_AND_KEYS,
+  handler: sinterstoreHandler,
+};
+
+/** `SDIFFSTORE` */
+export const sdiffstore: CommandSpec = {
+  name: "sdiffstore",
+  summary: "Stores the difference of multiple sets in a key.",
+  since: "1.0.0",
+  group: "set",
+  complexity: OF_ALL_MEMBERS,
+  arity: -3,
+  flags: ["write", "denyoom"],
+  acl: ["set"],
+  keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
+  arguments: DESTINATION_AND_KEYS,
+  handler: sdiffstoreHandler,
+};
+
+function sunionHandler(call: Call): void {
+  if (gather(call, 1, call.argc) === undefined) return;
+  if (!call.x.setUnionReply()) throw new OutOfMemory();
+}
+
+function sinterHandler(call: Call): void {
+  const absent = gather(call, 1, call.argc);
+  if (absent === undefined) return;
+  if (absent > 0) call.reply.set(0);
+  else call.x.setInterReply();
+}
+
+function sdiffHandler(call: Call): void {
+  if (gather(call, 1, call.argc) === undefined) return;
+  if (!call.x.setDiffReply()) throw new OutOfMemory();
+}
+
+function sunionstoreHandler(call: Call): void {
+  if (gather(call, 2, call.argc) === undefined) return;
+  store(
+    call,
+    (ptr, length) => call.x.setUnionStore(call.db, ptr, length),
+    "sunionstore",
+  );
+}
+
+function sinterstoreHandler(call: Call): void {
+  const absent = gather(call, 2, call.argc);
+  if (absent === undefined) return;
+  if (absent > 0) {
+    call.keyspace.delete(call.db, call.argPtr(1), call.argLength(1));
+    call.reply.integer(0);
+    return;
+  }
+  store(
+    call,
+    (ptr, length) => call.x.setInterStore(call.db, ptr, length),
+    "sinterstore",
+  );
+}
+
+function sdiffstoreHandler(call: Call): void {
+  if (gather(call, 2, call.argc) === undefined) return;
+  store(
+    call,
+    (ptr, length) => call.x.setDiffStore(call.db, ptr, length),
+    "sdiffstore",
+  );
+}
+
+/**
+ * Stores a set and replies with its size; where that is nothing, the key goes.
+ * Who hears of its own commands' events has the reply before them, as in Redis.
+ */
+function store(
+  call: Call,
+  run: (ptr: number, length: number) => number,
+  event: string,
+): void {
+  const old = call.keyspace.typeOf(call.lookupWrite(1));
+  const size = run(call.argPtr(1), call.argLength(1));
+  if (size < 0) throw new OutOfMemory();
+  if (size > 0) call.notifyPut(old, 1);
+  call.reply.integer(size);
+  if (size > 0) call.notify("set", event, 1);
+  else call.keyspace.delete(call.db, call.argPtr(1), call.argLength(1));
+}

@@ -1,0 +1,147 @@
+/** How many members intersections, unions and differences have. */
+
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  integer,
+  key,
+  type KeySpec,
+  MULTIPLE,
+  OPTIONAL,
+  token,
+} from "../../../commands/spec.ts";
+import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
+
+const COUNTED_KEYS: KeySpec = {
+  flags: ["RO", "access"],
+  beginSearch: { type: "index", index: 1 },
+  findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
+};
+const LIMIT = integer("limit", { token: "LIMIT", optional: true });
+
+/** `SINTERCARD` */
+export const sintercard: CommandSpec = {
+  name: "sintercard",
+  summary: "Returns the number of members of the intersect of multiple sets.",
+  since: "7.0.0",
+  group: "set",
+  complexity: OF_THE_SMALLEST,
+  arity: -3,
+  flags: ["readonly"],
+  acl: ["set"],
+  keys: [COUNTED_KEYS],
+  arguments: [integer("numkeys"), key("key", MULTIPLE), LIMIT],
+  handler: sintercardHandler,
+};
+
+/** `SUNIONCARD` */
+export const sunioncard: CommandSpec = {
+  name: "sunioncard",
+  summary: "Returns the number of members of the union of multiple sets.",
+  since: "8.10.0",
+  group: "set",
+  complexity: OF_ALL_MEMBERS,
+  arity: -3,
+  flags: ["readonly"],
+  acl: ["set"],
+  keys: [COUNTED_KEYS],
+  arguments: [
+    integer("numkeys"),
+    key("key", MULTIPLE),
+    token("approx", "APPROX", OPTIONAL),
+    LIMIT,
+  ],
+  handler: sunioncardHandler,
+};
+
+/** `SDIFFCARD` */
+export const sdiffcard: CommandSpec = {
+  name: "sdiffcard",
+  summary:
+    "Returns the number of members of the difference between the first set and all successive sets.",
+  since: "8.10.0",
+  group: "set",
+  complexity: OF_ALL_MEMBERS,
+  arity: -3,
+  flags: ["readonly"],
+  acl: ["set"],
+  keys: [COUNTED_KEYS],
+  arguments: [integer("numkeys"), key("key", MULTIPLE), LIMIT],
+  handler: sdiffcardHandler,
+};
+
+/** Arguments of such a command. */
+interface Request {
+  /** The first argument behind the keys. */
+  readonly end: number;
+  /** Where counting may end; 0 is no limit. */
+  readonly limit: number;
+  readonly isApproximate: boolean;
+}
+
+/** Reads the arguments; replies with an error and returns undefined. */
+function readRequest(call: Call, mayApproximate = false): Request | undefined {
+  const keyCount = call.argInteger(1);
+  if (keyCount === undefined || keyCount < 1n) {
+    call.reply.error("ERR numkeys should be greater than 0");
+    return undefined;
+  }
+  if (keyCount > call.argc - 2) {
+    call.reply.error("ERR Number of keys can't be greater than number of args");
+    return undefined;
+  }
+  const end = 2 + Number(keyCount);
+  let limit = 0;
+  let isApproximate = false;
+  for (let index = end; index < call.argc; index++) {
+    if (mayApproximate && call.argIs(index, "approx")) {
+      isApproximate = true;
+      continue;
+    }
+    if (!call.argIs(index, "limit") || ++index === call.argc) {
+      call.reply.error(errors.SYNTAX);
+      return undefined;
+    }
+    const value = call.argInteger(index);
+    if (value === undefined || value < 0n) {
+      call.reply.error("ERR LIMIT can't be negative");
+      return undefined;
+    }
+    limit = Number(value);
+  }
+  return { end, limit, isApproximate };
+}
+
+function replyCount(call: Call, members: number): void {
+  if (members < 0) throw new OutOfMemory();
+  call.reply.integer(members);
+}
+
+function sintercardHandler(call: Call): void {
+  const request = readRequest(call);
+  if (request === undefined) return;
+  const absent = gather(call, 2, request.end);
+  if (absent === undefined) return;
+  call.reply.integer(absent > 0 ? 0 : call.x.setInterCount(request.limit));
+}
+
+function sunioncardHandler(call: Call): void {
+  const { x } = call;
+  const request = readRequest(call, true);
+  if (request === undefined) return;
+  const { end, limit, isApproximate } = request;
+  if (gather(call, 2, end) === undefined) return;
+  const members = isApproximate
+    ? x.setUnionEstimate(limit)
+    : x.setUnionCount(limit);
+  replyCount(call, members);
+}
+
+function sdiffcardHandler(call: Call): void {
+  const request = readRequest(call);
+  if (request === undefined) return;
+  if (gather(call, 2, request.end) === undefined) return;
+  replyCount(call, call.x.setDiffCount(request.limit));
+}

@@ -1,0 +1,157 @@
+/** Deleting entries with a look at the groups that refer to them. */
+
+import { REFERENCES_KEEP } from "../../../core/mod.ts";
+import { TYPE_STREAM } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type ArgumentSpec,
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+import { groupOf, needIds } from "./_ids.ts";
+import {
+  noteDeleted,
+  readReferences,
+  REFERENCES_ARGUMENT,
+  tellDeleted,
+} from "./_references.ts";
+
+const IDS_ARGUMENT: ArgumentSpec = block("ids", [
+  integer("numids"),
+  string("id", MULTIPLE),
+], { token: "IDS" });
+
+/** `XACKDEL` */
+export const xackdel: CommandSpec = {
+  name: "xackdel",
+  summary:
+    "Acknowledges and deletes one or multiple messages for a stream consumer group.",
+  since: "8.2.0",
+  group: "stream",
+  complexity: "O(1) for each message ID processed.",
+  arity: -6,
+  flags: ["write", "fast"],
+  acl: ["stream"],
+  keys: [keyAt(1, "RW", "update", "delete")],
+  arguments: [
+    key("key"),
+    string("group"),
+    REFERENCES_ARGUMENT,
+    IDS_ARGUMENT,
+  ],
+  handler: xackdelHandler,
+};
+
+/** `XDELEX` */
+export const xdelex: CommandSpec = {
+  name: "xdelex",
+  summary: "Deletes one or multiple entries from the stream.",
+  since: "8.2.0",
+  group: "stream",
+  complexity:
+    "O(1) for each single item to delete in the stream, regardless of the stream size.",
+  arity: -5,
+  flags: ["write", "fast"],
+  acl: ["stream"],
+  keys: [keyAt(1, "RW", "delete")],
+  arguments: [key("key"), REFERENCES_ARGUMENT, IDS_ARGUMENT],
+  handler: xdelexHandler,
+};
+
+interface DeleteOptions {
+  readonly references: number;
+  readonly firstId: number;
+  readonly ids: number;
+}
+
+/** The options from an argument on, in any order, or undefined after an error. */
+function readOptions(call: Call, first: number): DeleteOptions | undefined {
+  let references: number | undefined;
+  let firstId = 0;
+  let ids = 0;
+  for (let index = first; index < call.argc; index++) {
+    const word = readReferences(call, index);
+    if (word !== undefined && references === undefined) references = word;
+    else if (call.argIs(index, "ids") && index + 1 < call.argc) {
+      const count = call.argInteger(index + 1);
+      if (count === undefined || count <= 0n) {
+        call.reply.error("ERR Number of IDs must be a positive integer");
+        return undefined;
+      }
+      firstId = index + 2;
+      if (count > call.argc - firstId) {
+        call.reply.error(
+          "ERR The `numids` parameter must match the number of arguments",
+        );
+        return undefined;
+      }
+      ids = Number(count);
+      index = firstId + ids - 1;
+    } else {
+      call.reply.error(errors.SYNTAX);
+      return undefined;
+    }
+  }
+  if (ids === 0) {
+    call.reply.error(errors.SYNTAX);
+    return undefined;
+  }
+  return { references: references ?? REFERENCES_KEEP, firstId, ids };
+}
+
+/** The reply where there is no stream or no group: -1 for each ID. */
+function replyNone(call: Call, ids: number): void {
+  call.reply.array(ids);
+  for (let i = 0; i < ids; i++) call.reply.integer(-1);
+}
+
+function finish(call: Call, deleted: number): void {
+  if (deleted < 0) call.keyspace.need(0);
+  call.translate(() => tellDeleted(call));
+  if (deleted > 0) call.notify("stream", "xdel", 1);
+}
+
+function xdelexHandler(call: Call): void {
+  const entry = call.lookupWriteOf(1, TYPE_STREAM);
+  if (entry === WRONG) return;
+  const options = readOptions(call, 2);
+  if (options === undefined) return;
+  const { references, firstId, ids } = options;
+  if (entry === 0) {
+    replyNone(call, ids);
+    return;
+  }
+  if (!needIds(call, firstId, ids)) return;
+  const { db, x } = call;
+  noteDeleted(call);
+  finish(
+    call,
+    x.streamDeleteReferenced(db, entry, 0, firstId, ids, references),
+  );
+}
+
+function xackdelHandler(call: Call): void {
+  const entry = call.lookupWriteOf(1, TYPE_STREAM);
+  if (entry === WRONG) return;
+  const options = readOptions(call, 3);
+  if (options === undefined) return;
+  const { references, firstId, ids } = options;
+  const group = groupOf(call, entry, 2)?.group;
+  if (group === undefined) {
+    replyNone(call, ids);
+    return;
+  }
+  if (!needIds(call, firstId, ids)) return;
+  const { db, x } = call;
+  noteDeleted(call);
+  finish(
+    call,
+    x.streamDeleteReferenced(db, entry, group, firstId, ids, references),
+  );
+}

@@ -1,0 +1,160 @@
+/** Producers that may repeat what they add (XADD IDMP): how long that is known. */
+
+import { TYPE_STREAM } from "../../../keyspace/mod.ts";
+import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  string,
+} from "../../../commands/spec.ts";
+import { NOTHING, tellNewerRedis } from "../../../commands/translation.ts";
+import { idText, readId } from "./_ids.ts";
+
+/** `XCFGSET` */
+export const xcfgset: CommandSpec = {
+  name: "xcfgset",
+  summary: "Sets the IDMP configuration parameters for a stream.",
+  since: "8.6.0",
+  group: "stream",
+  complexity: "O(1)",
+  arity: -2,
+  flags: ["write", "fast"],
+  acl: ["stream"],
+  keys: [keyAt(1, "RW", "update")],
+  arguments: [
+    key("key"),
+    integer("idmp-duration", { token: "IDMP-DURATION", optional: true }),
+    integer("idmp-maxsize", { token: "IDMP-MAXSIZE", optional: true }),
+  ],
+  handler: xcfgsetHandler,
+};
+
+/** `XIDMPRECORD` */
+export const xidmprecord: CommandSpec = {
+  name: "xidmprecord",
+  summary:
+    "An internal command for setting IDMP metadata on an existing stream message.",
+  since: "8.6.2",
+  group: "stream",
+  complexity: "O(1)",
+  arity: 5,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["stream"],
+  keys: [keyAt(1, "RW", "update")],
+  arguments: [
+    key("key"),
+    string("pid"),
+    string("iid"),
+    string("stream-id"),
+  ],
+  handler: xidmprecordHandler,
+};
+
+/** Options of XCFGSET, and what they may be. */
+const SETTINGS = [
+  { name: "idmp-duration", most: 86_400n, unit: "seconds" },
+  { name: "idmp-maxsize", most: 10_000n, unit: "entries" },
+] as const;
+
+/** The stream, which must be there; 0 after an error. */
+function needStream(call: Call): number {
+  const entry = call.lookupWriteOf(1, TYPE_STREAM);
+  if (entry === WRONG) return 0;
+  if (entry === 0) {
+    call.reply.error(errors.NO_SUCH_KEY);
+    return 0;
+  }
+  return call.x.valuePtr(entry);
+}
+
+/** The values of SETTINGS, 0 for those not given, or undefined after an error. */
+function readSettings(call: Call): number[] | undefined {
+  const values = SETTINGS.map(() => 0);
+  const refuse = (error: string) => void call.reply.error(error);
+  for (let index = 2; index < call.argc; index += 2) {
+    const at = SETTINGS.findIndex(({ name }) => call.argIs(index, name));
+    if (at < 0 || index + 1 === call.argc) return refuse(errors.SYNTAX);
+    const { most, unit } = SETTINGS[at];
+    const name = SETTINGS[at].name.toUpperCase();
+    if (values[at] !== 0) {
+      return refuse(`ERR ${name} specified multiple times`);
+    }
+    const value = call.needInteger(index + 1);
+    if (value === undefined) return undefined;
+    if (value < 1n || value > most) {
+      return refuse(`ERR ${name} must be between 1 and ${most} ${unit}`);
+    }
+    values[at] = Number(value);
+  }
+  if (call.argc > 2) return values;
+  return refuse("ERR At least one parameter must be specified");
+}
+
+/** Redis 8.8 takes the command as it is; older ones have no producers. */
+function translate(call: Call): void {
+  call.translate(() =>
+    tellNewerRedis(call, call.effectArg(1), call.effectArgs())
+  );
+}
+
+function xcfgsetHandler(call: Call): void {
+  const stream = needStream(call);
+  if (stream === 0) return;
+  if (call.isReplay && call.argIs(2, "idmp-added")) {
+    takeFigures(call, stream);
+    return;
+  }
+  const settings = readSettings(call);
+  if (settings === undefined) return;
+  const [seconds, most] = settings;
+  call.keyspace.need(call.x.streamProducersSet(stream, seconds, most));
+  translate(call);
+  call.reply.ok();
+}
+
+/** `XCFGSET key IDMP-ADDED added IDMP-DUPLICATES duplicates`, as only logs have it. */
+function takeFigures(call: Call, stream: number): void {
+  const added = call.needInteger(3);
+  const duplicates = call.needInteger(5);
+  if (added === undefined || duplicates === undefined) return;
+  const isDone = call.x.streamProducerFigures(stream, added, duplicates);
+  call.keyspace.need(isDone);
+  call.translate(NOTHING);
+  call.reply.ok();
+}
+
+function xidmprecordHandler(call: Call): void {
+  const { x } = call;
+  const stream = needStream(call);
+  if (stream === 0) return;
+  if (!readId(call, 4)) return;
+  for (const [index, what] of [[2, "producer"], [3, "idempotent"]] as const) {
+    if (x.argLength(index) > 0) continue;
+    call.reply.error(`ERR ${what} ID must be non-empty`);
+    return;
+  }
+  // An entry that has gone since must not be added again either.
+  if (!call.isReplay && x.streamHasId(stream) === 0) {
+    call.reply.error("ERR No such message in stream");
+    return;
+  }
+  const id = idText(call);
+  x.streamIidIs(3);
+  if (x.streamProducerFind(stream, 2) !== 0) {
+    if (idText(call) === id) call.reply.ok();
+    else {
+      call.reply.error(
+        "ERR IID already exists for this producer with a different stream ID",
+      );
+    }
+    return;
+  }
+  allOrNone(call, () => x.streamProducerNote(stream, 2) - 1);
+  x.dirtyAdd(1);
+  translate(call);
+  call.reply.ok();
+}

@@ -1,0 +1,86 @@
+/** The options of `INCREX`. */
+
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import { EX, EXAT, NX, PERSIST, PX, PXAT, XX } from "./_expiry_options.ts";
+
+/** Subjects of options: there may be one for each. */
+type Subject =
+  | "condition"
+  | "increment"
+  | "lower"
+  | "upper"
+  | "expiry"
+  | "saturates"
+  | "onlyIfNone";
+
+interface OptionWord {
+  readonly subject: Subject;
+  /** No argument follows. */
+  readonly isAlone?: boolean;
+  /** For an expiry: how it is given. */
+  readonly expiry?: number;
+  readonly condition?: number;
+}
+
+const WORDS: ReadonlyMap<string, OptionWord> = new Map<string, OptionWord>([
+  // Valkey has these two, Redis has not.
+  ["nx", { subject: "condition", condition: NX, isAlone: true }],
+  ["xx", { subject: "condition", condition: XX, isAlone: true }],
+  ["byint", { subject: "increment" }],
+  ["byfloat", { subject: "increment" }],
+  ["lbound", { subject: "lower" }],
+  ["ubound", { subject: "upper" }],
+  ["saturate", { subject: "saturates", isAlone: true }],
+  ["ex", { subject: "expiry", expiry: EX }],
+  ["px", { subject: "expiry", expiry: PX }],
+  ["exat", { subject: "expiry", expiry: EXAT }],
+  ["pxat", { subject: "expiry", expiry: PXAT }],
+  ["persist", { subject: "expiry", expiry: PERSIST, isAlone: true }],
+  ["enx", { subject: "onlyIfNone", isAlone: true }],
+]);
+
+/** Options as they were given: the places of their arguments, 0 for what is not there. */
+export interface IncrexOptions extends Readonly<Record<Subject, number>> {
+  readonly isFloat: boolean;
+  /** One of the bits of expiry options, or 0. */
+  readonly expiryBits: number;
+  /** NX, XX or 0. */
+  readonly conditionBits: number;
+}
+
+/** Reads the options; replies an error and returns undefined if they are wrong. */
+export function readIncrexOptions(call: Call): IncrexOptions | undefined {
+  const places: Record<Subject, number> = {
+    condition: 0,
+    increment: 0,
+    lower: 0,
+    upper: 0,
+    expiry: 0,
+    saturates: 0,
+    onlyIfNone: 0,
+  };
+  let isFloat = false;
+  let expiryBits = 0;
+  let conditionBits = 0;
+  for (let index = 2; index < call.argc; index++) {
+    const name = call.argWord(index);
+    const word = WORDS.get(name);
+    if (word !== undefined && !word.isAlone) index++;
+    if (
+      word === undefined || places[word.subject] !== 0 || index === call.argc
+    ) {
+      call.reply.error(errors.SYNTAX);
+      return undefined;
+    }
+    places[word.subject] = index;
+    if (name === "byfloat") isFloat = true;
+    expiryBits |= word.expiry ?? 0;
+    conditionBits |= word.condition ?? 0;
+  }
+  if (places.onlyIfNone !== 0 && expiryBits === PERSIST) {
+    call.reply.error(errors.SYNTAX);
+    return undefined;
+  }
+  return { ...places, isFloat, expiryBits, conditionBits };
+}

@@ -1,0 +1,195 @@
+/** Strings as numbers. */
+
+import {
+  STRING_ADD_NOT_AN_INTEGER,
+  STRING_ADD_OVERFLOW,
+} from "../../../core/mod.ts";
+import {
+  addLongDouble,
+  formatLongDoubleHuman,
+  isInfiniteLongDouble,
+  isNaNLongDouble,
+  longDoubleFromInteger,
+} from "../../../base/long_double.ts";
+import { TYPE_STRING } from "../../../keyspace/mod.ts";
+import { longDoubleAt } from "../../../commands/_long_double.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  double,
+  integer,
+  key,
+  keyAt,
+} from "../../../commands/spec.ts";
+import { KEEP_EXPIRY, longDoubleIn, notifyStored } from "./_values.ts";
+
+const I64_MIN = -0x8000000000000000n;
+
+const ZERO = longDoubleFromInteger(0n);
+
+/** `INCR` */
+export const incr: CommandSpec = {
+  name: "incr",
+  summary:
+    "Increments the integer value of a key by one. Uses 0 as initial value if the key doesn't exist.",
+  since: "1.0.0",
+  group: "string",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["string"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key")],
+  handler: incrHandler,
+};
+
+/** `DECR` */
+export const decr: CommandSpec = {
+  name: "decr",
+  summary:
+    "Decrements the integer value of a key by one. Uses 0 as initial value if the key doesn't exist.",
+  since: "1.0.0",
+  group: "string",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["string"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key")],
+  handler: decrHandler,
+};
+
+/** `INCRBY` */
+export const incrby: CommandSpec = {
+  name: "incrby",
+  summary:
+    "Increments the integer value of a key by a number. Uses 0 as initial value if the key doesn't exist.",
+  since: "1.0.0",
+  group: "string",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["string"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), integer("increment")],
+  handler: incrbyHandler,
+};
+
+/** `DECRBY` */
+export const decrby: CommandSpec = {
+  name: "decrby",
+  summary:
+    "Decrements a number from the integer value of a key. Uses 0 as initial value if the key doesn't exist.",
+  since: "1.0.0",
+  group: "string",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["string"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), integer("decrement")],
+  handler: decrbyHandler,
+};
+
+/** `INCRBYFLOAT` */
+export const incrbyfloat: CommandSpec = {
+  name: "incrbyfloat",
+  summary:
+    "Increment the floating point value of a key by a number. Uses 0 as initial value if the key doesn't exist.",
+  since: "2.6.0",
+  group: "string",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["string"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), double("increment")],
+  handler: incrbyfloatHandler,
+};
+
+function incrHandler(call: Call): void {
+  add(call, 1n);
+}
+
+function decrHandler(call: Call): void {
+  add(call, -1n);
+}
+
+function incrbyHandler(call: Call): void {
+  const increment = call.needInteger(2);
+  if (increment !== undefined) add(call, increment);
+}
+
+function decrbyHandler(call: Call): void {
+  const decrement = call.needInteger(2);
+  if (decrement === undefined) return;
+  if (decrement === I64_MIN) {
+    call.reply.error("ERR decrement would overflow");
+    return;
+  }
+  add(call, -decrement);
+}
+
+/** The sum stays in the core: INCR and DECR allocate nothing. */
+function add(call: Call, increment: bigint): void {
+  const { x } = call;
+  const entry = call.lookupWrite(1);
+  if (entry !== 0 && !call.checkType(entry, TYPE_STRING)) return;
+  const result = x.stringAdd(
+    call.db,
+    x.argPtr(1),
+    x.argLength(1),
+    entry,
+    increment,
+  );
+  if (result === STRING_ADD_NOT_AN_INTEGER) {
+    call.reply.error(errors.NOT_AN_INTEGER);
+    return;
+  }
+  if (result === STRING_ADD_OVERFLOW) {
+    call.reply.error(errors.WOULD_OVERFLOW);
+    return;
+  }
+  call.keyspace.need(result);
+  notifyStored(call, 1, entry === 0, "incrby");
+  x.stringSumReply();
+}
+
+function incrbyfloatHandler(call: Call): void {
+  const { core, x } = call;
+  const entry = call.lookupWrite(1);
+  if (entry !== 0 && !call.checkType(entry, TYPE_STRING)) return;
+  const value = entry === 0 ? ZERO : longDoubleIn(call, entry);
+  const increment = value === null
+    ? null
+    : longDoubleAt(call, x.argPtr(2), call.argLength(2));
+  if (value === null || increment === null) {
+    call.reply.error(errors.NOT_A_FLOAT);
+    return;
+  }
+  const sum = addLongDouble(value, increment);
+  if (isNaNLongDouble(sum) || isInfiniteLongDouble(sum)) {
+    call.reply.error("ERR increment would produce NaN or Infinity");
+    return;
+  }
+  const text = formatLongDoubleHuman(sum);
+  const textPtr = call.keyspace.need(core.putText(text));
+  call.keyspace.need(
+    x.stringSetDigits(
+      call.db,
+      x.argPtr(1),
+      x.argLength(1),
+      textPtr,
+      text.length,
+      true,
+      KEEP_EXPIRY,
+    ),
+  );
+  // Every replica must arrive at the same digits, however it counts.
+  if (call.services.effects.isRecording) {
+    call.rewrite(["SET", call.effectArg(1), text, "KEEPTTL"]);
+  }
+  notifyStored(call, 1, entry === 0, "incrbyfloat");
+  call.reply.text(text);
+}

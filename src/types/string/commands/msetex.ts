@@ -1,0 +1,112 @@
+/** Several strings with one condition and one expiry. */
+
+import type { EffectArgument } from "../../../effects/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  MULTIPLE,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+  unixTime,
+} from "../../../commands/spec.ts";
+import {
+  KEEPTTL,
+  NX,
+  readExpiry,
+  readMsetexOptions,
+  XX,
+} from "./_expiry_options.ts";
+import { storePairs } from "./_pairs.ts";
+
+/** `MSETEX` */
+export const msetex: CommandSpec = {
+  name: "msetex",
+  summary:
+    "Atomically sets multiple string keys with a shared expiration in a single operation. Supports flexible argument parsing where condition and expiration flags can appear in any order.",
+  since: "8.4.0",
+  group: "string",
+  complexity: "O(N) where N is the number of keys to set.",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  acl: ["string"],
+  tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
+  keys: [{
+    flags: ["OW", "update"],
+    beginSearch: { type: "index", index: 1 },
+    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 2 },
+  }],
+  arguments: [
+    integer("numkeys"),
+    block("data", [key("key"), string("value")], MULTIPLE),
+    oneOf("condition", [token("nx", "NX"), token("xx", "XX")], OPTIONAL),
+    oneOf("expiration", [
+      integer("seconds", { token: "EX" }),
+      integer("milliseconds", { token: "PX" }),
+      unixTime("unix-time-seconds", { token: "EXAT" }),
+      unixTime("unix-time-milliseconds", { token: "PXAT" }),
+      token("keepttl", "KEEPTTL"),
+    ], OPTIONAL),
+  ],
+  handler: msetexHandler,
+};
+
+const COUNT_MAX = 2 ** 31 - 1;
+/** The argument with the first key. */
+const FIRST = 2;
+
+function msetexHandler(call: Call): void {
+  const count = call.needIntegerIn(
+    1,
+    1,
+    COUNT_MAX,
+    // As Valkey says it; Redis stops after "value".
+    "ERR invalid numkeys value or out of range",
+  );
+  if (count === undefined) return;
+  const end = FIRST + 2 * count;
+  if (end > call.argc) {
+    call.reply.error("ERR wrong number of key-value pairs");
+    return;
+  }
+  const options = readMsetexOptions(call, end);
+  if (options === undefined) return;
+  const { bits, timeIndex } = options;
+  let whenMs: bigint | undefined;
+  if (timeIndex !== 0) {
+    whenMs = readExpiry(call, timeIndex, bits);
+    if (whenMs === undefined) return;
+  }
+  // Keys past their time go first, as in MSET.
+  let isMet = true;
+  for (let index = FIRST; index < end; index += 2) {
+    if ((bits & (call.lookupWrite(index) !== 0 ? NX : XX)) !== 0) isMet = false;
+  }
+  if (isMet) {
+    storePairs(call, FIRST, end, bits, whenMs);
+    if (call.services.effects.isRecording) propagate(call, end, bits, whenMs);
+  }
+  call.reply.flag(isMet);
+}
+
+/** Each key goes out by itself: its slot may be on its way to another node. */
+function propagate(
+  call: Call,
+  end: number,
+  bits: number,
+  whenMs: bigint | undefined,
+): void {
+  const options: EffectArgument[] = whenMs !== undefined
+    ? ["PXAT", whenMs]
+    : (bits & KEEPTTL) !== 0
+    ? ["KEEPTTL"]
+    : [];
+  for (let index = FIRST; index < end; index += 2) {
+    const [name, value] = [call.effectArg(index), call.effectArg(index + 1)];
+    call.rewrite(["SET", name, value, ...options]);
+  }
+}

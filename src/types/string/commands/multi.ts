@@ -1,0 +1,102 @@
+/** Many strings at once. */
+
+import { TYPE_STRING } from "../../../keyspace/mod.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  key,
+  keyRange,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+import { storePairs } from "./_pairs.ts";
+
+/** `MGET` */
+export const mget: CommandSpec = {
+  name: "mget",
+  summary: "Atomically returns the string values of one or more keys.",
+  since: "1.0.0",
+  group: "string",
+  complexity: "O(N) where N is the number of keys to retrieve.",
+  arity: -2,
+  flags: ["readonly", "fast"],
+  acl: ["string"],
+  tips: ["request_policy:multi_shard"],
+  keys: [keyRange(1, -1, 1, "RO", "access")],
+  arguments: [key("key", MULTIPLE)],
+  handler: mgetHandler,
+};
+
+/** `MSET` */
+export const mset: CommandSpec = {
+  name: "mset",
+  summary:
+    "Atomically creates or modifies the string values of one or more keys.",
+  since: "1.0.1",
+  group: "string",
+  complexity: "O(N) where N is the number of keys to set.",
+  arity: -3,
+  flags: ["write", "denyoom"],
+  acl: ["string"],
+  tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
+  keys: [keyRange(1, -1, 2, "OW", "update")],
+  arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
+  handler: msetHandler,
+};
+
+/** `MSETNX` */
+export const msetnx: CommandSpec = {
+  name: "msetnx",
+  summary:
+    "Atomically modifies the string values of one or more keys only when all keys don't exist.",
+  since: "1.0.1",
+  group: "string",
+  complexity: "O(N) where N is the number of keys to set.",
+  arity: -3,
+  flags: ["write", "denyoom"],
+  acl: ["string"],
+  keys: [keyRange(1, -1, 2, "OW", "insert")],
+  arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
+  handler: msetnxHandler,
+};
+
+function mgetHandler(call: Call): void {
+  const { x } = call;
+  call.reply.array(call.argc - 1);
+  for (let index = 1; index < call.argc; index++) {
+    const entry = call.lookupRead(index);
+    if (entry === 0 || x.entryType(entry) !== TYPE_STRING) call.reply.null();
+    else x.stringReply(entry);
+  }
+}
+
+function msetHandler(call: Call): void {
+  if (!hasPairs(call)) return;
+  const { x, db, keyspace } = call;
+  // Keys past their time go first: what an undo log holds is only what MSET did.
+  for (let index = 1; index < call.argc; index += 2) {
+    keyspace.expireToWrite(db, x.argPtr(index), x.argLength(index));
+  }
+  storePairs(call, 1, call.argc, 0);
+  call.reply.ok();
+}
+
+function msetnxHandler(call: Call): void {
+  if (!hasPairs(call)) return;
+  for (let index = 1; index < call.argc; index += 2) {
+    if (call.lookupWrite(index) !== 0) {
+      call.reply.integer(0);
+      return;
+    }
+  }
+  storePairs(call, 1, call.argc, 0);
+  call.reply.integer(1);
+}
+
+function hasPairs(call: Call): boolean {
+  if (call.argc % 2 === 1) return true;
+  call.reply.error(errors.wrongArity(call.entry.fullName));
+  return false;
+}

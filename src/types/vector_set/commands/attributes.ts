@@ -1,0 +1,55 @@
+/** Attributes of elements: JSON text, by which VSIM filters. */
+
+import { TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
+import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  string,
+} from "../../../commands/spec.ts";
+
+/** `VSETATTR` */
+export const vsetattr: CommandSpec = {
+  name: "vsetattr",
+  summary: "Associate or remove the JSON attributes of elements",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: 4,
+  flags: ["write", "fast"],
+  keys: [keyAt(1, "RW", "update")],
+  arguments: [key("key"), string("element"), string("json")],
+  handler: vsetattrHandler,
+};
+
+/** `VGETATTR` */
+export const vgetattr: CommandSpec = {
+  name: "vgetattr",
+  summary: "Retrieve the JSON attributes of elements",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["readonly", "fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("element")],
+  handler: vgetattrHandler,
+};
+
+function vsetattrHandler(call: Call): void {
+  const { db, reply, x } = call;
+  const entry = call.lookupWriteOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  const isFound = entry !== 0 &&
+    allOrNone(call, () => x.vectorSetPutAttributes(db, entry, 2, 3)) > 0;
+  reply.boolean(isFound);
+}
+
+function vgetattrHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (entry === 0) call.reply.null();
+  else call.x.vectorSetAttributesReply(entry, 2);
+}

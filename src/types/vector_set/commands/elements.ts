@@ -1,0 +1,150 @@
+/** Names of the elements of vector sets, and removing some. */
+
+import { OutOfMemory, TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
+import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { writeLongReply } from "../../../commands/_long_reply.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+
+/** `VREM` */
+export const vrem: CommandSpec = {
+  name: "vrem",
+  summary: "Remove an element from a vector set",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity:
+    "O(log(N)) for each element removed, where N is the number of elements in the vector set.",
+  arity: 3,
+  flags: ["write"],
+  keys: [keyAt(1, "RW", "delete")],
+  arguments: [key("key"), string("element")],
+  handler: vremHandler,
+};
+
+/** `VISMEMBER` */
+export const vismember: CommandSpec = {
+  name: "vismember",
+  summary: "Check if an element exists in a vector set",
+  since: "8.2.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["readonly"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("element")],
+  handler: vismemberHandler,
+};
+
+/** `VRANDMEMBER` */
+export const vrandmember: CommandSpec = {
+  name: "vrandmember",
+  summary: "Return one or multiple random members from a vector set",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(N) where N is the absolute value of the count argument.",
+  arity: -2,
+  flags: ["readonly"],
+  tips: ["nondeterministic_output"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), integer("count", OPTIONAL)],
+  handler: vrandmemberHandler,
+};
+
+/** `VRANGE` */
+export const vrange: CommandSpec = {
+  name: "vrange",
+  summary: "Return vector set elements in a lex range",
+  since: "8.4.0",
+  group: "vector_set",
+  complexity:
+    "O(log(K)+M) where K is the number of elements in the start prefix, and M is the number of elements returned. In practical terms, the command is just O(M)",
+  arity: -4,
+  flags: ["readonly"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [
+    key("key"),
+    string("start"),
+    string("end"),
+    integer("count", OPTIONAL),
+  ],
+  handler: vrangeHandler,
+};
+
+function vremHandler(call: Call): void {
+  const { db, keyspace, reply, x } = call;
+  const entry = call.lookupWriteOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  const removed = entry === 0
+    ? 0
+    : allOrNone(call, () => x.vectorSetRemove(db, entry, 2));
+  // Without an event, as in Redis.
+  if (removed > 0 && x.vectorSetCount(entry) === 0) {
+    keyspace.need(x.deleteEntry(db, entry));
+  }
+  reply.boolean(removed > 0);
+}
+
+function vismemberHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  call.reply.boolean(entry !== 0 && call.x.vectorSetHas(entry, 2) !== 0);
+}
+
+/** More members than this are more than the memory has room for. */
+const REPLY_MEMBERS_MAX = 2n ** 31n;
+
+function vrandmemberHandler(call: Call): void {
+  const { argc, reply, x } = call;
+  if (argc > 3) return reply.error(errors.wrongArityOf(call.entry));
+  const count = argc === 3
+    ? call.needInteger(2, "ERR COUNT value is not an integer")
+    : 1n;
+  if (count === undefined) return;
+  if (count === 0n) return reply.array(0);
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (argc === 2) {
+    if (entry === 0) reply.null();
+    else x.vectorSetRandomReply(entry);
+  } else if (entry === 0) reply.array(0);
+  else if (-count > REPLY_MEMBERS_MAX) throw new OutOfMemory();
+  else {
+    writeLongReply(call, () => {
+      x.vectorSetRandomManyReply(entry, Number(count));
+    });
+  }
+}
+
+function vrangeHandler(call: Call): void {
+  const { argc, reply, x } = call;
+  if (argc > 5) return reply.error(errors.wrongArityOf(call.entry));
+  const limit = argc === 5
+    ? call.needInteger(4, "ERR invalid COUNT value")
+    : -1n;
+  if (limit === undefined) return;
+  if (!isBound(call, 2)) return reply.error("ERR invalid start range format");
+  if (!isBound(call, 3)) return reply.error("ERR invalid end range format");
+  if (call.argIs(2, "+") || call.argIs(3, "-")) {
+    return reply.error(
+      "ERR '-' can only be used as first argument, '+' only as second",
+    );
+  }
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (entry === 0) reply.array(0);
+  else x.vectorSetRangeReply(entry, 2, 3, limit < 0n ? -1 : Number(limit));
+}
+
+/** Whether an argument is `-`, `+`, or an element behind `[` or `(`. */
+function isBound(call: Call, index: number): boolean {
+  const text = call.argText(index);
+  return /^[-+]$/.test(text) || /^[[(]./s.test(text);
+}

@@ -1,0 +1,153 @@
+/** How vector sets are kept, and the vectors in them. */
+
+import { VECTOR_BIN, VECTOR_F32, VECTOR_Q8 } from "../../../core/mod.ts";
+import { TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  type CommandSpec,
+  key,
+  keyAt,
+  OPTIONAL,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+
+/** `VCARD` */
+export const vcard: CommandSpec = {
+  name: "vcard",
+  summary: "Return the number of elements in a vector set",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["readonly", "fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key")],
+  handler: vcardHandler,
+};
+
+/** `VDIM` */
+export const vdim: CommandSpec = {
+  name: "vdim",
+  summary: "Return the dimension of vectors in the vector set",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["readonly", "fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key")],
+  handler: vdimHandler,
+};
+
+/** `VEMB` */
+export const vemb: CommandSpec = {
+  name: "vemb",
+  summary: "Return the vector associated with an element",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: -3,
+  flags: ["readonly", "fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("element"), token("raw", "RAW", OPTIONAL)],
+  handler: vembHandler,
+};
+
+/** `VLINKS` */
+export const vlinks: CommandSpec = {
+  name: "vlinks",
+  summary: "Return the neighbors of an element at each layer in the HNSW graph",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: -3,
+  flags: ["readonly", "fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [
+    key("key"),
+    string("element"),
+    token("withscores", "WITHSCORES", OPTIONAL),
+  ],
+  handler: vlinksHandler,
+};
+
+/** `VINFO` */
+export const vinfo: CommandSpec = {
+  name: "vinfo",
+  summary: "Return information about a vector set",
+  since: "8.0.0",
+  group: "vector_set",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["readonly", "fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key")],
+  handler: vinfoHandler,
+};
+
+function vcardHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  call.reply.integer(entry === 0 ? 0 : call.x.vectorSetCount(entry));
+}
+
+function vdimHandler(call: Call): void {
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (entry === 0) call.reply.error("ERR key does not exist");
+  else call.reply.integer(call.x.vectorSetDimension(entry));
+}
+
+function vembHandler(call: Call): void {
+  const { argc, reply, x } = call;
+  for (let i = 3; i < argc; i++) {
+    if (!call.argIs(i, "raw")) return reply.error("ERR invalid option");
+  }
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (entry === 0) reply.null();
+  else x.vectorSetVectorReply(entry, 2, argc > 3 ? 1 : 0);
+}
+
+function vlinksHandler(call: Call): void {
+  const { argc, reply, x } = call;
+  if (argc > 4 || argc === 4 && !call.argIs(3, "withscores")) {
+    return reply.error(errors.wrongArityOf(call.entry));
+  }
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (entry === 0) reply.null();
+  else x.vectorSetLinksReply(entry, 2, argc === 4 ? 1 : 0);
+}
+
+const QUANTISATION_NAMES: Readonly<Record<number, string>> = {
+  [VECTOR_F32]: "f32",
+  [VECTOR_Q8]: "int8",
+  [VECTOR_BIN]: "bin",
+};
+
+function vinfoHandler(call: Call): void {
+  const { reply, x } = call;
+  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
+  if (entry === WRONG) return;
+  if (entry === 0) return reply.nullArray();
+  const figures: readonly (readonly [string, number])[] = [
+    ["hnsw-m", x.vectorSetM(entry)],
+    ["vector-dim", x.vectorSetDimension(entry)],
+    ["projection-input-dim", x.vectorSetInputDimension(entry)],
+    ["size", x.vectorSetCount(entry)],
+    ["max-level", x.vectorSetLevel(entry)],
+    ["attributes-count", x.vectorSetAttributesCount(entry)],
+    ["vset-uid", x.vectorSetUid(entry)],
+    ["hnsw-max-node-uid", x.vectorSetLastId(entry)],
+  ];
+  reply.map(1 + figures.length);
+  reply.simple("quant-type");
+  reply.simple(QUANTISATION_NAMES[x.vectorSetQuantisation(entry)]);
+  for (const [name, value] of figures) {
+    reply.simple(name);
+    reply.integer(value);
+  }
+}

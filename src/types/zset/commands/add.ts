@@ -1,0 +1,168 @@
+/** Adding members to sorted sets, and changing their scores. */
+
+import {
+  RUN_NAN,
+  ZSET_GT,
+  ZSET_INCR,
+  ZSET_LT,
+  ZSET_NX,
+  ZSET_XX,
+} from "../../../core/mod.ts";
+import { OutOfMemory, TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  double,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  oneOf,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import { refuseSyntax } from "./_ranges.ts";
+
+/** An option of the reply alone. */
+const CH = 32;
+
+interface OptionWord {
+  readonly word: string;
+  readonly bit: number;
+}
+
+const WORDS: readonly OptionWord[] = [
+  { word: "nx", bit: ZSET_NX },
+  { word: "xx", bit: ZSET_XX },
+  { word: "gt", bit: ZSET_GT },
+  { word: "lt", bit: ZSET_LT },
+  { word: "ch", bit: CH },
+  { word: "incr", bit: ZSET_INCR },
+];
+
+/** `ZADD` */
+export const zadd: CommandSpec = {
+  name: "zadd",
+  summary:
+    "Adds one or more members to a sorted set, or updates their scores. Creates the key if it doesn't exist.",
+  since: "1.2.0",
+  group: "sorted-set",
+  complexity:
+    "O(log(N)) for each item added, where N is the number of elements in the sorted set.",
+  arity: -4,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["sortedset"],
+  history: [["2.4.0", "Accepts multiple elements."], [
+    "3.0.2",
+    "Added the `XX`, `NX`, `CH` and `INCR` options.",
+  ], ["6.2.0", "Added the `GT` and `LT` options."]],
+  keys: [keyAt(1, "RW", "update")],
+  arguments: [
+    key("key"),
+    oneOf("condition", [token("nx", "NX"), token("xx", "XX")], {
+      since: "3.0.2",
+      optional: true,
+    }),
+    oneOf("comparison", [token("gt", "GT"), token("lt", "LT")], {
+      since: "6.2.0",
+      optional: true,
+    }),
+    token("change", "CH", { since: "3.0.2", optional: true }),
+    token("increment", "INCR", { since: "3.0.2", optional: true }),
+    block("data", [double("score"), string("member")], MULTIPLE),
+  ],
+  handler: zaddHandler,
+};
+
+/** `ZINCRBY` */
+export const zincrby: CommandSpec = {
+  name: "zincrby",
+  summary: "Increments the score of a member in a sorted set.",
+  since: "1.2.0",
+  group: "sorted-set",
+  complexity: "O(log(N)) where N is the number of elements in the sorted set.",
+  arity: 4,
+  flags: ["write", "denyoom", "fast"],
+  acl: ["sortedset"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [key("key"), integer("increment"), string("member")],
+  handler: zincrbyHandler,
+};
+
+function zaddHandler(call: Call): void {
+  add(call, 0);
+}
+
+function zincrbyHandler(call: Call): void {
+  add(call, ZSET_INCR);
+}
+
+const DIGIT_NINE = 0x39;
+
+/** The option at an argument, 0 if it is none. */
+function optionAt(call: Call, index: number): number {
+  // Nearly all scores begin with a digit or a sign.
+  if (call.core.u8[call.argPtr(index) >>> 0] <= DIGIT_NINE) return 0;
+  return WORDS.find(({ word }) => call.argIs(index, word))?.bit ?? 0;
+}
+
+/** Whether options and number of arguments agree; if not, replies an error. */
+function checkOptions(call: Call, options: number, first: number): boolean {
+  const count = call.argc - first;
+  const has = (bits: number) => (options & bits) === bits;
+  if (count === 0 || count % 2 !== 0) refuseSyntax(call);
+  else if (has(ZSET_NX | ZSET_XX)) {
+    call.reply.error(
+      "ERR XX and NX options at the same time are not compatible",
+    );
+  } else if (
+    has(ZSET_GT | ZSET_NX) || has(ZSET_LT | ZSET_NX) || has(ZSET_GT | ZSET_LT)
+  ) {
+    call.reply.error(
+      "ERR GT, LT, and/or NX options at the same time are not compatible",
+    );
+  } else if (has(ZSET_INCR) && count > 2) {
+    call.reply.error(
+      "ERR INCR option supports a single increment-element pair",
+    );
+  } else return true;
+  return false;
+}
+
+function add(call: Call, given: number): void {
+  const { reply, x } = call;
+  let options = given;
+  let first = 2;
+  for (; first < call.argc; first++) {
+    const bit = optionAt(call, first);
+    if (bit === 0) break;
+    options |= bit;
+  }
+  if (!checkOptions(call, options, first)) return;
+  const read = x.zaddScores(first);
+  if (read < 0) throw new OutOfMemory();
+  if (read === 0) {
+    reply.error(errors.NOT_A_FLOAT);
+    return;
+  }
+  const entry = call.lookupWriteOf(1, TYPE_ZSET);
+  if (entry === WRONG) return;
+  const result = x.zaddRun(call.db, entry, first, options);
+  if (result === RUN_NAN) {
+    reply.error("ERR resulting score is not a number (NaN)");
+    return;
+  }
+  call.keyspace.need(result);
+  const added = x.zaddAdded() >>> 0;
+  const changed = added + (x.zaddUpdated() >>> 0);
+  if (changed > 0) {
+    if (entry === 0) call.notify("new", "new", 1);
+    call.notify("zset", (options & ZSET_INCR) !== 0 ? "zincr" : "zadd", 1);
+  }
+  if ((options & ZSET_INCR) === 0) {
+    reply.integer((options & CH) !== 0 ? changed : added);
+  } else if (x.zaddProcessed()) reply.double(x.zaddScore());
+  else reply.null();
+}

@@ -1,0 +1,340 @@
+/** Members moved from one sorted set to another, with their scores. */
+
+import { ZSET_NX, ZSET_XX } from "../../../core/mod.ts";
+import type { EffectArgument } from "../../../effects/mod.ts";
+import { TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { readTimeout } from "../../../commands/_timeout.ts";
+import { type Call, WRONG } from "../../../commands/call.ts";
+import { areApart } from "../../../commands/effects_by_slot.ts";
+import {
+  block,
+  type CommandSpec,
+  double,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import {
+  limited,
+  type Range,
+  readRange,
+  refuseSyntax,
+  type Span,
+  spanOf,
+} from "./_ranges.ts";
+
+const KEYS = [keyAt(1, "RW", "access", "delete"), keyAt(2, "RW", "update")];
+
+const KEY_ARGUMENTS = [
+  key("source"),
+  key("destination", { keySpecIndex: 1 }),
+];
+
+const COUNT = integer("count", { token: "COUNT", optional: true });
+
+/** `ZMOVE` */
+export const zmove: CommandSpec = {
+  name: "zmove",
+  summary:
+    "Moves highest- or lowest-scoring members, or a score range of members, from one sorted set to another, preserving scores. Deletes the source sorted set if the last member was moved.",
+  since: "8.12.0",
+  group: "sorted-set",
+  complexity:
+    "O(log(N) + K*(log(N)+log(M))) where N and M are the source and destination sizes and K is the number of moved members.",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  acl: ["sortedset"],
+  keys: KEYS,
+  arguments: [
+    ...KEY_ARGUMENTS,
+    oneOf("selection", [
+      token("min", "MIN"),
+      token("max", "MAX"),
+      block("score-range", [
+        token("byscore", "BYSCORE"),
+        double("score-min"),
+        double("score-max"),
+      ]),
+    ]),
+    COUNT,
+  ],
+  handler: zmoveHandler,
+};
+
+/** `BZMOVE` */
+export const bzmove: CommandSpec = {
+  name: "bzmove",
+  summary:
+    "Moves highest- or lowest-scoring members from one sorted set to another, preserving scores. Blocks until a member is available otherwise. Deletes the source sorted set if the last member was moved.",
+  since: "8.12.0",
+  group: "sorted-set",
+  complexity:
+    "O(K*(log(N)+log(M))) where K is the number of moved members and N and M are the source and destination sizes.",
+  arity: -5,
+  flags: ["write", "denyoom", "blocking"],
+  acl: ["sortedset"],
+  keys: KEYS,
+  arguments: [
+    ...KEY_ARGUMENTS,
+    oneOf("where", [token("min", "MIN"), token("max", "MAX")]),
+    double("timeout"),
+    COUNT,
+  ],
+  handler: bzmoveHandler,
+};
+
+/** `ZMOVEMEMBER` */
+export const zmovemember: CommandSpec = {
+  name: "zmovemember",
+  summary:
+    "Moves specified members from one sorted set to another, preserving scores. Can restrict moves to members absent from or present in the destination. Deletes the source sorted set if the last member was moved.",
+  since: "8.12.0",
+  group: "sorted-set",
+  complexity:
+    "O(K*(log(N)+log(M))) where K is the number of given members and N and M are the source and destination sizes.",
+  arity: -6,
+  flags: ["write", "denyoom"],
+  acl: ["sortedset"],
+  keys: KEYS,
+  arguments: [
+    ...KEY_ARGUMENTS,
+    oneOf("condition", [token("nx", "NX"), token("xx", "XX")], OPTIONAL),
+    block("members", [
+      integer("num-members"),
+      string("member", MULTIPLE),
+    ], { token: "MEMBERS" }),
+  ],
+  handler: zmovememberHandler,
+};
+
+/** Members that ZMOVE is to move: from an end, or from the lowest of a range on. */
+interface Selection {
+  readonly isMax: boolean;
+  readonly range: Range | undefined;
+  /** At most so many. */
+  readonly count: number;
+}
+
+/** Reads `[COUNT n]`, which ends the command; replies an error and returns undefined. */
+function readCount(call: Call, index: number): number | undefined {
+  if (call.argc === index) return Infinity;
+  if (call.argc !== index + 2 || !call.argIs(index, "count")) {
+    return refuseSyntax(call);
+  }
+  return call.needIntegerIn(
+    index + 1,
+    1,
+    Infinity,
+    "ERR count should be greater than 0",
+  );
+}
+
+/** Reads MIN or MAX, and the count from an argument on, which is 1 if there is none. */
+function readEnd(call: Call, countIndex: number): Selection | undefined {
+  const isMax = call.argIs(3, "max");
+  if (!isMax && !call.argIs(3, "min")) return refuseSyntax(call);
+  const count = readCount(call, countIndex);
+  if (count === undefined) return undefined;
+  return { isMax, range: undefined, count: count === Infinity ? 1 : count };
+}
+
+function zmoveHandler(call: Call): void {
+  if (!call.argIs(3, "byscore")) {
+    const selection = readEnd(call, 4);
+    if (selection !== undefined) move(call, selection);
+    return;
+  }
+  if (call.argc < 6) {
+    refuseSyntax(call);
+    return;
+  }
+  const range = readRange(call, "score", 4, 5);
+  if (range === undefined) return;
+  const count = readCount(call, 6);
+  if (count !== undefined) move(call, { isMax: false, range, count });
+}
+
+function move(call: Call, selection: Selection): void {
+  const source = call.lookupWriteOf(1, TYPE_ZSET);
+  if (source === 0) call.reply.nullArray();
+  else if (source !== WRONG) moveSelected(call, source, selection);
+}
+
+function bzmoveHandler(call: Call): void {
+  const selection = readEnd(call, 5);
+  if (selection === undefined) return;
+  const timeoutMs = readTimeout(call, 4);
+  if (timeoutMs === undefined) return;
+  const source = call.lookupWriteOf(1, TYPE_ZSET);
+  if (source === WRONG) return;
+  if (source === 0) {
+    if (!call.canBlock || call.argText(1) === call.argText(2)) {
+      call.reply.nullArray();
+      return;
+    }
+    call.services.blocking.block(call, {
+      keys: [1],
+      type: TYPE_ZSET,
+      timeoutMs,
+      onTimeout: (reply) => reply.nullArray(),
+    });
+    return;
+  }
+  if (!moveSelected(call, source, selection) || areApart(call, 1, 2)) return;
+  const indexes = call.argc === 7 ? [1, 2, 3, 5, 6] : [1, 2, 3];
+  call.rewrite(["ZMOVE", ...indexes.map((index) => call.effectArg(index))]);
+}
+
+/** Ranks of the members selected, from the highest score down if they are that way. */
+function selectedIn(
+  call: Call,
+  source: number,
+  { range, count }: Selection,
+): Span {
+  if (range !== undefined) {
+    return limited(spanOf(call, source, range, false), false, 0, count);
+  }
+  const length = call.x.zsetCount(source) >>> 0;
+  return { start: 0, count: Math.min(count, length) };
+}
+
+/** False after replying that nothing has been moved, or why not. */
+function moveSelected(
+  call: Call,
+  source: number,
+  selection: Selection,
+): boolean {
+  const { db, x } = call;
+  const { isMax, range } = selection;
+  const event = range !== undefined ? "zrem" : isMax ? "zpopmax" : "zpopmin";
+  return moveMembers(call, source, event, (target) => {
+    const { start, count } = selectedIn(call, source, selection);
+    if (count === 0) return 0;
+    return x.zmoveRange(db, source, target, start, count, isMax ? 1 : 0);
+  });
+}
+
+/**
+ * Has members moved, replies them and tells of it. `run` is given the other set, 0
+ * if there is none, and returns how many it has moved, -1 when out of memory. False
+ * after replying that nothing has been moved, or why not.
+ */
+function moveMembers(
+  call: Call,
+  source: number,
+  event: string,
+  run: (target: number) => number,
+): boolean {
+  const { reply, x } = call;
+  const target = call.lookupWriteOf(2, TYPE_ZSET);
+  if (target === WRONG) return false;
+  const count = source === target ? 0 : allOrNone(call, () => run(target));
+  if (count === 0) {
+    reply.nullArray();
+    return false;
+  }
+  if (call.hasTranslator) tellMoved(call);
+  x.zmoveReply();
+  // Each member that was moved is one change, and nothing else.
+  const changed = x.zmoveChanged() >>> 0;
+  const left = x.zsetCount(source) >>> 0;
+  call.addDirty(-changed - (left === 0 ? 1 : 0));
+  call.notify("zset", event, 1);
+  call.removeIfEmpty(source, 1, left);
+  if (target === 0) call.notify("new", "new", 2);
+  if (changed > 0) call.notify("zset", "zadd", 2);
+  return true;
+}
+
+/** Has a Redis that follows told of each member that has been moved. */
+function tellMoved(call: Call): void {
+  const { core, x } = call;
+  const members: Uint8Array[] = [];
+  const pairs: EffectArgument[] = [];
+  for (let more = x.zmoveNext(1); more !== 0; more = x.zmoveNext(0)) {
+    const member = core.bytes(x.zmovePtr(), x.zmoveLength());
+    members.push(member);
+    pairs.push(x.zmoveScore(), member);
+  }
+  call.translate(() => {
+    call.emit(["ZREM", call.effectArg(1), ...members]);
+    call.emit(["ZADD", call.effectArg(2), ...pairs]);
+  });
+}
+
+/** Request of ZMOVEMEMBER. */
+interface Members {
+  /** The argument that is the first of them. */
+  readonly first: number;
+  readonly count: number;
+  /** ZSET_NX or ZSET_XX. */
+  readonly condition: number;
+}
+
+/** Reads `[NX | XX] MEMBERS n member…`, in either order; replies errors. */
+function readMembers(call: Call): Members | undefined {
+  let condition = 0;
+  let [first, count] = [0, 0];
+  for (let i = 3; i < call.argc; i++) {
+    const bit = call.argIs(i, "nx")
+      ? ZSET_NX
+      : call.argIs(i, "xx")
+      ? ZSET_XX
+      : 0;
+    const isMembers = first === 0 && call.argIs(i, "members");
+    if ((condition & bit) !== 0 || bit === 0 && !isMembers) {
+      return refuseSyntax(call);
+    }
+    condition |= bit;
+    if (!isMembers) continue;
+    if (i + 1 === call.argc) return refuseSyntax(call);
+    const given = call.needIntegerIn(
+      i + 1,
+      1,
+      Infinity,
+      "ERR Number of members must be a positive integer",
+    );
+    if (given === undefined) return undefined;
+    [first, count] = [i + 2, given];
+    if (first + count > call.argc) {
+      call.reply.error(
+        "ERR The `num-members` parameter must match the number of arguments",
+      );
+      return undefined;
+    }
+    i += 1 + count;
+  }
+  if (first === 0) return refuseSyntax(call);
+  if (condition === (ZSET_NX | ZSET_XX)) {
+    call.reply.error(
+      "ERR XX and NX options at the same time are not compatible",
+    );
+    return undefined;
+  }
+  return { first, count, condition };
+}
+
+function zmovememberHandler(call: Call): void {
+  const members = readMembers(call);
+  if (members === undefined) return;
+  const { first, count, condition } = members;
+  const source = call.lookupWriteOf(1, TYPE_ZSET);
+  if (source === WRONG) return;
+  if (source === 0) {
+    call.reply.nullArray();
+    return;
+  }
+  moveMembers(
+    call,
+    source,
+    "zrem",
+    (target) =>
+      call.x.zmoveMembers(call.db, source, target, first, count, condition),
+  );
+}

@@ -1,0 +1,93 @@
+/** Documents in a core of their own. */
+
+import { fromBytes } from "../../../../../src/base/byte_string.ts";
+import { Core } from "../../../../../src/core/mod.ts";
+import {
+  JsonDocuments,
+  type JsonEdit,
+  type JsonValue,
+} from "../../../../../src/types/json/documents/mod.ts";
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+const module = new WebAssembly.Module(
+  await Deno.readFile(
+    new URL("../../../../../wasm/aikv_invariants.wasm", import.meta.url),
+  ),
+);
+
+/** Bytes of a text. */
+export function utf8(text: string): Uint8Array {
+  return encoder.encode(text);
+}
+
+/** See the top of the file. */
+export class JsonSpace {
+  readonly core: Core;
+  readonly json: JsonDocuments;
+  readonly databases = 2;
+
+  private constructor(core: Core, bytesMax: number) {
+    this.core = core;
+    this.json = new JsonDocuments(core, bytesMax);
+  }
+
+  static async create(bytesMax = 1 << 30): Promise<JsonSpace> {
+    const core = await Core.start(module, 2, new Uint8Array(24));
+    core.x.setClock(1_000_000);
+    return new JsonSpace(core, bytesMax);
+  }
+
+  value(text: string): JsonValue {
+    return this.json.parse(utf8(text));
+  }
+
+  entry(key: string, db = 0): number {
+    return this.core.x.find(db, this.core.putText(key), key.length);
+  }
+
+  store(key: string, text: string, db = 0): number {
+    const value = this.value(text);
+    return this.json.store(db, this.core.putText(key), key.length, value);
+  }
+
+  edit<T>(key: string, change: (edit: JsonEdit) => T): T {
+    this.json.begin(false);
+    return this.json.edit(0, this.entry(key), change);
+  }
+
+  delete(key: string, db = 0): void {
+    this.core.x.deleteKey(db, this.core.putText(key), key.length);
+  }
+
+  text(key: string, db = 0): string | undefined {
+    const entry = this.entry(key, db);
+    return entry === 0 ? undefined : decoder.decode(this.json.text(entry));
+  }
+
+  /** Everything that is kept: keys with texts and bytes. */
+  contents(): string[] {
+    const { x } = this.core;
+    const found: string[] = [];
+    for (let db = 0; db < this.databases; db++) {
+      let cursor = 0;
+      do {
+        cursor = x.scanRun(db, cursor, 64, 0);
+        const entries: number[] = [];
+        for (let i = 0; i < x.emittedTotal(); i++) entries.push(x.emittedAt(i));
+        for (const entry of entries) {
+          const key = fromBytes(
+            this.core.bytes(x.entryKey(entry), x.entryKeyLength(entry)),
+          );
+          found.push(
+            `${db} ${key} ${x.jsonBytes(entry)} ${
+              decoder.decode(this.json.text(entry))
+            }`,
+          );
+        }
+      } while (cursor !== 0);
+    }
+    return found.sort();
+  }
+}
