@@ -227,14 +227,14 @@ export {
 export {
   SEARCH_ASK,
   SEARCH_OUT_OF_MEMORY,
-} from "./types/vector_set/search";
+} from "./structures/hnsw/search";
 export {
   M_MAX as VECTOR_M_MAX,
   M_MIN as VECTOR_M_MIN,
   VECTOR_BIN,
   VECTOR_F32,
   VECTOR_Q8,
-} from "./types/vector_set/layout";
+} from "./structures/hnsw/layout";
 export { IDLE_OUT_OF_MEMORY } from "./types/stream/commands/groups";
 export { READ_UNKNOWN as STREAM_READ_UNKNOWN } from "./types/stream/layout";
 

@@ -26,8 +26,8 @@ import {
   SET_NAMES,
   SET_ROOM,
   use,
-} from "./layout";
-import { isLinked } from "./links";
+} from "../../structures/hnsw/layout";
+import { isLinked } from "../../structures/hnsw/links";
 import { elementName, elementNameLength } from "./names";
 
 const CHECK_COUNT: u32 = 1;

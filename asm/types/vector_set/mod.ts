@@ -33,9 +33,9 @@ import {
   SET_QUANTISATION,
   SET_ROOM,
   use,
-} from "./layout";
+} from "../../structures/hnsw/layout";
 import { nameAdd } from "./names";
-import { copyChunks } from "./nodes";
+import { copyChunks } from "../../structures/hnsw/nodes";
 import { setGone, setNew } from "./vector_set";
 
 /** Of a large set, so many elements stand for all when it is measured. */

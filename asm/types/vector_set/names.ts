@@ -2,7 +2,7 @@
 import {
   ELEMENT_ATTRIBUTES,
   ELEMENT_NAME,
-} from "./layout";
+} from "../../structures/hnsw/layout";
 import {
   memberHeaderBytes,
   memberKey,

@@ -11,7 +11,7 @@ import {
   bufferTake,
 } from "../../base/buffer";
 import { siphash } from "../../base/siphash";
-import { graphMend } from "./graph";
+import { graphMend } from "../../structures/hnsw/graph";
 import {
   DIMENSION_MAX,
   dimension,
@@ -35,10 +35,10 @@ import {
   vectorAt,
   vectorBytes,
   VECTOR_BIN,
-} from "./layout";
-import { hasRoom, link, linksBegin } from "./links";
+} from "../../structures/hnsw/layout";
+import { hasRoom, link, linksBegin } from "../../structures/hnsw/links";
 import { vectorSetFreeSome } from "./mod";
-import { matrixValue } from "./vector";
+import { matrixValue } from "../../structures/hnsw/vector";
 import {
   nodeNew,
   setAttributes,

@@ -23,9 +23,9 @@ import {
   SET_MATRIX,
   use,
   vectorAt,
-} from "./layout";
+} from "../../structures/hnsw/layout";
 import { elementName, elementNameLength } from "./names";
-import { matrixValue } from "./vector";
+import { matrixValue } from "../../structures/hnsw/vector";
 import {
   MODULE_END,
   MODULE_STRING,

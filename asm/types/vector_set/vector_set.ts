@@ -9,7 +9,7 @@ import {
   undoReserve,
 } from "../../keyspace/undo";
 import { treeNew, TREE_RECORDS } from "../../structures/btree";
-import { graphAdd, graphRemove } from "./graph";
+import { graphAdd, graphRemove } from "../../structures/hnsw/graph";
 import {
   chunkBitsOf,
   ELEMENT_ATTRIBUTES,
@@ -39,10 +39,10 @@ import {
   use,
   vectorAt,
   vectorBytes,
-} from "./layout";
+} from "../../structures/hnsw/layout";
 import { elementNew, nameAdd, nameFind, nameRemove } from "./names";
-import { nodeRemove, nodeRoom, nodesBegin } from "./nodes";
-import { query, queryGiven, queryLength, queryRange } from "./vector";
+import { nodeRemove, nodeRoom, nodesBegin } from "../../structures/hnsw/nodes";
+import { query, queryGiven, queryLength, queryRange } from "../../structures/hnsw/vector";
 
 const RECORDS: u32 = 16;
 

@@ -12,7 +12,7 @@ import {
   setCount,
   use,
   vectorAt,
-} from "../layout";
+} from "../../../structures/hnsw/layout";
 import { elementName, elementNameLength } from "../names";
 
 const TEXT: u32 = <u32>memory.data(24, 16);

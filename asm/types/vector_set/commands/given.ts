@@ -9,7 +9,7 @@ import {
   SET_DIMENSION,
   SET_MATRIX,
   use,
-} from "../layout";
+} from "../../../structures/hnsw/layout";
 import { setFind } from "../vector_set";
 import {
   given,
@@ -17,7 +17,7 @@ import {
   givenRoom,
   giveNode,
   projectGiven,
-} from "../vector";
+} from "../../../structures/hnsw/vector";
 
 const FP32: u32 = <u32>memory.data<u8>([0x66, 0x70, 0x33, 0x32]);
 const VALUES: u32 = <u32>memory.data<u8>([0x76, 0x61, 0x6c, 0x75, 0x65, 0x73]);

@@ -39,13 +39,13 @@ import {
   vectorAt,
   VECTOR_F32,
   VECTOR_Q8,
-} from "../layout";
+} from "../../../structures/hnsw/layout";
 import {
   elementName,
   elementNameLength,
   namesBefore,
 } from "../names";
-import { componentAt, distanceBetween } from "../vector";
+import { componentAt, distanceBetween } from "../../../structures/hnsw/vector";
 import { setFind } from "../vector_set";
 import {
   foundIndex,

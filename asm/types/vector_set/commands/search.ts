@@ -13,7 +13,7 @@ import {
   nodeElement,
   setCount,
   use,
-} from "../layout";
+} from "../../../structures/hnsw/layout";
 import {
   askedAttributes,
   descend,
@@ -27,8 +27,8 @@ import {
   searchEnd,
   searchLayer,
   searchRun,
-} from "../search";
-import { queryGiven } from "../vector";
+} from "../../../structures/hnsw/search";
+import { queryGiven } from "../../../structures/hnsw/vector";
 import { replyAttributes, replyName, scoreOf } from "./reply";
 
 /** Nodes that a search keeps, unless the command says so. */
