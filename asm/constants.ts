@@ -141,7 +141,7 @@ export {
 export {
   DENSE as HLL_DENSE,
   HEADER_BYTES as HLL_HEADER_BYTES,
-} from "./types/string/hyperloglog";
+} from "./structures/hyperloglog";
 export { EDIT_CORRUPT as HLL_CORRUPT } from "./types/string/hyperloglog_edit";
 export {
   ADD_NOT_AN_INTEGER as HASH_ADD_NOT_AN_INTEGER,

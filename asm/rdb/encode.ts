@@ -39,10 +39,10 @@ import {
   TYPE_ZSET,
   valuePtr,
 } from "../keyspace/entry";
-import { heapCount, heapWhen } from "../types/hash/expiries";
-import { fieldKey, fieldKeyLength, fieldValue } from "../types/hash/field";
+import { heapCount, heapWhen } from "../structures/field_table/expiries";
+import { fieldKey, fieldKeyLength, fieldValue } from "../structures/dict/field";
 import { hashNextExpiry } from "../types/hash/mod";
-import { tableDict, tableLength, tableWhen } from "../types/hash/table";
+import { tableDict, tableLength, tableWhen } from "../structures/field_table/table";
 import {
   listHead,
   listNodes,

@@ -45,9 +45,9 @@ import {
   documentKeyLength,
   documentWhen,
 } from "../keyspace/snapshot_documents";
-import { fieldKey, fieldKeyLength, fieldValue } from "../types/hash/field";
+import { fieldKey, fieldKeyLength, fieldValue } from "../structures/dict/field";
 import { EXPIRY_STEP, PLAIN_STEP } from "../types/hash/pack";
-import { tableDict, tableWhen } from "../types/hash/table";
+import { tableDict, tableWhen } from "../structures/field_table/table";
 import {
   listHead,
   nodeBytes,

@@ -1,5 +1,5 @@
 /** Keys of elements of any kind (element.ts), by which dicts find them. */
-import { fieldKey, fieldKeyLength } from "../../types/hash/field";
+import { fieldKey, fieldKeyLength } from "./field";
 import {
   KIND_ENTRY,
   KIND_FIELD,

@@ -21,11 +21,11 @@ import {
   expiresWhenAt,
 } from "../../keyspace/expires";
 import { lpBytes, lpCount, lpFirst, lpValidate } from "../../structures/listpack";
-import { heapCount, heapField, heapWhen } from "./expiries";
-import { fieldIsVolatile, fieldPlace } from "./field";
+import { heapCount, heapField, heapWhen } from "../../structures/field_table/expiries";
+import { fieldIsVolatile, fieldPlace } from "../../structures/dict/field";
 import { hashNextExpiry } from "./mod";
 import { EXPIRY_STEP, packNext, packWhen, PLAIN_STEP } from "./pack";
-import { isTable, tableDict } from "./table";
+import { isTable, tableDict } from "../../structures/field_table/table";
 
 /** The dict, the heap's order, and fields that know their places. */
 function checkTable(table: u32): i32 {

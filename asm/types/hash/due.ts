@@ -2,10 +2,10 @@
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
 import { fieldIsDue } from "../../keyspace/field_expires";
 import { lpFirst } from "../../structures/listpack";
-import { heapField } from "./expiries";
+import { heapField } from "../../structures/field_table/expiries";
 import { hashDropField } from "./hash";
 import { nameLength, nameText, viewName } from "./each";
-import { isTable } from "./table";
+import { isTable } from "../../structures/field_table/table";
 
 /** Whether the hash, or set, has a field past its time; its name is under view then. */
 export function hashDueField(entry: u32): bool {

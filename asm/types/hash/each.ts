@@ -12,7 +12,7 @@ import {
   valuePtr,
 } from "../../keyspace/entry";
 import { lpFirst, lpLength, lpPtr, lpView } from "../../structures/listpack";
-import { fieldKey, fieldKeyLength } from "./field";
+import { fieldKey, fieldKeyLength } from "../../structures/dict/field";
 import { viewValue } from "./hash";
 import {
   EXPIRY_STEP,
@@ -20,7 +20,7 @@ import {
   packWhen,
   PLAIN_STEP,
 } from "./pack";
-import { isTable, tableDict, tableWhen } from "./table";
+import { isTable, tableDict, tableWhen } from "../../structures/field_table/table";
 
 let encoding: u32 = 0;
 let value: u32 = 0;

@@ -37,7 +37,7 @@ import {
 } from "../../keyspace/undo";
 import { undoRollback } from "../../keyspace/undo_apply";
 import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
-import { fieldValue } from "./field";
+import { fieldValue } from "../../structures/dict/field";
 import { hashEntriesMax, hashValueBytesMax } from "./limits";
 import {
   EXPIRY_STEP,
@@ -67,7 +67,7 @@ import {
   tablePut,
   tableRemoveFound,
   tableWhen,
-} from "./table";
+} from "../../structures/field_table/table";
 
 /** Undo records one change of one field may take. */
 const RECORDS: u32 = PACK_RECORDS + TABLE_RECORDS;

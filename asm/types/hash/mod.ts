@@ -2,11 +2,11 @@
 import { alloc, free, usableSize } from "../../base/memory";
 import { ENCODING_HASHTABLE, ENCODING_LISTPACK, ENCODING_LISTPACK_EX } from "../../keyspace/entry";
 import { lpBytes, lpCount } from "../../structures/listpack";
-import { heapCount, heapWhen } from "./expiries";
+import { heapCount, heapWhen } from "../../structures/field_table/expiries";
 import { EXPIRY_STEP, packNextExpiry, PLAIN_STEP } from "./pack";
-import { tableCopy, tableFreeSome, tableLength, tableUsage } from "./table";
+import { tableCopy, tableFreeSome, tableLength, tableUsage } from "../../structures/field_table/table";
 
-export { fieldKey, fieldKeyLength } from "./field";
+export { fieldKey, fieldKeyLength } from "../../structures/dict/field";
 
 /** Elements of the value. */
 export function hashLength(encoding: u32, ptr: u32): u32 {

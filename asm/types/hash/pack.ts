@@ -33,7 +33,7 @@ import {
   lpReplaceInt,
   lpView,
 } from "../../structures/listpack";
-import { tableFill, tableFree, tableNew } from "./table";
+import { tableFill, tableFree, tableNew } from "../../structures/field_table/table";
 
 export const PLAIN_STEP: u32 = 2;
 export const EXPIRY_STEP: u32 = 3;

@@ -20,7 +20,7 @@ import {
   tableFind,
   tableFree,
   tableNew,
-} from "./table";
+} from "../../structures/field_table/table";
 import { lpAppend, lpCount, lpFirst, lpGet, lpInt, lpNew, lpNext } from "../../structures/listpack";
 import { VALKEY_HASH } from "../../rdb/dialect";
 import {

@@ -9,9 +9,9 @@ import { childOf, hasChild, slotAddress, usedMask } from "../../structures/dict/
 import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import { ENCODING_HASHTABLE, entryEncoding, valuePtr } from "../../keyspace/entry";
-import { fieldKey, fieldKeyLength, fieldValue } from "./field";
+import { fieldKey, fieldKeyLength, fieldValue } from "../../structures/dict/field";
 import { EXPIRY_STEP } from "./pack";
-import { tableDict, tableLength, tableWhen } from "./table";
+import { tableDict, tableLength, tableWhen } from "../../structures/field_table/table";
 import { elementBytes, LP_HEADER_BYTES } from "../../structures/listpack";
 import { putElement } from "../../rdb/encode";
 import { put64Bits, putLength, putString } from "../../rdb/out";

@@ -13,7 +13,7 @@ import {
   lookAt,
   union,
   unionClear,
-} from "../string/hyperloglog";
+} from "../../structures/hyperloglog";
 import {
   begin,
   beginDifference,

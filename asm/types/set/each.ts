@@ -18,7 +18,7 @@ import {
   valuePtr,
 } from "../../keyspace/entry";
 import { fieldIsDue } from "../../keyspace/field_expires";
-import { tableDict } from "../hash/table";
+import { tableDict } from "../../structures/field_table/table";
 import { lpFirst, lpNext } from "../../structures/listpack";
 import { intsetAt, intsetLength } from "./intset";
 import {

@@ -47,13 +47,13 @@ import {
   undoValueFresh,
 } from "../../keyspace/undo";
 import { expiryMs } from "../../keyspace/clock";
-import { fieldKey, fieldKeyLength } from "../hash/field";
+import { fieldKey, fieldKeyLength } from "../../structures/dict/field";
 import {
   tableFind,
   tableFreeSome,
   tableLength,
   tableWhen,
-} from "../hash/table";
+} from "../../structures/field_table/table";
 import {
   lpAppend,
   lpAppendInt,

@@ -18,7 +18,7 @@ import {
   ENCODING_INTSET,
   ENCODING_TABLE,
 } from "../../keyspace/entry";
-import { tableCopy, tableUsage } from "../hash/table";
+import { tableCopy, tableUsage } from "../../structures/field_table/table";
 import { lpBytes } from "../../structures/listpack";
 import { eachBegin, eachNext } from "./each";
 import { intsetBytes } from "./intset";

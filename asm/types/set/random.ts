@@ -27,7 +27,7 @@ import { siphash } from "../../base/siphash";
 import { outputFlags, outputSelected } from "../../resp/output";
 import { replyArray, replyBulk, replyBulkI64, replySet } from "../../resp/reply";
 import { lpSeek } from "../../structures/listpack";
-import { tableDict } from "../hash/table";
+import { tableDict } from "../../structures/field_table/table";
 import { eachBegin, eachNext, liveCount } from "./each";
 import { intsetAt, intsetLength } from "./intset";
 import {

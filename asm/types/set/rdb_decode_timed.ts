@@ -13,7 +13,7 @@ import {
   tableFree,
   tableLength,
   tableNew,
-} from "../hash/table";
+} from "../../structures/field_table/table";
 import {
   lpFirst,
   lpGet,

@@ -16,7 +16,7 @@ import {
   tableFill,
   tableFree,
   tableNew,
-} from "../hash/table";
+} from "../../structures/field_table/table";
 import { eachBegin, eachNext } from "./each";
 import {
   NOTHING,

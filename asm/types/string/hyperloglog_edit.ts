@@ -26,7 +26,7 @@ import {
   runLength,
   runValue,
   sparseToDense,
-} from "./hyperloglog";
+} from "../../structures/hyperloglog";
 
 /** Results of `editSet`, besides 1 for a change and 0 for none. */
 export const EDIT_CORRUPT: i32 = -1;

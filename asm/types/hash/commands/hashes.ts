@@ -41,7 +41,7 @@ import {
 import { hashNextExpiry } from "../mod";
 import { lpBytes, lpSeek } from "../../../structures/listpack";
 import { EXPIRY_STEP, PLAIN_STEP } from "../pack";
-import { tableDict } from "../table";
+import { tableDict } from "../../../structures/field_table/table";
 import {
   nameLength,
   nameText,

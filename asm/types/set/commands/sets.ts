@@ -14,7 +14,7 @@ import {
 } from "../../../keyspace/entry";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import { replyArray, replyInteger, replySet } from "../../../resp/reply";
-import { tableDict } from "../../hash/table";
+import { tableDict } from "../../../structures/field_table/table";
 import { eachBegin, eachNext, liveCount } from "../each";
 import {
   isPast,

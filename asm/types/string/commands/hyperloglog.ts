@@ -28,7 +28,7 @@ import {
   unionClear,
   unionMerge,
   writeEmpty,
-} from "../hyperloglog";
+} from "../../../structures/hyperloglog";
 import {
   EDIT_OUT_OF_MEMORY,
   editBlock,

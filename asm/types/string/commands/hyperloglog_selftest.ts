@@ -16,7 +16,7 @@ import {
   REGISTERS,
   sparseToDense,
   writeEmpty,
-} from "../hyperloglog";
+} from "../../../structures/hyperloglog";
 import {
   editBlock,
   editData,

@@ -15,7 +15,7 @@ import {
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../structures/dict/element";
+} from "./element";
 
 export const FIELD_VOLATILE: u32 = 1;
 

@@ -16,7 +16,7 @@
  */
 import { free, usableSize } from "../../base/memory";
 import { put32, put64, undoAlloc, undoFree } from "../../keyspace/undo";
-import { fieldPlace } from "./field";
+import { fieldPlace } from "../dict/field";
 
 /** Undo records one change of the heap may take. */
 export const HEAP_RECORDS: u32 = 96;

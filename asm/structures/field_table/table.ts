@@ -25,15 +25,15 @@ import {
   hasChild,
   slotAddress,
   usedMask,
-} from "../../structures/dict/dict";
-import { dictOverhead } from "../../structures/dict/dict_figures";
-import { walkBucket, walkEnd, walkFreeSome } from "../../structures/dict/dict_walk";
+} from "../dict/dict";
+import { dictOverhead } from "../dict/dict_figures";
+import { walkBucket, walkEnd, walkFreeSome } from "../dict/dict_walk";
 import {
   KIND_FIELD,
   memberKey,
   memberKeyLength,
   memberWrite,
-} from "../../structures/dict/element";
+} from "../dict/element";
 import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
 import { undoFree, undoOpen, undoResume, undoSuspend } from "../../keyspace/undo";
 import {
@@ -56,7 +56,7 @@ import {
   fieldNew,
   fieldPlace,
   fieldValue,
-} from "./field";
+} from "../dict/field";
 
 /** Undo records one change of a table may take. */
 export const TABLE_RECORDS: u32 = HEAP_RECORDS + 16;
