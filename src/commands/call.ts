@@ -7,7 +7,7 @@
 import { lowerCase, untilNul } from "../base/byte_string.ts";
 import { INT64_MAX, INT64_MIN } from "../base/int64.ts";
 import { type Core, type Exports, Reply } from "../core/mod.ts";
-import type { EffectArgument, Effects } from "../effects/mod.ts";
+import type { EffectArgument } from "../effects/mod.ts";
 import {
   type EventClass,
   type Keyspace,
@@ -18,33 +18,15 @@ import {
 import type { Client } from "./client.ts";
 import { type CommandEntry, FLAG_BITS } from "./entries.ts";
 import * as errors from "./errors.ts";
-import { recordBySlot } from "./effects_by_slot.ts";
-import {
-  documentKeys,
-  documentToString,
-  recordDocuments,
-} from "../types/json/commands/foreign_data.ts";
-import type { RdbForm } from "../persistence/mod.ts";
-import type { Services } from "./services.ts";
-import { recordTranslated, tellValues } from "./translation.ts";
+import { NEW_WORDS, PendingEffect } from "./pending_effect.ts";
+import type { Services } from "./services/all.ts";
 
 /** No entry: the key holds a value of another type. */
 export const WRONG = -1;
 
-/** A command that a handler propagates instead of its own. */
-type Rewrite = readonly EffectArgument[];
-
-/** Commands that others are rewritten to, and which readers of some form of data know. */
-const NEW_WORDS: ReadonlyMap<EffectArgument, RdbForm> = new Map([
-  ["HPEXPIREAT", "redis-7.4"],
-  ["HPERSIST", "redis-7.4"],
-  ["SADDEX", "aikv"],
-  ["SPEXPIREAT", "aikv"],
-]);
-
 /** The command being executed. */
 export class Call {
-  readonly services: Services;
+  readonly services: Services<Call>;
   readonly core: Core;
   /** The core's primitives. */
   readonly x: Exports;
@@ -64,14 +46,10 @@ export class Call {
   /** The command comes from a log that is being loaded: nothing is past its time. */
   isReplay = false;
 
-  #rewrites: Rewrite[] | undefined = undefined;
-  #isSuppressed = false;
-  #isForced = false;
-  #isForReplicas = false;
-  /** Emits what the command comes to for a Redis 7.0, which does not know it. */
-  #translation: (() => void) | undefined = undefined;
+  /** The effect that the handler has asked for. */
+  readonly effect: PendingEffect = new PendingEffect();
 
-  constructor(services: Services) {
+  constructor(services: Services<Call>) {
     this.services = services;
     this.core = services.core;
     this.x = services.core.x;
@@ -115,7 +93,7 @@ export class Call {
   /** Ends it, with what `beginNested` returned. */
   endNested(canBlock: boolean): void {
     this.canBlock = canBlock;
-    this.beginEffects();
+    this.effect.reset();
     this.suppressEffect();
   }
 
@@ -281,7 +259,9 @@ export class Call {
   #asMasterHas(index: number, entry: number): number {
     const isText = entry !== 0 && this.entry.isForStrings &&
       this.x.entryType(entry) === TYPE_JSON;
-    return isText ? documentToString(this, index, entry) : this.#noted(entry);
+    if (!isText) return this.#noted(entry);
+    const { db, services: { json }, x } = this;
+    return json.replaceByText(db, x.argPtr(index), x.argLength(index), entry);
   }
 
   /**
@@ -362,7 +342,7 @@ export class Call {
   /** Propagates this instead of the command as it came; may be called again to add more. */
   rewrite(args: readonly EffectArgument[]): void {
     if (!this.services.effects.isRecording) return;
-    (this.#rewrites ??= []).push(args);
+    (this.effect.rewrites ??= []).push(args);
   }
 
   /** Whether some replica must be told in other words what a new command does. */
@@ -377,8 +357,7 @@ export class Call {
    * keys otherwise.
    */
   translate(tell?: () => void): void {
-    this.#translation = tell ??
-      (() => tellValues(this, this.services.effects));
+    this.effect.translation = tell ?? "values";
   }
 
   /** Emits a command at once; for translations. */
@@ -391,93 +370,27 @@ export class Call {
 
   /** Whether it propagates something else than itself. */
   get isRewritten(): boolean {
-    return this.#rewrites !== undefined;
+    return this.effect.rewrites !== undefined;
   }
 
   /** Propagates nothing, whatever changed. */
   suppressEffect(): void {
-    this.#isSuppressed = true;
+    this.effect.isSuppressed = true;
   }
 
   /** Propagates even though no data changed. */
   forceEffect(): void {
-    this.#isForced = true;
+    this.effect.isForced = true;
   }
 
   /** Propagates to replicas, and only to them, even though no data changed. */
   forceReplication(): void {
-    this.#isForced = true;
-    this.#isForReplicas = true;
+    this.effect.isForced = true;
+    this.effect.isForReplicas = true;
   }
 
   /** Counts changes the primitives do not count themselves (expiry, flush). */
   addDirty(changes: number): void {
     this.x.dirtyAdd(changes);
-  }
-
-  /** For the dispatcher: before a handler runs. */
-  beginEffects(): void {
-    this.#rewrites = undefined;
-    this.#isSuppressed = false;
-    this.#isForced = false;
-    this.#isForReplicas = false;
-    this.#translation = undefined;
-  }
-
-  /** For the dispatcher: records what the handler that just ran propagates. */
-  endEffects(hasChanged: boolean): void {
-    const { effects, replication } = this.services;
-    const { entry } = this;
-    if (entry.mayBeUnfit && hasChanged) replication.refuseUnfit();
-    if (!effects.isRecording || this.#isSuppressed) return;
-    if (!hasChanged && !this.#isForced) return;
-    if (this.#isForReplicas) {
-      effects.forReplicas(() => this.#record(effects));
-      return;
-    }
-    if (entry.foreignData !== undefined && replication.hasRedisReplicas) {
-      const documents = documentKeys(this);
-      if (documents.length > 0) {
-        recordDocuments(this, documents, () => this.#record(effects));
-        return;
-      }
-    }
-    this.#recordKnown(effects);
-  }
-
-  /** Records it in words that all replicas know. */
-  #recordKnown(effects: Effects): void {
-    const { replication } = this.services;
-    const form = this.#knownWith();
-    // Where members of sets expire, no Redis is left.
-    const isTranslated = form === "aikv" && this.entry.spec.group !== "set";
-    if (!isTranslated || !replication.hasRedisReplicas) {
-      if (form !== undefined) replication.noteForeign(form);
-      this.#record(effects);
-      return;
-    }
-    if (this.#translation === undefined) this.translate();
-    effects.forLogs(() => this.#record(effects));
-    effects.forReplicas(() =>
-      recordTranslated(this, effects, this.#translation!, this.#rewrites)
-    );
-  }
-
-  /** Readers of this form of data know what is propagated; undefined: Redis 7.0 does. */
-  #knownWith(): RdbForm | undefined {
-    if (this.#translation !== undefined) return "aikv";
-    if (this.#rewrites === undefined) return this.entry.knownWith;
-    for (const [name] of this.#rewrites) {
-      const form = NEW_WORDS.get(name);
-      if (form !== undefined) return form;
-    }
-    return undefined;
-  }
-
-  #record(effects: Effects): void {
-    if (this.#rewrites !== undefined) {
-      for (const args of this.#rewrites) effects.emit(this.db, args);
-    } else if (effects.keepsSlotsApart) recordBySlot(this, effects);
-    else effects.emitFrame(this.db);
   }
 }

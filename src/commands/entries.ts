@@ -12,9 +12,9 @@ import {
   type AclCategory,
   COMMAND_FLAGS,
   type CommandFlag,
-  type CommandSpec,
+  type CommandMetadata,
   HIDDEN_FLAGS,
-} from "./spec.ts";
+} from "./metadata.ts";
 
 /** A command or subcommand with everything derived from its spec. */
 export interface CommandEntry {
@@ -22,7 +22,7 @@ export interface CommandEntry {
   readonly id: number;
   /** Lower case; of a subcommand with its container: `client|list`. */
   readonly fullName: string;
-  readonly spec: CommandSpec;
+  readonly spec: CommandMetadata;
   /** The container of a subcommand. */
   readonly parent: CommandEntry | undefined;
   readonly subcommands: readonly CommandEntry[];
@@ -35,6 +35,8 @@ export interface CommandEntry {
   readonly flagBits: number;
   /** One bit a category, see {@link ACL_BITS}; with the implied ones. */
   readonly aclBits: number;
+  /** False for a container that is nothing without a subcommand. */
+  readonly hasHandler: boolean;
   /** The command may write documents, or values that it is given as bytes. */
   readonly foreignData: "documents" | "any" | undefined;
   /** The command may write data that some replicas cannot hold. */
@@ -67,7 +69,9 @@ export interface Rename {
 }
 
 /** All commands, numbered: top-level commands first, in their given order, then subcommands. */
-export class CommandTable {
+export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
+  /** Index is id. */
+  readonly specs: readonly Spec[];
   /** Index is id; with those that `rename-command` took away. */
   readonly entries: readonly CommandEntry[];
   /** The top-level commands that can be called, in the order of their ids. */
@@ -80,7 +84,7 @@ export class CommandTable {
    * @throws Error if two commands have the same name.
    */
   constructor(
-    specs: readonly CommandSpec[],
+    specs: readonly Spec[],
     renames: readonly Rename[] = [],
   ) {
     const entries: CommandEntry[] = [];
@@ -99,6 +103,7 @@ export class CommandTable {
       }
     }
     this.entries = entries;
+    this.specs = [...specs, ...specs.flatMap((spec) => spec.subcommands ?? [])];
     const fullNames = new Set<string>();
     for (const { fullName } of entries) {
       if (fullNames.has(fullName)) {
@@ -133,7 +138,7 @@ export class CommandTable {
 
 function entryOf(
   id: number,
-  spec: CommandSpec,
+  spec: CommandMetadata,
   parent: CommandEntry | undefined,
   subcommands: readonly CommandEntry[],
 ): CommandEntry {
@@ -153,6 +158,7 @@ function entryOf(
     keyStep: range.keyStep,
     flagBits,
     aclBits: aclBitsOf(spec),
+    hasHandler: "handler" in spec && spec.handler !== undefined,
     foreignData: foreignDataOf(spec),
     mayBeUnfit: mayBeUnfit(spec),
     knownWith: knownWith(spec),
@@ -162,7 +168,7 @@ function entryOf(
 }
 
 /** The categories a spec names and those its group and flags imply (Redis: `setImplicitACLCategories`). */
-function aclBitsOf(spec: CommandSpec): number {
+function aclBitsOf(spec: CommandMetadata): number {
   let bits = 0;
   for (const category of spec.acl ?? []) bits |= ACL_BITS[category];
   if (spec.group === "json") bits |= ACL_BITS.json;
@@ -180,39 +186,39 @@ function aclBitsOf(spec: CommandSpec): number {
   return bits;
 }
 
-const STRING_GROUPS: readonly CommandSpec["group"][] = [
+const STRING_GROUPS: readonly CommandMetadata["group"][] = [
   "string",
   "bitmap",
   "hyperloglog",
 ];
-function tellsOfData({ group, flags }: CommandSpec): boolean {
+function tellsOfData({ group, flags }: CommandMetadata): boolean {
   // How many have heard a message is all that PUBLISH tells.
   if (group === "pubsub") return false;
   return flags.includes("write") || flags.includes("readonly") ||
     flags.includes("may_replicate");
 }
 
-function foreignDataOf(spec: CommandSpec): CommandEntry["foreignData"] {
+function foreignDataOf(spec: CommandMetadata): CommandEntry["foreignData"] {
   if (!spec.flags.includes("write")) return undefined;
   if (spec.name.startsWith("restore")) return "any";
   return spec.group === "json" ? "documents" : undefined;
 }
 
 /** Whether a command is newer than Redis 7.0, and writes. */
-function isNew({ flags, since }: CommandSpec): boolean {
+function isNew({ flags, since }: CommandMetadata): boolean {
   return flags.includes("write") && parseFloat(since) > 7;
 }
 
 /** Groups of commands whose data a Redis 8.8 has. */
 const GROUPS_OF_8_8: readonly string[] = ["array", "vector_set"];
 
-function mayBeUnfit(spec: CommandSpec): boolean {
+function mayBeUnfit(spec: CommandMetadata): boolean {
   // Payloads of DUMP may hold anything.
   if (foreignDataOf(spec) !== undefined) return true;
   return ["hash", "set", ...GROUPS_OF_8_8].includes(spec.group) && isNew(spec);
 }
 
-function knownWith(spec: CommandSpec): RdbForm | undefined {
+function knownWith(spec: CommandMetadata): RdbForm | undefined {
   if (spec.group === "json") return "aikv";
   if (!isNew(spec)) return undefined;
   if (spec.group === "hash") return "redis-7.4";

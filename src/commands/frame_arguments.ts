@@ -2,7 +2,7 @@
 
 import { lowerCase, untilNul } from "../base/byte_string.ts";
 import type { Core } from "../core/mod.ts";
-import type { ArgumentView } from "./spec.ts";
+import type { ArgumentView } from "./metadata.ts";
 
 /** A call that begins at one of the arguments and takes all that follow. */
 export class FrameArguments implements ArgumentView {

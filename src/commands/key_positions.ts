@@ -3,11 +3,11 @@
 import { lowerCase, untilNul } from "../base/byte_string.ts";
 import type {
   ArgumentView,
-  CommandSpec,
+  CommandMetadata,
   KeyFlag,
   KeyReference,
   KeySpec,
-} from "./spec.ts";
+} from "./metadata.ts";
 
 /**
  * The three numbers `COMMAND INFO` gave before Redis 7 had key specs; all 0 if
@@ -68,7 +68,7 @@ function lastKeyOf(firstKey: number, lastKey: number): number {
 }
 
 /** Whether a call can have keys at all: what `COMMAND GETKEYS` asks first. */
-export function hasKeys(spec: CommandSpec): boolean {
+export function hasKeys(spec: CommandMetadata): boolean {
   return spec.getKeys !== undefined ||
     keySpecsOf(spec).some((keySpec) => !hasFlag(keySpec, "not_key"));
 }
@@ -82,7 +82,7 @@ export function hasKeys(spec: CommandSpec): boolean {
  * @param args the whole call, the command name (the container's, for a subcommand) at index 0.
  */
 export function getKeys(
-  spec: CommandSpec,
+  spec: CommandMetadata,
   args: ArgumentView | readonly (string | Uint8Array)[],
 ): KeyReference[] {
   const view = isArgumentView(args) ? args : viewArguments(args);
@@ -189,7 +189,7 @@ export function* optionPositions(
   }
 }
 
-function keySpecsOf(spec: CommandSpec): readonly KeySpec[] {
+function keySpecsOf(spec: CommandMetadata): readonly KeySpec[] {
   return spec.keys ?? [];
 }
 

@@ -655,4 +655,6 @@ export const COMMANDS: readonly CommandSpec[] = [
 ];
 
 /** The commands with everything derived from their specs. */
-export const COMMAND_TABLE: CommandTable = new CommandTable(COMMANDS);
+export const COMMAND_TABLE: CommandTable<CommandSpec> = new CommandTable(
+  COMMANDS,
+);

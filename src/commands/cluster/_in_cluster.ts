@@ -25,7 +25,9 @@ export type RequestReader = (call: Call) => ClusterRequest | string;
 
 /** For commands whose spec has a `clusterRequest`. */
 export const changeHandler = inCluster((call, cluster) => {
-  const request = call.entry.spec.clusterRequest!(call);
+  const request = call.services.table.specs[call.entry.id].clusterRequest!(
+    call,
+  );
   if (typeof request === "string") call.reply.error(request);
   else cluster.change(call, request);
 });

@@ -6,15 +6,16 @@ import type { Call } from "../call.ts";
 /** Requests of the commands that EXEC is about to run; wrong ones reply for themselves then. */
 export function queuedRequests(call: Call): readonly ClusterRequest[] {
   const { client, services, x } = call;
+  const { specs } = services.table;
   const asking = services.cluster === undefined
     ? []
-    : client.queue.filter(({ entry }) => entry.spec.clusterRequest);
+    : client.queue.filter(({ entry }) => specs[entry.id].clusterRequest);
   if (asking.length === 0 || x.framePush() === 0) return [];
   const requests = call.nested(() =>
     asking.map(({ entry, frame }) => {
       if (x.frameLoad(frame) === 0) return "no memory";
       call.become(client, entry);
-      return entry.spec.clusterRequest!(call);
+      return specs[entry.id].clusterRequest!(call);
     })
   );
   x.framePop();

@@ -1,7 +1,6 @@
 /** Changes of keys, for clients that watch them, cache them or wait for them. */
 
 import type { Reply } from "../../core/mod.ts";
-import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 
 /** WATCH and the log of touched keys. */
@@ -61,7 +60,7 @@ export interface BlockOptions {
 }
 
 /** Commands that wait for keys. */
-export interface Blocking {
+export interface Blocking<Call> {
   /**
    * The client waits. Whenever one of the keys has changed, its command is run
    * again as if it had just come, checks included; if it calls this again, it

@@ -5,7 +5,6 @@ import type { ClusterRequest } from "../../cluster/topology/changes.ts";
 import type { SlotRange } from "../../cluster/topology/slots.ts";
 import type { ReadyReply } from "../../cluster/topology/ready_replies.ts";
 import type { ClusterView, ShardView } from "../../cluster/topology/view.ts";
-import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 
 /** Keys by their slots. */
@@ -76,7 +75,7 @@ export interface MoveTask {
 }
 
 /** Slots that move from shard to shard in one step. */
-export interface MoveControl {
+export interface MoveControl<Call> {
   /** Those under way, and some that have ended; the latest first. */
   readonly tasks: readonly MoveTask[];
   /** Whether a slot is on its way, here or elsewhere. */
@@ -106,11 +105,11 @@ export interface ClusterHealth {
 }
 
 /** See the top of the file. */
-export interface ClusterControl {
+export interface ClusterControl<Call> {
   readonly view: ClusterView;
   readonly health: ClusterHealth;
   readonly keys: SlotKeys;
-  readonly moves: MoveControl;
+  readonly moves: MoveControl<Call>;
   readonly usage: {
     /** Whether anybody counts. */
     readonly isOn: boolean;

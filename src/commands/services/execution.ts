@@ -1,7 +1,6 @@
 /** Commands that run others: EXEC, scripts, functions. */
 
 import type { CachedScript, Libraries, Runnable } from "../../scripting/mod.ts";
-import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
 
@@ -29,7 +28,7 @@ export interface RunningScript {
 }
 
 /** Scripts and functions. Errors are texts with their code. */
-export interface ScriptControl {
+export interface ScriptControl<Call> {
   readonly libraries: Libraries;
   /** Present while other clients are served although a script has not ended. */
   readonly running: RunningScript | undefined;

@@ -1,7 +1,5 @@
 /** Keys that are handed over to other servers. */
 
-import type { Call } from "../call.ts";
-
 /** Keys, and the server they go to. Texts are byte strings. */
 export interface Shipment {
   readonly host: string;
@@ -28,7 +26,7 @@ export interface Delivery {
 }
 
 /** MIGRATE. */
-export interface MigrationControl {
+export interface MigrationControl<Call> {
   /**
    * Hands keys over while others are served; only where `call.canBlock`, and from
    * a handler that has neither changed anything nor replied. `finish` ends the

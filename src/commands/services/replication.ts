@@ -10,7 +10,6 @@ import type {
   ReplicaTraits,
 } from "../../replication/protocol/mod.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
-import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 
 /** The stream of effects that replicas read. Offsets are bytes since its beginning. */
@@ -66,7 +65,7 @@ export type SyncRequest =
   };
 
 /** See the top of the file. */
-export interface ReplicationControl {
+export interface ReplicationControl<Call> {
   readonly stream: StreamFigures;
   /** In the order in which they came. */
   readonly replicas: readonly ReplicaFigures[];

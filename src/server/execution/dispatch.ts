@@ -418,7 +418,12 @@ export class Dispatcher implements Executor {
     turns.closeEffects(client);
     this.#accounting.noteRequest(client, entry);
     const startMs = this.#times.start(entry);
-    this.invoker.invoke(call, entry, entry.spec.handler!, true);
+    this.invoker.invoke(
+      call,
+      entry,
+      this.#services.table.specs[entry.id].handler!,
+      true,
+    );
     const { scripting } = this.#parts;
     if (scripting.isSuspended(client)) {
       const { startedMs } = scripting;
@@ -523,7 +528,11 @@ export class Dispatcher implements Executor {
       return !isKept;
     }
     if (reason !== undefined) this.#reject(client, entry, reason);
-    else this.executeEnd(client, entry, entry.spec.handler!);
+    else {this.executeEnd(
+        client,
+        entry,
+        this.#services.table.specs[entry.id].handler!,
+      );}
     return true;
   }
 
@@ -581,7 +590,7 @@ export class Dispatcher implements Executor {
   #invoke(
     call: Call,
     entry: CommandEntry,
-    handler = entry.spec.handler!,
+    handler = this.#services.table.specs[entry.id].handler!,
   ): void {
     this.invoker.invoke(call, entry, handler, false);
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Call } from "../../commands/call.ts";
+import { propagate } from "../../commands/propagation.ts";
 import type { Client } from "../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
@@ -78,7 +79,7 @@ export class Invoker {
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputLength(output) : 0;
     let failure: OutOfMemory | StoreUnreadable | undefined = undefined;
-    call.beginEffects();
+    call.effect.reset();
     if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
     try {
       if (isWrite) this.#admit(call, entry);
@@ -116,7 +117,7 @@ export class Invoker {
         failure instanceof OutOfMemory ? errors.OUT_OF_MEMORY : failure.message,
       );
     }
-    call.endEffects(hasChanged);
+    propagate(call, hasChanged);
   }
 
   /**

@@ -646,10 +646,10 @@ function unknownSubcommand(core: Core): string | undefined {
 }
 
 /** Also true of a container command without a subcommand. */
-function isArityWrong(core: Core, { spec }: CommandEntry): boolean {
-  const { arity, handler } = spec;
+function isArityWrong(core: Core, entry: CommandEntry): boolean {
+  const { arity } = entry.spec;
   const argc = core.x.frameCount();
-  return handler === undefined ||
+  return !entry.hasHandler ||
     (arity > 0 ? argc !== arity : argc < -arity);
 }
 

@@ -88,29 +88,3 @@ export function takeDocument(call: Call, value: number): void {
     keyspace.need(x.setExpiry(db, stored, whenMs));
   }
 }
-
-/**
- * The reverse: a stream uses a document as a string, because it comes from a Redis,
- * which was sent the text. The document becomes that; returns its new entry.
- */
-export function documentToString(
-  call: Call,
-  key: number,
-  entry: number,
-): number {
-  const { db, keyspace, services: { core, json }, x } = call;
-  json.begin(true);
-  const text = json.text(entry);
-  const ptr = keyspace.need(x.alloc(text.length));
-  core.view(ptr, text.length).set(text);
-  const stored = x.stringSet(
-    db,
-    x.argPtr(key),
-    x.argLength(key),
-    ptr,
-    text.length,
-    1,
-  );
-  x.free(ptr);
-  return keyspace.need(stored);
-}

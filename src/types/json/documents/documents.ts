@@ -281,6 +281,28 @@ export class JsonDocuments {
   }
 
   /**
+   * Replaces the document of a key by a string with its text, which is what a Redis was
+   * sent and uses in its stream. Returns the new entry. Throws `OutOfMemory`.
+   */
+  replaceByText(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    entry: number,
+  ): number {
+    const { x } = this.#core;
+    this.begin(true);
+    const text = this.text(entry);
+    const ptr = x.alloc(text.length);
+    if (ptr === 0) throw new OutOfMemory();
+    this.#core.view(ptr, text.length).set(text);
+    const stored = x.stringSet(db, keyPtr, keyLength, ptr, text.length, 1);
+    x.free(ptr);
+    if (stored === 0) throw new OutOfMemory();
+    return stored;
+  }
+
+  /**
    * A text that is the same for documents that differ in the order of keys only.
    * @throws OutOfMemory
    */

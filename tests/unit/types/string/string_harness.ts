@@ -6,6 +6,7 @@
 
 import assert from "node:assert/strict";
 import { Call } from "../../../../src/commands/call.ts";
+import { propagate } from "../../../../src/commands/propagation.ts";
 import {
   type CommandEntry,
   CommandTable,
@@ -240,14 +241,14 @@ export class StringServer {
     call.db = 0;
     call.argc = argc;
     const dirty = x.dirtyCount();
-    call.beginEffects();
+    call.effect.reset();
     try {
       entry.spec.handler!(call);
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
       call.reply.error(errors.OUT_OF_MEMORY);
     }
-    call.endEffects(x.dirtyCount() !== dirty);
+    propagate(call, x.dirtyCount() !== dirty);
     this.#effects.close();
   }
 

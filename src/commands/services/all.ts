@@ -1,0 +1,83 @@
+/**
+ * The services as one interface. A call holds the services, and some services take a
+ * call, so they have its type as a parameter. ../services.ts fills that in.
+ */
+
+import type { Clock, Files, Random } from "../../base/interfaces.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import type { Effects } from "../../effects/mod.ts";
+import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { Keyspace } from "../../keyspace/mod.ts";
+import type { CommandLogs } from "../../monitoring/stats/command_log.ts";
+import type { KeySizes } from "../../monitoring/stats/key_sizes.ts";
+import type { LatencyMonitor } from "../../monitoring/stats/latency.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type {
+  CommandStats,
+  ServerStats,
+} from "../../monitoring/stats/stats.ts";
+import type { Blocking, TrackingControl, WatchControl } from "./changes.ts";
+import type {
+  AccessControl,
+  ClientRegistry,
+  MonitorControl,
+  PauseControl,
+} from "./clients.ts";
+import type { AofControl, LsmControl, Persistence } from "./persistence.ts";
+import type { ClusterControl } from "./cluster.ts";
+import type { CommandTable } from "../entries.ts";
+import type { Executor, ScriptControl } from "./execution.ts";
+import type { HotKeysControl } from "./hot_keys.ts";
+import type { PubSubControl } from "./messages.ts";
+import type { ReplicationControl } from "./replication.ts";
+import type { MigrationControl } from "./migrate_command.ts";
+import type {
+  DebugSwitches,
+  Lifecycle,
+  ProcessFigures,
+  ServerFigures,
+} from "./process.ts";
+import type { CommandDefinition } from "../metadata.ts";
+
+/** Everything a command may use. */
+export interface Services<Call> {
+  readonly core: Core;
+  readonly keyspace: Keyspace;
+  readonly effects: Effects;
+  readonly json: JsonDocuments;
+  readonly config: Config;
+  readonly table: CommandTable<CommandDefinition<Call>>;
+  readonly clients: ClientRegistry;
+  readonly pause: PauseControl;
+  readonly watches: WatchControl;
+  readonly blocking: Blocking<Call>;
+  readonly pubsub: PubSubControl;
+  readonly tracking: TrackingControl;
+  readonly executor: Executor;
+  readonly access: AccessControl;
+  readonly scripting: ScriptControl<Call>;
+  readonly monitors: MonitorControl;
+  readonly migration: MigrationControl<Call>;
+  readonly aof: AofControl;
+  /** Undefined where all data are in memory. */
+  readonly lsm: LsmControl | undefined;
+  readonly replication: ReplicationControl<Call>;
+  /** Undefined where the server is no node of a cluster. */
+  readonly cluster: ClusterControl<Call> | undefined;
+  readonly lifecycle: Lifecycle;
+  readonly persistence: Persistence;
+  readonly commandLogs: CommandLogs;
+  readonly hotKeys: HotKeysControl;
+  readonly keySizes: KeySizes;
+  readonly latency: LatencyMonitor;
+  readonly stats: ServerStats;
+  readonly commandStats: CommandStats;
+  readonly debug: DebugSwitches;
+  readonly process: ProcessFigures;
+  readonly figures: ServerFigures;
+  readonly log: Logs;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly files: Files;
+}
