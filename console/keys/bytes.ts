@@ -3,8 +3,7 @@
  * text, or that would hide something, as `\x` and two digits, as redis-cli does.
  */
 
-import { encodeText } from "../resp.ts";
-import type { Reply } from "../session.ts";
+import { encodeText, type Reply } from "../resp.ts";
 
 /** A value as text for a field, which only knows `\n` as the end of a line. */
 export interface Shown {

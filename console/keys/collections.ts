@@ -5,7 +5,7 @@
 
 import type { Argument, Reply, Session } from "../session.ts";
 import { compareBytes, toBytes, toText } from "./bytes.ts";
-import { CHANGED_MEANWHILE, vectorArguments } from "./key.ts";
+import { CHANGED_MEANWHILE } from "./conflict.ts";
 
 const PAGE_ENTRIES = 100;
 
@@ -48,10 +48,6 @@ export type CollectionType =
   | "array"
   | "vectorset";
 
-export function isCollection(type: string): type is CollectionType {
-  return Object.hasOwn(COLLECTIONS, type);
-}
-
 export function openCollection(
   session: Session,
   key: Uint8Array,
@@ -71,6 +67,12 @@ const COLLECTIONS: Record<
   array: arrayOf,
   vectorset: vectorSetOf,
 };
+
+/** Numbers between spaces or commas as VADD takes them. */
+export function vectorArguments(text: Uint8Array): string[] {
+  const numbers = new TextDecoder().decode(text).match(/[^\s,[\]]+/g) ?? [];
+  return ["VALUES", String(numbers.length), ...numbers];
+}
 
 /** A page of HSCAN, SSCAN or ZSCAN: a cursor and what it has found. */
 async function scanPage(

@@ -22,7 +22,7 @@ import { DeleteKeys, type DoomedKeys } from "./keys/delete_keys.tsx";
 import { FolderPage } from "./keys/folder_page.tsx";
 import { KeyList } from "./keys/key_list.tsx";
 import { KeyPage } from "./keys/key_page.tsx";
-import { TYPES, typeTitle } from "./keys/type_title.ts";
+import { KEY_TYPES } from "../types/registry.tsx";
 
 export function Keys({ session }: { session: Session }) {
   const address = useAddress();
@@ -222,8 +222,8 @@ function Search({ browser, onAdd }: {
         }}
       >
         <option value="">All types</option>
-        {TYPES.map((each) => (
-          <option key={each} value={each}>{typeTitle(each)}</option>
+        {KEY_TYPES.map(({ name, title }) => (
+          <option key={name} value={name}>{title}</option>
         ))}
       </select>
       <button type="submit">Search</button>

@@ -6,7 +6,9 @@ import { openCollection } from "../../console/keys/collections.ts";
 import { DatabaseSession } from "../../console/keys/database_session.ts";
 import { decodeGeohash, withCoordinates } from "../../console/keys/geo.ts";
 import { readHyperLogLog } from "../../console/keys/hyperloglog.ts";
-import { addKey, readKey, readString } from "../../console/keys/key.ts";
+import { addKey, readKey } from "../../console/keys/key.ts";
+import { readString } from "../../console/keys/string.ts";
+import { findKeyType } from "../../console/types/registry.tsx";
 import { History } from "../../console/overview/history.ts";
 import { ServerStatus } from "../../console/status/server_status.ts";
 import { TcpSession } from "../_support/console_session.ts";
@@ -89,10 +91,15 @@ Deno.test("lengths, HyperLogLogs and locations agree with the server", async () 
   const lengths = {
     ...{ string: "1 byte", hash: "1 field", list: "1 element" },
     ...{ set: "1 member", zset: "1 member", stream: "1 entry" },
-    ...{ array: "1 value", vectorset: "1 element", JSON: undefined },
+    ...{ array: "1 value", vectorset: "1 element", "ReJSON-RL": undefined },
   };
   for (const [type, length] of Object.entries(lengths)) {
-    await addKey(session, toBytes(type), type, ["1", "2"].map(toBytes));
+    await addKey(
+      session,
+      toBytes(type),
+      findKeyType(type),
+      ["1", "2"].map(toBytes),
+    );
     assert.equal((await readKey(session, toBytes(type))).length, length);
   }
 

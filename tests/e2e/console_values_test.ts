@@ -17,14 +17,12 @@ import {
 } from "../../console/keys/json.ts";
 import {
   addKey,
-  NEW_KEY_TYPES,
-  type NewKeyType,
   readKey,
-  readString,
   renameKey,
   setExpiry,
-  writeString,
 } from "../../console/keys/key.ts";
+import { readString, writeString } from "../../console/keys/string.ts";
+import { KEY_TYPES } from "../../console/types/registry.tsx";
 import {
   createGroup,
   readConsumers,
@@ -47,13 +45,14 @@ async function withSession(
 
 Deno.test("a key of every type can be made, once", () =>
   withSession(async (session) => {
-    for (const type of Object.keys(NEW_KEY_TYPES) as NewKeyType[]) {
-      await addKey(session, bytes(type), type, [bytes("1"), bytes("2")]);
-      const facts = await readKey(session, bytes(type));
-      assert.equal(facts?.type, type === "JSON" ? "ReJSON-RL" : type);
+    for (const type of KEY_TYPES) {
+      const key = bytes(type.name);
+      await addKey(session, key, type, [bytes("1"), bytes("2")]);
+      const facts = await readKey(session, key);
+      assert.equal(facts?.type, type.name);
       assert(facts.size! > 0);
       await assert.rejects(
-        addKey(session, bytes(type), "string", [bytes("other")]),
+        addKey(session, key, KEY_TYPES[0], [bytes("other")]),
         /already exists/,
       );
     }

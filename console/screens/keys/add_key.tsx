@@ -2,16 +2,11 @@
 
 import { useState } from "preact/hooks";
 import { parseDuration } from "../../keys/format.ts";
-import {
-  addKey,
-  NEW_KEY_TYPES,
-  type NewKeyType,
-  setExpiry,
-} from "../../keys/key.ts";
+import { addKey, setExpiry } from "../../keys/key.ts";
 import type { Session } from "../../session.ts";
+import { findKeyType, KEY_TYPES } from "../../types/registry.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Problem } from "./string_value.tsx";
-import { typeTitle } from "./type_title.ts";
 import { useAction } from "./use_action.ts";
 
 export function AddKey({ session, onClose, onAdded }: {
@@ -20,7 +15,7 @@ export function AddKey({ session, onClose, onAdded }: {
   onAdded: (name: Uint8Array) => void;
 }) {
   const [name, setName] = useState("");
-  const [type, setType] = useState<NewKeyType>("string");
+  const [type, setType] = useState(KEY_TYPES[0]);
   const [cells, setCells] = useState(["", ""]);
   const [expiry, setExpiryText] = useState("");
   const action = useAction();
@@ -60,20 +55,20 @@ export function AddKey({ session, onClose, onAdded }: {
         <label>
           Type
           <select
-            value={type}
+            value={type.name}
             onChange={(event) =>
-              setType(event.currentTarget.value as NewKeyType)}
+              setType(findKeyType(event.currentTarget.value)!)}
           >
-            {Object.keys(NEW_KEY_TYPES).map((each) => (
-              <option key={each} value={each}>{typeTitle(each)}</option>
+            {KEY_TYPES.map((each) => (
+              <option key={each.name} value={each.name}>{each.title}</option>
             ))}
           </select>
         </label>
-        {NEW_KEY_TYPES[type].map((title, i) => (
+        {type.inputs.map((title, i) => (
           <label key={title}>
             {title}
             <textarea
-              rows={i === 0 && type !== "string" && type !== "JSON" ? 1 : 3}
+              rows={i === 0 && !type.isText ? 1 : 3}
               spellcheck={false}
               value={cells[i]}
               onInput={(event) =>

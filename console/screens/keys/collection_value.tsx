@@ -12,7 +12,8 @@ import {
 import { formatCount, formatDuration } from "../../keys/format.ts";
 import { withCoordinates } from "../../keys/geo.ts";
 import { searchPattern } from "../../keys/patterns.ts";
-import { ExpiryForm, type ValueProps } from "./key_page.tsx";
+import type { ValueProps } from "../../types/key_type.ts";
+import { ExpiryForm } from "./expiry_form.tsx";
 import { ShownName } from "./shown_name.tsx";
 import { Problem } from "./string_value.tsx";
 import { type Action, useAction } from "./use_action.ts";

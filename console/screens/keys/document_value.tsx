@@ -11,7 +11,7 @@ import {
   pathOf,
   showScalar,
 } from "../../keys/json.ts";
-import type { ValueProps } from "./key_page.tsx";
+import type { ValueProps } from "../../types/key_type.ts";
 import { Problem } from "./string_value.tsx";
 import { type Action, useAction } from "./use_action.ts";
 

@@ -7,7 +7,7 @@ import { type KeyFilter, prefixPattern } from "../../keys/patterns.ts";
 import type { Selection } from "../../keys/selection.ts";
 import type { Session } from "../../session.ts";
 import { ShownName } from "./shown_name.tsx";
-import { typeTitle } from "./type_title.ts";
+import { typeTitle } from "../../types/registry.tsx";
 
 const LARGEST_FOLDERS = 12;
 

@@ -11,7 +11,7 @@ import { formatBytes, formatCount, formatDuration } from "../../keys/format.ts";
 import type { Row, SortBy } from "../../keys/key_tree.ts";
 import type { Selection } from "../../keys/selection.ts";
 import { ShownName } from "./shown_name.tsx";
-import { typeTitle } from "./type_title.ts";
+import { typeTitle } from "../../types/registry.tsx";
 
 const ROW_PX = 24;
 /** Browsers know no higher elements than some 16 million pixels. */

@@ -2,12 +2,7 @@
 
 import { useCallback, useEffect, useState } from "preact/hooks";
 import { readShown, showBytes } from "../../keys/bytes.ts";
-import { isCollection } from "../../keys/collections.ts";
-import {
-  formatBytes,
-  formatDuration,
-  parseDuration,
-} from "../../keys/format.ts";
+import { formatBytes, formatDuration } from "../../keys/format.ts";
 import {
   type KeyFacts,
   readKey,
@@ -16,23 +11,15 @@ import {
 } from "../../keys/key.ts";
 import type { Selection } from "../../keys/selection.ts";
 import type { Session } from "../../session.ts";
-import { CollectionValue } from "./collection_value.tsx";
-import { DocumentValue } from "./document_value.tsx";
+import type { ValueProps } from "../../types/key_type.ts";
+import { findKeyType, typeTitle } from "../../types/registry.tsx";
+import { ExpiryForm } from "./expiry_form.tsx";
 import { ShownName } from "./shown_name.tsx";
-import { StreamValue } from "./stream_value.tsx";
-import { StringText } from "./string_value.tsx";
-import { typeTitle } from "./type_title.ts";
 import { type Action, useAction } from "./use_action.ts";
 
 interface KeyProps {
   readonly session: Session;
   readonly name: Uint8Array;
-}
-
-/** Given to the view of a value. */
-export interface ValueProps extends KeyProps {
-  /** Called when the value has been changed. */
-  readonly onChange: () => void;
 }
 
 export function KeyPage({ session, name, onChange, onOpen }: KeyProps & {
@@ -116,16 +103,10 @@ function Facts({ facts }: { facts: KeyFacts }) {
 }
 
 function Value({ facts, ...props }: ValueProps & { facts: KeyFacts }) {
-  const { type, isGeospatial } = facts;
-  if (type === "string") return <StringText {...props} />;
-  if (isCollection(type)) {
-    return (
-      <CollectionValue {...props} type={type} isGeospatial={isGeospatial} />
-    );
-  }
-  if (type === "stream") return <StreamValue {...props} />;
-  if (type === "ReJSON-RL") return <DocumentValue {...props} />;
-  return <p>The console has no view for this type.</p>;
+  const View = findKeyType(facts.type)?.View;
+  return View === undefined
+    ? <p>The console has no view for this type.</p>
+    : <View {...props} isGeospatial={facts.isGeospatial} />;
 }
 
 function KeyActions(
@@ -237,50 +218,6 @@ function NameForm({ session, name, action, onRenamed }: KeyProps & {
         onInput={(event) => setText(event.currentTarget.value)}
       />
       <button type="submit" disabled={action.isRunning}>Rename</button>
-    </form>
-  );
-}
-
-/** For keys and for fields of hashes. */
-export function ExpiryForm({ expiresIn, action, onSet }: {
-  expiresIn: number | undefined;
-  action: Action;
-  onSet: (seconds: number | undefined) => Promise<void>;
-}) {
-  const [text, setText] = useState("");
-  const seconds = parseDuration(text);
-  return (
-    <form
-      class="toolbar"
-      onSubmit={(event) => {
-        event.preventDefault();
-        if (seconds !== undefined) action.run(() => onSet(seconds));
-      }}
-    >
-      <label>
-        Expires in{" "}
-        <input
-          size={12}
-          placeholder="90 s, 2 h, 7 d"
-          value={text}
-          onInput={(event) => setText(event.currentTarget.value)}
-        />
-      </label>
-      <button
-        type="submit"
-        disabled={seconds === undefined || action.isRunning}
-      >
-        Set
-      </button>
-      {expiresIn !== undefined && (
-        <button
-          type="button"
-          disabled={action.isRunning}
-          onClick={() => action.run(() => onSet(undefined))}
-        >
-          Remove expiry
-        </button>
-      )}
     </form>
   );
 }

@@ -17,7 +17,7 @@ import {
   readGroups,
   readPending,
 } from "../../keys/stream.ts";
-import type { ValueProps } from "./key_page.tsx";
+import type { ValueProps } from "../../types/key_type.ts";
 import { StreamId } from "./stream_id.tsx";
 import { Problem } from "./string_value.tsx";
 import { type Action, useAction } from "./use_action.ts";

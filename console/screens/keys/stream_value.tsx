@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { showInLine } from "../../keys/bytes.ts";
 import { formatCount } from "../../keys/format.ts";
 import { readEntries, type StreamPage } from "../../keys/stream.ts";
-import type { ValueProps } from "./key_page.tsx";
+import type { ValueProps } from "../../types/key_type.ts";
 import { Groups } from "./stream_groups.tsx";
 import { StreamId } from "./stream_id.tsx";
 import { Problem } from "./string_value.tsx";

@@ -10,9 +10,9 @@ import {
   STRING_PREVIEW_BYTES,
   type StringValue,
   writeString,
-} from "../../keys/key.ts";
+} from "../../keys/string.ts";
 import { Fact } from "../storage/parts.tsx";
-import type { ValueProps } from "./key_page.tsx";
+import type { ValueProps } from "../../types/key_type.ts";
 import { useAction } from "./use_action.ts";
 import { type FormattedView, ValueEditor } from "./value_editor.tsx";
 
