@@ -49,8 +49,8 @@ export interface BaseWriter {
   /** An append-only file is being loaded: how much there is, and how much of it is read. */
   noteLoading(bytes: number, totalBytes: number): void;
   noteLoaded(): void;
-  /** Called before a snapshot that cannot wait for the one under way. */
-  makeRoom: () => void;
+  /** Sets what is called before a snapshot that cannot wait for the one under way. */
+  onPreempt(postpone: () => void): void;
 }
 
 /** Parts of the server that the append-only file uses. */
@@ -159,7 +159,7 @@ export class AppendOnly implements AofControl {
         parts.latency.note(event, ms, parts.clock.nowMs()),
       fatal: (reason) => parts.lifecycle.fatal(reason),
     });
-    persistence.makeRoom = () => this.#aof.postponeRewrite();
+    persistence.onPreempt(() => this.#aof.postponeRewrite());
     parts.config.onChange("appendonly", () => this.#follow());
     parts.config.onChange("dir", () => this.#followDirectory());
     parts.config.onChange("aof-disable-auto-gc", () => {

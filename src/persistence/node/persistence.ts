@@ -1,46 +1,31 @@
 /**
- * Snapshots of the data as commands, the cron and the log see them: SAVE,
- * BGSAVE, save points, loading, and what is told of them.
+ * Snapshots as the rest of the server sees them. `RdbSaving` decides when to save,
+ * `SnapshotWriter` writes, `BackgroundSnapshot` tracks what runs in the background,
+ * and `RdbLoading` loads. This file holds the operations that involve several of them.
  */
 
-import type { Trace } from "../../monitoring/stats/trace.ts";
-import { fileErrorText } from "../../base/file_error.ts";
 import type {
   Persistence,
   PersistenceFigures,
   ReloadOptions,
 } from "../../commands/services.ts";
 import {
-  BackgroundExport,
-  BackgroundSave,
-  BareStream,
   type BaseFile,
   type BaseOptions,
-  CommandFile,
   type CommandOutput,
   findUnfitKey,
-  type FrameOptions,
   lastProblemText,
   PROBLEM_MEMORY,
-  RdbFile,
-  type RdbFileOptions,
   type RdbForm,
   type RdbSink,
-  RdbStream,
-  type RecordOutput,
   type ReplicationPosition,
   type SaveParts,
-  SnapshotAborted,
-  type SnapshotAccess,
-  type SnapshotFile,
   type SnapshotOutput,
-  Snapshots,
-  temporaryName,
+  type Snapshots,
   type UnfitKey,
-  WholeFile,
-  writeNow,
 } from "../mod.ts";
 import type { BaseWriter } from "./append_only.ts";
+import { BackgroundSnapshot } from "./background_snapshot.ts";
 import {
   DataReplacement,
   type ReplacementParts,
@@ -48,50 +33,23 @@ import {
   type ReplaceResult,
   type ReplicaSource,
 } from "./data_replacement.ts";
-import type { LsmEngine } from "./lsm_engine.ts";
-import { type LoadingParts, RdbLoading } from "./rdb_loading.ts";
+import { RdbLoading } from "./rdb_loading.ts";
+import { RdbSaving, type SavingParts, type SharedSave } from "./rdb_saving.ts";
+import {
+  type Background,
+  type OnFixed,
+  SnapshotWriter,
+  type SnapshotWriterParts,
+  type StreamOptions,
+} from "./snapshot_writer.ts";
 
-/** How long a failed save is not tried again (Redis: CONFIG_BGSAVE_RETRY_DELAY). */
-const RETRY_SECONDS = 5;
-
-const MISCONF =
-  "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
+export type { StreamOptions };
 
 /** Parts of the server that snapshots use. */
-export interface PersistenceParts extends ReplacementParts {
-  readonly trace: Trace;
-  readonly lifecycle: { readonly processId: number };
-  readonly stats: { saves: number; backgroundSaves: number };
-  readonly turns: LoadingParts["turns"] & { readonly nowMs: number };
-}
-
-/** Data on their way to a file or stream, between turns. */
-export type Background = BackgroundSave | BackgroundExport | BareStream;
-
-/**
- * Called at the point in time that the data are of, with what the header says of it.
- * That is before a snapshot's beginning returns, but with the LSM engine it may be
- * later: when the log has been synced, or a checkpoint under way has ended.
- */
-type OnFixed = (position: ReplicationPosition | undefined) => void;
-
-/** An RDB for a stream. */
-export interface StreamOptions {
-  readonly form: RdbForm;
-  /** Everything, function libraries only, or neither these nor keys. */
-  readonly content: "all" | "functions" | "nothing";
-  /** In a cluster, of `all` only the keys of these slots. */
-  readonly slots?: readonly number[];
-  readonly onFixed?: OnFixed;
-}
-
-/** A save that others read as well. */
-export interface SharedSave {
-  /** Place of the file when `done` has resolved. */
-  readonly path: string;
-  readonly done: Promise<void>;
-  abort(): void;
-}
+export type PersistenceParts =
+  & ReplacementParts
+  & SavingParts
+  & SnapshotWriterParts;
 
 /** A snapshot is under way already: this one may begin when that has ended. */
 export class SnapshotBusy extends Error {
@@ -100,38 +58,24 @@ export class SnapshotBusy extends Error {
   }
 }
 
-/** See the top of the file. */
+/** The facade over saving, streaming and loading snapshots. */
 export class ServerPersistence implements Persistence, BaseWriter {
-  readonly snapshots: Snapshots;
-  /** Where replication stands; undefined where that is of no use later. */
-  position: () => ReplicationPosition | undefined = () => undefined;
   readonly #parts: PersistenceParts;
-  #background: Background | undefined = undefined;
-  /** The last file begun in the background: a save, or the base of a log. */
-  #lastBegun: Background | undefined = undefined;
-  isSaveScheduled = false;
-  #lastFile = 0;
-  /** The core's count of changes when what was last saved was so. */
-  #savedChanges = 0;
-  #lastSaveSeconds: number;
-  #lastStatus: "ok" | "err" = "ok";
-  #failures = 0;
-  #lastTrySeconds = 0;
-  #lastDurationSeconds = -1;
-  #startedSeconds = -1;
-  #lastKeptBytes = 0;
+  readonly #writer: SnapshotWriter;
+  readonly #background: BackgroundSnapshot;
+  readonly #saving: RdbSaving;
   readonly #loading: RdbLoading;
 
   constructor(parts: PersistenceParts) {
     this.#parts = parts;
-    this.#loading = new RdbLoading(parts, () => {
-      this.#savedChanges = parts.core.x.dirtyCount();
-    });
-    this.#lastSaveSeconds = Math.floor(parts.turns.nowMs / 1000);
-    this.snapshots = new Snapshots(
-      parts.core,
-      parts.json,
-      parts.config.values.databases,
+    this.#writer = new SnapshotWriter(parts);
+    this.#background = new BackgroundSnapshot(parts.clock);
+    this.#loading = new RdbLoading(parts, () => this.#saving.noteLoaded());
+    this.#saving = new RdbSaving(
+      parts,
+      this.#writer,
+      this.#background,
+      this.#loading,
     );
   }
 
@@ -146,38 +90,19 @@ export class ServerPersistence implements Persistence, BaseWriter {
   }
 
   get isSavingInBackground(): boolean {
-    return this.#background !== undefined;
-  }
-
-  get changesSinceSave(): number {
-    return this.#parts.core.x.dirtyCount() - this.#savedChanges;
+    return this.#background.isRunning;
   }
 
   get lastSaveSeconds(): number {
-    return this.#lastSaveSeconds;
+    return this.#saving.lastSaveSeconds;
   }
 
   figures(): PersistenceFigures {
-    const background = this.#background;
     return {
-      changesSinceSave: this.changesSinceSave,
-      lastSaveSeconds: this.#lastSaveSeconds,
-      lastStatus: this.#lastStatus,
-      failures: this.#failures,
-      lastDurationSeconds: this.#lastDurationSeconds,
-      currentDurationSeconds: background === undefined
-        ? -1
-        : this.#nowSeconds() - this.#startedSeconds,
-      keysTotal: background?.keysTotal ?? 0,
-      keysDone: background?.keysDone ?? 0,
-      keptBytes: background?.keptBytes ?? 0,
-      lastKeptBytes: this.#lastKeptBytes,
+      ...this.#saving.figures(),
+      ...this.#background.figures(),
       ...this.#loading.figures(),
     };
-  }
-
-  #nowSeconds(): number {
-    return Math.floor(this.#parts.clock.nowMs() / 1000);
   }
 
   problemOfCore(): string | undefined {
@@ -186,237 +111,73 @@ export class ServerPersistence implements Persistence, BaseWriter {
     return isMemory ? undefined : lastProblemText(core);
   }
 
-  writeRefusal(): string | undefined {
-    const { values } = this.#parts.config;
-    return this.#lastStatus === "err" && values.stopWritesOnBgsaveError &&
-        this.#hasSavePoints
-      ? MISCONF
-      : undefined;
-  }
-
   // ---------------------------------------------------------------- saving
 
-  /** Whether the data are safe only where files are saved. The LSM engine has its log. */
-  get #hasSavePoints(): boolean {
-    return this.#parts.engine === undefined &&
-      this.#parts.config.values.save.length > 0;
+  get isSaveScheduled(): boolean {
+    return this.#saving.isScheduled;
   }
 
-  /** Dependencies of a snapshot writer. */
-  saveParts(): SaveParts {
-    const { core, files, clock, config, afterWaitingEvents } = this.#parts;
-    return {
-      core,
-      files,
-      clock,
-      snapshots: this.snapshots,
-      afterWaitingEvents,
-      keyDelayMicroseconds: () => config.values.rdbKeySaveDelay,
-    };
+  set isSaveScheduled(isScheduled: boolean) {
+    this.#saving.isScheduled = isScheduled;
   }
 
-  #frameOptions(
-    isAofBase: boolean,
-    form: RdbForm = "aikv",
-    onFixed: OnFixed = () => {},
-  ): FrameOptions {
-    const { config: { values }, core, scripting } = this.#parts;
-    return {
-      form,
-      hasChecksum: values.rdbchecksum,
-      header: {
-        createdSeconds: this.#nowSeconds(),
-        usedMemoryBytes: core.x.memoryUsed(),
-        isAofBase,
-        libraries: scripting.savedLibraries(),
-      },
-      position: () => {
-        const position = this.position();
-        onFixed(position);
-        return position;
-      },
-    };
-  }
-
-  #fileOptions(
-    temporaryPath = this.#temporaryName(),
-    onFixed?: OnFixed,
-  ): RdbFileOptions {
-    const { values } = this.#parts.config;
-    return {
-      ...this.#frameOptions(false, "aikv", onFixed),
-      path: values.dbfilename,
-      temporaryPath,
-      syncsIncrementally: values.rdbSaveIncrementalFsync,
-    };
-  }
-
-  /** Facts about keys that the policy of eviction wants to know after a restart. */
-  #access(): SnapshotAccess {
-    const { maxmemoryPolicy } = this.#parts.config.values;
-    if (maxmemoryPolicy.endsWith("lfu")) return "frequency";
-    return maxmemoryPolicy.endsWith("lru") ? "idle" : "none";
-  }
-
-  /**
-   * A name that no other process uses, nor a save that was given up while the
-   * disk was busy with it.
-   */
-  #temporaryName(): string {
-    return temporaryName(this.#parts.lifecycle.processId, ++this.#lastFile);
+  writeRefusal(): string | undefined {
+    return this.#saving.writeRefusal();
   }
 
   save(): boolean {
-    const { log, clock } = this.#parts;
-    const changes = this.#parts.core.x.dirtyCount();
-    const startMs = clock.monotonicMs();
-    try {
-      this.makeRoom();
-      writeNow(this.saveParts(), this.#wholeFile(), this.#access());
-    } catch (error) {
-      log.storage.warning(
-        `Write error saving DB on disk: ${fileErrorText(error)}`,
-      );
-      return false;
-    }
-    const ms = Math.round(clock.monotonicMs() - startMs);
-    log.storage.notice(`DB saved on disk in ${ms} ms`);
-    this.#noteSaved(changes);
-    return true;
-  }
-
-  /** A file for a snapshot of what is in memory, to which it adds what is not. */
-  #wholeFile(): SnapshotFile {
-    const { engine, core } = this.#parts;
-    const file = this.#rdbFile(this.#fileOptions());
-    if (engine === undefined) return file;
-    return new WholeFile({
-      core,
-      keys: engine.keys,
-      file,
-      access: this.#access(),
-    });
-  }
-
-  #noteSaved(changes: number): void {
-    this.#savedChanges = changes;
-    this.#lastSaveSeconds = this.#nowSeconds();
-    this.#setStatus("ok");
-    this.#parts.stats.saves++;
-  }
-
-  #setStatus(status: "ok" | "err"): void {
-    this.#lastStatus = status;
-    this.#failures = status === "ok" ? 0 : this.#failures + 1;
-    this.#parts.updateLane();
+    return this.#saving.save();
   }
 
   saveInBackground(): boolean {
-    return this.#save(() => {}) !== undefined;
+    return this.#saving.saveInBackground();
   }
 
-  /**
-   * A save that a replica's wish for the data has brought about, if files are to be
-   * saved at all; undefined if not.
-   */
+  giveUp(): void {
+    this.#saving.giveUp();
+  }
+
+  flushedAll(): void {
+    this.#saving.flushedAll();
+  }
+
+  cron(): void {
+    this.#saving.cron();
+  }
+
+  saveAtEnd(): boolean {
+    return this.#saving.saveAtEnd();
+  }
+
+  saveAtEndLater(): Promise<boolean> {
+    return this.#saving.saveAtEndLater();
+  }
+
   startSave(onFixed: OnFixed): SharedSave | undefined {
-    if (!this.#hasSavePoints) return undefined;
-    const path = this.#parts.config.values.dbfilename;
-    const background = this.#save(onFixed);
-    if (background === undefined) throw new Error("the data cannot be saved");
-    return {
-      path,
-      done: background.done,
-      abort: () => background.abort(),
-    };
+    return this.#saving.startSave(onFixed);
   }
 
-  /** Begins a save; undefined if that fails, and the log says why. */
-  #save(onFixed: OnFixed): Background | undefined {
-    const { log, lifecycle } = this.#parts;
-    const changes = this.#parts.core.x.dirtyCount();
-    this.isSaveScheduled = false;
-    this.#lastTrySeconds = this.#nowSeconds();
-    try {
-      this.#background = this.#startBackground(undefined, onFixed);
-    } catch (error) {
-      log.storage.warning(
-        `Can't save in background: ${fileErrorText(error)}`,
-      );
-      this.#setStatus("err");
-      return undefined;
-    }
-    this.#startedSeconds = this.#nowSeconds();
-    log.storage.notice(
-      `Background saving started by pid ${lifecycle.processId}`,
-    );
-    const background = this.#background;
-    this.#parts.trace.follow("snapshot", background.done);
-    background.done.then(
-      () => {
-        this.#endBackground(background);
-        log.storage.notice("Background saving terminated with success");
-        this.#noteSaved(changes);
-      },
-      (error) => {
-        this.#endBackground(background);
-        if (error instanceof SnapshotAborted) {
-          log.storage.warning("Background saving was aborted");
-          return;
-        }
-        log.storage.warning(`Background saving error: ${fileErrorText(error)}`);
-        this.#setStatus("err");
-      },
-    );
-    return background;
+  failInBackground(): void {
+    this.#writer.failLast();
   }
 
-  #startBackground(temporaryPath?: string, onFixed?: OnFixed): Background {
-    return this.#beginAll(
-      this.#rdbFile(this.#fileOptions(temporaryPath, onFixed)),
-    );
+  // --------------------------------------------------------------- streams
+
+  get snapshots(): Snapshots {
+    return this.#writer.snapshots;
   }
 
-  #beginAll(
-    output: SnapshotOutput & (RecordOutput | CommandOutput),
-    slots?: readonly number[],
-  ): Background {
-    const { engine } = this.#parts;
-    return engine === undefined
-      ? this.#begin(output, slots)
-      : this.#beginExport(output, engine, slots);
+  /** Where replication stands, for the header of an RDB. */
+  get position(): () => ReplicationPosition | undefined {
+    return this.#writer.position;
   }
 
-  #begin(output: SnapshotOutput, slots?: readonly number[]): BackgroundSave {
-    const begun = new BackgroundSave(
-      this.saveParts(),
-      output,
-      this.#access(),
-      slots,
-    );
-    this.#lastBegun = begun;
-    this.#parts.stats.backgroundSaves++;
-    return begun;
+  set position(position: () => ReplicationPosition | undefined) {
+    this.#writer.position = position;
   }
 
-  /** With the LSM engine, a checkpoint is made, and then written as RDB. */
-  #beginExport(
-    file: RecordOutput | CommandOutput,
-    { keys, maintenance }: LsmEngine,
-    slots: readonly number[] | undefined,
-  ): BackgroundExport {
-    const access = this.#access();
-    const begun = new BackgroundExport({
-      ...this.saveParts(),
-      keys,
-      file,
-      access,
-      slots,
-    });
-    this.#lastBegun = begun;
-    this.#parts.stats.backgroundSaves++;
-    maintenance.startAwaited();
-    return begun;
+  saveParts(): SaveParts {
+    return this.#writer.saveParts();
   }
 
   /**
@@ -435,26 +196,12 @@ export class ServerPersistence implements Persistence, BaseWriter {
    * {@linkcode SnapshotBusy}, `UnfitKey`, `OutOfMemory`.
    */
   startStream(sink: RdbSink, options: StreamOptions): Background {
-    const { core } = this.#parts;
     if (this.isSnapshotBusy) throw new SnapshotBusy();
-    const { form, content, slots, onFixed } = options;
-    if (content === "all") {
-      const unfit = this.findUnfitKey(form);
+    if (options.content === "all") {
+      const unfit = this.findUnfitKey(options.form);
       if (unfit !== undefined) throw unfit;
     }
-    const frame = this.#frameOptions(false, form, onFixed);
-    const { header } = frame;
-    const stream = new RdbStream(core, sink, {
-      ...frame,
-      header: content === "nothing" || slots !== undefined
-        ? { ...header, libraries: [] }
-        : header,
-    });
-    return this.#follow(
-      content === "all"
-        ? this.#beginAll(stream, slots)
-        : new BareStream(stream),
-    );
+    return this.#background.track(this.#writer.startStream(sink, options));
   }
 
   /**
@@ -466,16 +213,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
     slots: readonly number[],
   ): Background {
     if (this.isSnapshotBusy) throw new SnapshotBusy();
-    return this.#follow(this.#beginAll(output, slots));
-  }
-
-  /** Data are on their way: nothing else is to be saved meanwhile. */
-  #follow(background: Background): Background {
-    this.#background = background;
-    this.#startedSeconds = this.#nowSeconds();
-    const end = () => this.#endBackground(background);
-    background.done.then(end, end);
-    return background;
+    return this.#background.track(this.#writer.start(output, slots));
   }
 
   /** Whether {@linkcode startStream} would throw, as another snapshot is under way. */
@@ -485,96 +223,23 @@ export class ServerPersistence implements Persistence, BaseWriter {
         this.snapshots.current !== undefined);
   }
 
-  failInBackground(): void {
-    this.#lastBegun?.fail(new Error("failure requested by DEBUG"));
-  }
-
-  #endBackground(background: Background): void {
-    // When one was given up, the next may have begun before that is heard of here.
-    if (this.#background === background) this.#background = undefined;
-    this.#lastKeptBytes = background.keptBytes;
-    this.#lastDurationSeconds = this.#nowSeconds() - this.#startedSeconds;
-  }
-
-  flushedAll(): void {
-    this.#background?.abort();
-    if (this.#hasSavePoints) this.save();
-  }
-
-  /** Ten times a second or more: saves if a save point says so, or it was asked for. */
-  cron(): void {
-    const isBusy = this.#parts.engine === undefined
-      ? this.snapshots.current !== undefined
-      : this.isSavingInBackground;
-    if (isBusy || this.isLoading) return;
-    if (this.isSaveScheduled) {
-      this.saveInBackground();
-      return;
-    }
-    if (!this.#hasSavePoints) return;
-    const { config, log } = this.#parts;
-    const nowSeconds = this.#nowSeconds();
-    const changes = this.changesSinceSave;
-    const mayTry = this.#lastStatus === "ok" ||
-      nowSeconds - this.#lastTrySeconds > RETRY_SECONDS;
-    for (const point of config.values.save) {
-      if (
-        changes >= point.changes && mayTry &&
-        nowSeconds - this.#lastSaveSeconds > point.seconds
-      ) {
-        log.storage.notice(
-          `${point.changes} changes in ${point.seconds} seconds. Saving...`,
-        );
-        this.saveInBackground();
-        return;
-      }
-    }
-  }
-
   // ------------------------------------------------ bases of append-only files
 
-  #rdbFile(options: RdbFileOptions): RdbFile {
-    const { core, files } = this.#parts;
-    return new RdbFile(core, files, options);
-  }
-
-  #baseFile(options: BaseOptions): SnapshotFile {
-    const { path, isRdb } = options;
-    const { core, files, config: { values }, scripting } = this.#parts;
-    const temporaryPath = options.temporaryPath(
-      `${this.#parts.lifecycle.processId}-${++this.#lastFile}`,
-    );
-    const syncsIncrementally = values.aofRewriteIncrementalFsync;
-    if (isRdb) {
-      return this.#rdbFile({
-        ...this.#frameOptions(true),
-        path,
-        temporaryPath,
-        syncsIncrementally,
-      });
-    }
-    return new CommandFile(core, files, {
-      path,
-      temporaryPath,
-      syncsIncrementally,
-      stampSeconds: values.aofTimestampEnabled ? this.#nowSeconds() : undefined,
-      libraries: scripting.savedLibraries(),
-    });
-  }
-
   startBase(options: BaseOptions): BaseFile {
-    return this.#begin(this.#baseFile(options));
+    return this.#writer.startBase(options);
   }
 
   writeBase(options: BaseOptions): void {
-    writeNow(this.saveParts(), this.#baseFile(options), this.#access());
+    this.#writer.writeBase(options);
+  }
+
+  onPreempt(postpone: () => void): void {
+    this.#writer.makeRoom = postpone;
   }
 
   loadBase(path: string): Generator<number, number> {
     return this.#loading.loadBase(path);
   }
-
-  makeRoom: () => void = () => {};
 
   noteLoading(loadedBytes: number, totalBytes: number): void {
     this.#loading.noteLog(loadedBytes, totalBytes);
@@ -609,8 +274,8 @@ export class ServerPersistence implements Persistence, BaseWriter {
   ): Promise<ReplaceResult> {
     if (this.#loading.isBusy) throw new Error("loading is already in progress");
     const giveUpSnapshots = () => {
-      this.#background?.abort();
-      this.makeRoom();
+      this.#background.abort();
+      this.#writer.makeRoom();
     };
     return new DataReplacement(
       { server: this.#parts, loading: this.#loading, giveUpSnapshots },
@@ -645,48 +310,5 @@ export class ServerPersistence implements Persistence, BaseWriter {
     if (!this.#loading.loadNow(options.merges)) return false;
     log.storage.warning("DB reloaded by DEBUG RELOAD");
     return true;
-  }
-
-  // ------------------------------------------------------------------- end
-
-  giveUp(): void {
-    if (this.#background === undefined) return;
-    this.#parts.log.storage.warning(
-      "A background save is in progress. Aborting it!",
-    );
-    this.#background.abort();
-  }
-
-  async saveAtEndLater(): Promise<boolean> {
-    if (this.isLoading) return true;
-    const { log, core } = this.#parts;
-    log.storage.notice("Saving the final RDB snapshot before exiting.");
-    const changes = core.x.dirtyCount();
-    try {
-      this.makeRoom();
-      this.#background = this.#startBackground(
-        `temp-${this.#parts.lifecycle.processId}.rdb`,
-      );
-      await this.#background.done;
-    } catch (error) {
-      log.storage.warning(
-        `Write error saving DB on disk: ${fileErrorText(error)}`,
-      );
-      return false;
-    } finally {
-      this.#background = undefined;
-    }
-    log.storage.notice("DB saved on disk");
-    this.#noteSaved(changes);
-    return true;
-  }
-
-  saveAtEnd(): boolean {
-    // Half the data must not take the place of a whole file.
-    if (this.isLoading) return true;
-    this.#parts.log.storage.notice(
-      "Saving the final RDB snapshot before exiting.",
-    );
-    return this.save();
   }
 }

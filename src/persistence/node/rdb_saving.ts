@@ -1,0 +1,285 @@
+/**
+ * Saving the RDB file: SAVE, BGSAVE, save points, the save at shutdown, and the
+ * refusal of writes after a save has failed.
+ */
+
+import { fileErrorText } from "../../base/file_error.ts";
+import type { Clock } from "../../base/interfaces.ts";
+import type { PersistenceFigures } from "../../commands/services.ts";
+import type { Config } from "../../config/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import type { Trace } from "../../monitoring/stats/trace.ts";
+import { SnapshotAborted } from "../mod.ts";
+import type { BackgroundSnapshot } from "./background_snapshot.ts";
+import type { LsmEngine } from "./lsm_engine.ts";
+import type { Background, OnFixed, SnapshotWriter } from "./snapshot_writer.ts";
+
+/** How long a failed save is not tried again (Redis: CONFIG_BGSAVE_RETRY_DELAY). */
+const RETRY_SECONDS = 5;
+
+const MISCONF =
+  "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
+
+/** Parts of the server that saving uses. */
+export interface SavingParts {
+  readonly core: Core;
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly log: Logs;
+  readonly trace: Trace;
+  readonly engine: LsmEngine | undefined;
+  readonly lifecycle: { readonly processId: number };
+  readonly stats: { saves: number };
+  readonly turns: { readonly nowMs: number };
+  /** A failed save closes the fast lane. */
+  updateLane(): void;
+}
+
+/** A save that others read as well. */
+export interface SharedSave {
+  /** Place of the file when `done` has resolved. */
+  readonly path: string;
+  readonly done: Promise<void>;
+  abort(): void;
+}
+
+/** Decides when the RDB file is saved, and records the outcome. */
+export class RdbSaving {
+  /** A background save is to begin as soon as no other snapshot is in progress. */
+  isScheduled = false;
+  readonly #parts: SavingParts;
+  readonly #writer: SnapshotWriter;
+  readonly #background: BackgroundSnapshot;
+  readonly #loading: { readonly isLoading: boolean };
+  /** The core's count of changes when what was last saved was so. */
+  #savedChanges = 0;
+  #lastSaveSeconds: number;
+  #lastStatus: "ok" | "err" = "ok";
+  #failures = 0;
+  #lastTrySeconds = 0;
+
+  constructor(
+    parts: SavingParts,
+    writer: SnapshotWriter,
+    background: BackgroundSnapshot,
+    loading: { readonly isLoading: boolean },
+  ) {
+    this.#parts = parts;
+    this.#writer = writer;
+    this.#background = background;
+    this.#loading = loading;
+    this.#lastSaveSeconds = Math.floor(parts.turns.nowMs / 1000);
+  }
+
+  get #changesSinceSave(): number {
+    return this.#parts.core.x.dirtyCount() - this.#savedChanges;
+  }
+
+  get lastSaveSeconds(): number {
+    return this.#lastSaveSeconds;
+  }
+
+  figures(): Pick<
+    PersistenceFigures,
+    "changesSinceSave" | "lastSaveSeconds" | "lastStatus" | "failures"
+  > {
+    return {
+      changesSinceSave: this.#changesSinceSave,
+      lastSaveSeconds: this.#lastSaveSeconds,
+      lastStatus: this.#lastStatus,
+      failures: this.#failures,
+    };
+  }
+
+  /** Loading has ended: what it changed does not count towards a save point. */
+  noteLoaded(): void {
+    this.#savedChanges = this.#parts.core.x.dirtyCount();
+  }
+
+  writeRefusal(): string | undefined {
+    const { values } = this.#parts.config;
+    return this.#lastStatus === "err" && values.stopWritesOnBgsaveError &&
+        this.#hasSavePoints
+      ? MISCONF
+      : undefined;
+  }
+
+  /** Whether the data are safe only where files are saved. The LSM engine has its log. */
+  get #hasSavePoints(): boolean {
+    return this.#parts.engine === undefined &&
+      this.#parts.config.values.save.length > 0;
+  }
+
+  save(): boolean {
+    const { log, clock } = this.#parts;
+    const changes = this.#parts.core.x.dirtyCount();
+    const startMs = clock.monotonicMs();
+    try {
+      this.#writer.makeRoom();
+      this.#writer.writeFile();
+    } catch (error) {
+      log.storage.warning(
+        `Write error saving DB on disk: ${fileErrorText(error)}`,
+      );
+      return false;
+    }
+    const ms = Math.round(clock.monotonicMs() - startMs);
+    log.storage.notice(`DB saved on disk in ${ms} ms`);
+    this.#noteSaved(changes);
+    return true;
+  }
+
+  #noteSaved(changes: number): void {
+    this.#savedChanges = changes;
+    this.#lastSaveSeconds = this.#nowSeconds();
+    this.#setStatus("ok");
+    this.#parts.stats.saves++;
+  }
+
+  #setStatus(status: "ok" | "err"): void {
+    this.#lastStatus = status;
+    this.#failures = status === "ok" ? 0 : this.#failures + 1;
+    this.#parts.updateLane();
+  }
+
+  saveInBackground(): boolean {
+    return this.#save(() => {}) !== undefined;
+  }
+
+  /**
+   * A save that a replica's wish for the data has brought about, if files are to be
+   * saved at all; undefined if not.
+   */
+  startSave(onFixed: OnFixed): SharedSave | undefined {
+    if (!this.#hasSavePoints) return undefined;
+    const path = this.#parts.config.values.dbfilename;
+    const background = this.#save(onFixed);
+    if (background === undefined) throw new Error("the data cannot be saved");
+    return {
+      path,
+      done: background.done,
+      abort: () => background.abort(),
+    };
+  }
+
+  /** Begins a save; undefined if that fails, and the log says why. */
+  #save(onFixed: OnFixed): Background | undefined {
+    const { log, lifecycle } = this.#parts;
+    const changes = this.#parts.core.x.dirtyCount();
+    this.isScheduled = false;
+    this.#lastTrySeconds = this.#nowSeconds();
+    let background: Background;
+    try {
+      background = this.#writer.startFile(undefined, onFixed);
+    } catch (error) {
+      log.storage.warning(
+        `Can't save in background: ${fileErrorText(error)}`,
+      );
+      this.#setStatus("err");
+      return undefined;
+    }
+    this.#background.begin(background);
+    log.storage.notice(
+      `Background saving started by pid ${lifecycle.processId}`,
+    );
+    this.#parts.trace.follow("snapshot", background.done);
+    background.done.then(
+      () => {
+        this.#background.end(background);
+        log.storage.notice("Background saving terminated with success");
+        this.#noteSaved(changes);
+      },
+      (error) => {
+        this.#background.end(background);
+        if (error instanceof SnapshotAborted) {
+          log.storage.warning("Background saving was aborted");
+          return;
+        }
+        log.storage.warning(`Background saving error: ${fileErrorText(error)}`);
+        this.#setStatus("err");
+      },
+    );
+    return background;
+  }
+
+  flushedAll(): void {
+    this.#background.abort();
+    if (this.#hasSavePoints) this.save();
+  }
+
+  /** Ten times a second or more: saves if a save point says so, or it was asked for. */
+  cron(): void {
+    const isBusy = this.#parts.engine === undefined
+      ? this.#writer.snapshots.current !== undefined
+      : this.#background.isRunning;
+    if (isBusy || this.#loading.isLoading) return;
+    if (this.isScheduled) {
+      this.saveInBackground();
+      return;
+    }
+    if (!this.#hasSavePoints) return;
+    const { config, log } = this.#parts;
+    const nowSeconds = this.#nowSeconds();
+    const changes = this.#changesSinceSave;
+    const mayTry = this.#lastStatus === "ok" ||
+      nowSeconds - this.#lastTrySeconds > RETRY_SECONDS;
+    for (const point of config.values.save) {
+      if (
+        changes >= point.changes && mayTry &&
+        nowSeconds - this.#lastSaveSeconds > point.seconds
+      ) {
+        log.storage.notice(
+          `${point.changes} changes in ${point.seconds} seconds. Saving...`,
+        );
+        this.saveInBackground();
+        return;
+      }
+    }
+  }
+
+  giveUp(): void {
+    if (!this.#background.isRunning) return;
+    this.#parts.log.storage.warning(
+      "A background save is in progress. Aborting it!",
+    );
+    this.#background.abort();
+  }
+
+  async saveAtEndLater(): Promise<boolean> {
+    if (this.#loading.isLoading) return true;
+    const { log, core } = this.#parts;
+    log.storage.notice("Saving the final RDB snapshot before exiting.");
+    const changes = core.x.dirtyCount();
+    try {
+      this.#writer.makeRoom();
+      this.#background.current = this.#writer.startFile(
+        `temp-${this.#parts.lifecycle.processId}.rdb`,
+      );
+      await this.#background.current.done;
+    } catch (error) {
+      log.storage.warning(
+        `Write error saving DB on disk: ${fileErrorText(error)}`,
+      );
+      return false;
+    } finally {
+      this.#background.current = undefined;
+    }
+    log.storage.notice("DB saved on disk");
+    this.#noteSaved(changes);
+    return true;
+  }
+
+  saveAtEnd(): boolean {
+    // Half the data must not take the place of a whole file.
+    if (this.#loading.isLoading) return true;
+    this.#parts.log.storage.notice(
+      "Saving the final RDB snapshot before exiting.",
+    );
+    return this.save();
+  }
+
+  #nowSeconds(): number {
+    return Math.floor(this.#parts.clock.nowMs() / 1000);
+  }
+}
