@@ -56,6 +56,7 @@ import { ReplyGate } from "../persistence/node/reply_gate.ts";
 import { Access } from "./execution/access.ts";
 import { Apply } from "./execution/apply.ts";
 import { Dispatcher } from "./execution/dispatch.ts";
+import { CommandExecutor } from "./execution/executor.ts";
 import { HeapDemand } from "./execution/heap_demand.ts";
 import { HeapPressure } from "./execution/heap_pressure.ts";
 import { HeapRoom } from "./execution/heap_room.ts";
@@ -143,6 +144,7 @@ export class Server implements Services, ServerFigures {
   readonly heapDemand: HeapDemand;
   readonly refusals: Refusals;
   readonly dispatcher: Dispatcher;
+  readonly executor: CommandExecutor;
   readonly lane: Lane;
   readonly monitors: Monitors;
   readonly pause: Pause;
@@ -271,7 +273,7 @@ export class Server implements Services, ServerFigures {
     this.monitors = new Monitors(
       core,
       updateLane,
-      () => this.shownArguments.texts(this.dispatcher.call.entry),
+      () => this.shownArguments.texts(this.executor.call.entry),
       () => this.wallMicroseconds(),
     );
     this.persistence = new ServerPersistence(this);
@@ -287,6 +289,7 @@ export class Server implements Services, ServerFigures {
     this.lane = new Lane(this);
     this.scripting = new Scripting(this);
     registerNames(core, table);
+    this.executor = new CommandExecutor(this, this);
     this.dispatcher = new Dispatcher(this, this, table);
     this.#forgetClosed();
     followConfiguration(this);
@@ -301,7 +304,7 @@ export class Server implements Services, ServerFigures {
     clients.onClose((client) => {
       // A client that a script interrupts goes on; its transaction ends itself.
       if (this.scripting.isSuspended(client)) return;
-      this.dispatcher.discardTransaction(client);
+      this.executor.discardTransaction(client);
     });
     clients.onClose((client) => this.monitors.remove(client));
     clients.onClose((client) => this.pause.remove(client));
@@ -321,10 +324,6 @@ export class Server implements Services, ServerFigures {
   }
 
   // --------------------------------------- what commands know by other names
-
-  get executor(): Dispatcher {
-    return this.dispatcher;
-  }
 
   get aof(): AppendOnly {
     return this.appendOnly;

@@ -187,7 +187,7 @@ class Side {
     readonly server: TestServer,
     readonly client: TestClient,
   ) {
-    const { call } = server.server.dispatcher;
+    const { call } = server.server.executor;
     const become = call.become.bind(call);
     call.become = (client, entry) => {
       const { fullName } = entry;

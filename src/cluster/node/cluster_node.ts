@@ -69,9 +69,8 @@ interface OwnParts extends UnfinishedParts {
   readonly scripting: NodeShardParts["scripting"];
   readonly access: ForwardingParts["access"] & StandInParts["access"];
   readonly clients: StandInParts["clients"];
-  readonly dispatcher:
-    & UnfinishedParts["dispatcher"]
-    & ForwardingParts["dispatcher"];
+  readonly executor: UnfinishedParts["executor"] & ForwardingParts["executor"];
+  readonly dispatcher: ForwardingParts["dispatcher"];
   readonly stats: ForwardingParts["stats"];
   readonly tracking: ForwardingParts["tracking"];
   afterWaitingEvents(callback: () => void): void;

@@ -76,7 +76,7 @@ export interface AppendOnlyParts {
   };
   /** Runs the commands of the file. */
   readonly logRunner: LogRunner;
-  readonly dispatcher: {
+  readonly executor: {
     replyUnserved(
       client: Client,
       entry: CommandEntry,
@@ -302,7 +302,7 @@ export class AppendOnly implements AofControl {
       client.blocked = undefined;
       if (client.isClosed) return;
       client.port.selectOutput();
-      parts.dispatcher.replyUnserved(client, entry, (reply) => reply.ok());
+      parts.executor.replyUnserved(client, entry, (reply) => reply.ok());
       client.port.flush();
       client.port.resume();
     });

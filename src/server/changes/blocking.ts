@@ -31,14 +31,16 @@ export interface BlockingParts {
   readonly retained: { add(bytes: number): void };
   /** Runs the commands of clients that have waited. */
   readonly dispatcher: {
+    isPaused(client: Client, entry: CommandEntry): boolean;
+    /** False if the command was not run, and comes again at once. */
+    executeWoken(client: Client, entry: CommandEntry): boolean;
+  };
+  readonly executor: {
     readonly call: {
       readonly client: Client;
       readonly entry: CommandEntry;
       become(client: Client, entry: CommandEntry): void;
     };
-    isPaused(client: Client, entry: CommandEntry): boolean;
-    /** False if the command was not run, and comes again at once. */
-    executeWoken(client: Client, entry: CommandEntry): boolean;
     replyUnserved(
       client: Client,
       entry: CommandEntry,
@@ -372,13 +374,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
   /** Ends a wait with a reply. */
   end(waiting: Waiting, write: (reply: Reply) => void): void {
     const { client, entry } = waiting;
-    const { core, dispatcher } = this.#parts;
+    const { core, executor } = this.#parts;
     const selected = core.x.outputSelected();
-    const { call } = dispatcher;
+    const { call } = executor;
     const { client: current, entry: currentEntry } = call;
     client.blocked = undefined;
     client.port.selectOutput();
-    dispatcher.replyUnserved(client, entry, write);
+    executor.replyUnserved(client, entry, write);
     // The command that ended the wait goes on, and may end others.
     if (selected !== 0) {
       call.become(current, currentEntry);

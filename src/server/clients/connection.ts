@@ -327,7 +327,7 @@ export class Connection implements ClientPort, InputTaker, PushTarget {
     const x = this.#core.x;
     for (let next = first; next !== NEED_MORE; next = this.#next()) {
       if (next >= 0) dispatcher.process(client, next);
-      else if (next === LARGE_REPLY) dispatcher.noteLargeReply(client);
+      else if (next === LARGE_REPLY) parts.executor.noteLargeReply(client);
       else if (next === UNKNOWN_COMMAND) dispatcher.processUnknown(client);
       else if (next === PROTOCOL_ERROR) {
         dispatcher.protocolError(client);

@@ -27,10 +27,10 @@ export interface ConnectionParts {
   readonly dispatcher: {
     process(client: Client, id: number): void;
     processUnknown(client: Client): void;
-    noteLargeReply(client: Client): void;
     protocolError(client: Client): void;
     outOfMemory(client: Client, entry: CommandEntry): void;
   };
+  readonly executor: { noteLargeReply(client: Client): void };
   /** The fast lane, and what it has left of the input. */
   readonly lane: {
     modeFor(client: Client, bytes: number): number;

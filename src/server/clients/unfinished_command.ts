@@ -12,7 +12,7 @@ import type { Core } from "../../core/mod.ts";
 export interface UnfinishedParts {
   readonly core: Core;
   readonly turns: { tick(): void };
-  readonly dispatcher: {
+  readonly executor: {
     executeEnd(
       client: Client,
       entry: CommandEntry,
@@ -69,7 +69,7 @@ export class UnfinishedCommand {
     } else client.port.selectOutput();
     // Without memory for them, the arguments are missing in the slow log only.
     if (x.frameLoad(this.#frame) === 0) x.frameClear();
-    parts.dispatcher.executeEnd(client, this.#entry, finish);
+    parts.executor.executeEnd(client, this.#entry, finish);
     x.frameClear();
     x.free(this.#frame);
     after();

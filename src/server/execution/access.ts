@@ -96,7 +96,7 @@ export interface AccessParts {
   readonly turns: { readonly nowMs: number };
   readonly clients: { readonly connections: ReadonlyMap<number, Connection> };
   /** The client whose command is run. */
-  readonly dispatcher: { readonly call: { readonly client: Client } };
+  readonly executor: { readonly call: { readonly client: Client } };
 }
 
 /** See the top of the file. */
@@ -347,7 +347,7 @@ export class Access implements AccessControl {
     const left = channelsThatRemain(user, becoming);
     if (left === undefined) return;
     // Only commands change users while there are clients.
-    const asking = this.#parts.dispatcher.call.client;
+    const asking = this.#parts.executor.call.client;
     for (const { client } of [...this.#parts.clients.connections.values()]) {
       if (client.user !== user || mayListen(client, left)) continue;
       // A client that takes its own rights away is told first.

@@ -40,6 +40,8 @@ import type { LogRunner, RunFailure, RunStop } from "../../persistence/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import { userContext } from "./access.ts";
 import type { Dispatcher } from "./dispatch.ts";
+import type { CommandExecutor } from "./executor.ts";
+import { flagTransaction } from "./transaction_queue.ts";
 import type { Lane } from "./lane.ts";
 import { malformed } from "./refusals.ts";
 import type { Turns } from "./turns.ts";
@@ -103,6 +105,7 @@ export interface ApplyParts {
   readonly turns: Turns;
   readonly lane: Lane;
   readonly dispatcher: Dispatcher;
+  readonly executor: CommandExecutor;
   readonly heapPressure: { freeRetired(): boolean };
   readonly effects: Effects;
   readonly tracking: Tracking;
@@ -159,8 +162,8 @@ export class Apply implements LogRunner {
   }
 
   end(): void {
-    const { core: { x }, dispatcher } = this.#parts;
-    dispatcher.discardTransaction(this.#client);
+    const { core: { x }, executor } = this.#parts;
+    executor.discardTransaction(this.#client);
     if (this.#parser !== 0) {
       x.parserReset(this.#parser);
       x.free(this.#parser);
@@ -273,7 +276,7 @@ export class Apply implements LogRunner {
   /** Runs a command of the stream, unless it is for Redis only; it may be wrapped. */
   #take(id: number, taken: number): void {
     const kind = id === this.#replconf
-      ? unwrap(this.#parts.dispatcher.call)
+      ? unwrap(this.#parts.executor.call)
       : undefined;
     if (kind === "pass") this.#isForRedis = true;
     if (kind === "run") this.#isForRedis = false;
@@ -289,18 +292,18 @@ export class Apply implements LogRunner {
   }
 
   #process(id: number, taken: number): void {
-    const { dispatcher, stats, table, core } = this.#parts;
+    const { dispatcher, executor, stats, table, core } = this.#parts;
     const { x } = core;
     const { client } = this;
     const entry = table.entries[id];
     const mistake = malformed(core, entry);
     if (mistake !== undefined) {
-      dispatcher.flagTransaction(client);
+      flagTransaction(client);
       return this.#report(mistake, entry.fullName, false);
     }
     const wasOpen = client.inMulti;
     const errors = stats.errorReplies;
-    const { call, invoker } = dispatcher;
+    const { call, invoker } = executor;
     const { resourceFailures } = invoker;
     const { onError } = call.reply;
     let problem = "";
@@ -372,7 +375,7 @@ export class Apply implements LogRunner {
 
   /** The sender knows a command that this server does not. */
   #reportUnknown(): void {
-    this.#parts.dispatcher.flagTransaction(this.#client);
+    flagTransaction(this.#client);
     this.#report(unknownCommand(this.#parts.core), "<unknown>", false);
   }
 

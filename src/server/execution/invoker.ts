@@ -24,16 +24,17 @@ type Handler = (call: Call) => void;
 export interface InvokerParts {
   readonly engine: unknown;
   readonly heapPressure: HeapPressure;
+  readonly dispatcher: {
+    /** Keeps a client's command until the client is resumed. */
+    postpone(
+      client: Client,
+      entry: CommandEntry,
+      until: { add(client: Client): void },
+    ): void;
+  };
 }
 
-/** Keeps a client's command until the client is resumed. */
-type Postpone = (
-  client: Client,
-  entry: CommandEntry,
-  until: { add(client: Client): void },
-) => void;
-
-/** Runs handlers for the dispatcher. */
+/** Runs handlers for the executor. */
 export class Invoker {
   /** Counts the commands that failed for lack of memory or an unreadable store. */
   resourceFailures = 0;
@@ -41,14 +42,12 @@ export class Invoker {
   #memoryFailures = 0;
   readonly #parts: InvokerParts;
   readonly #services: Services;
-  readonly #postpone: Postpone;
   /** By command id: 1 for commands that run scripts. */
   readonly #runsScript: Uint8Array;
 
-  constructor(parts: InvokerParts, services: Services, postpone: Postpone) {
+  constructor(parts: InvokerParts, services: Services) {
     this.#parts = parts;
     this.#services = services;
-    this.#postpone = postpone;
     this.#runsScript = Uint8Array.from(
       services.table.entries,
       ({ fullName }) => RUN_SCRIPTS.has(fullName) ? 1 : 0,
@@ -158,7 +157,7 @@ export class Invoker {
     if (beforeWaiting === undefined) heapPressure.evictNow(stepBytes, again);
     else {
       beforeWaiting();
-      this.#postpone(call.client, entry, {
+      this.#parts.dispatcher.postpone(call.client, entry, {
         add: (client) => heapPressure.evictFor(client, stepBytes),
       });
     }

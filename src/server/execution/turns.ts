@@ -38,7 +38,7 @@ export interface TurnParts {
   readonly stats: ServerStats;
   readonly commandStats: CommandStats;
   /** The client whose command is run, or ran last. */
-  readonly dispatcher: { readonly call: { readonly client: Client } };
+  readonly executor: { readonly call: { readonly client: Client } };
   settleTouched(current: Client | undefined): void;
   /** `lsm-churn`: makes commands look for keys in the store. */
   churn(): void;
@@ -145,8 +145,8 @@ export class Turns {
 
   /** Counts what the fast lane ran so far for the client whose turn it is. */
   settle(): void {
-    const { lane, dispatcher } = this.#parts;
-    if (lane.calls > 0) this.#accountLane(dispatcher.call.client);
+    const { lane, executor } = this.#parts;
+    if (lane.calls > 0) this.#accountLane(executor.call.client);
   }
 
   #accountLane(client: Client): void {
@@ -166,7 +166,7 @@ export class Turns {
 
   /** After each command that ran through its handler; times are undefined if it was not timed. */
   afterCommand(startMs: number | undefined, endMs: number | undefined): void {
-    this.#parts.settleTouched(this.#parts.dispatcher.call.client);
+    this.#parts.settleTouched(this.#parts.executor.call.client);
     if (startMs === undefined || endMs === undefined) {
       this.#startMs = UNTIMED;
       return;

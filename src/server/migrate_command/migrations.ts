@@ -55,7 +55,8 @@ export interface MigrationParts extends UnfinishedParts {
   readonly replication: { readonly stream: { readonly id: string } };
   readonly whenSettled: (callback: () => void) => void;
   readonly turns: { readonly nowMs: number; tick(): void };
-  readonly dispatcher: UnfinishedParts["dispatcher"] & {
+  readonly executor: UnfinishedParts["executor"];
+  readonly dispatcher: {
     postpone(
       client: Client,
       entry: CommandEntry,

@@ -20,7 +20,7 @@ import type {
 import type { InterruptAction, ScriptHost } from "../../scripting/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Access } from "../execution/access.ts";
-import type { Dispatcher } from "../execution/dispatch.ts";
+import type { CommandExecutor } from "../execution/executor.ts";
 import type { Lane } from "../execution/lane.ts";
 import { ScriptTrial } from "./script_trial.ts";
 import type { Refusals, ScriptRights } from "../execution/refusals.ts";
@@ -45,7 +45,7 @@ export interface ScriptCallerParts {
   readonly effects: Effects;
   readonly access: Access;
   readonly refusals: Refusals;
-  readonly dispatcher: Dispatcher;
+  readonly executor: CommandExecutor;
   readonly lane: Lane;
   /** Undefined outside a cluster; knows the slot of the command that runs a script. */
   readonly cluster: {
@@ -130,7 +130,7 @@ export class ScriptCaller implements ScriptHost {
     this.#hasKernelCalls = false;
     this.client.commandsProcessed = 0;
     this.#trial.takeBack();
-    this.#parts.dispatcher.noteErrorsTakenBack();
+    this.#parts.executor.noteErrorsTakenBack();
   }
 
   /**
@@ -224,7 +224,7 @@ export class ScriptCaller implements ScriptHost {
     if (this.#isTrial && entry !== undefined) this.#trial.note(entry.id);
     const refusal = this.#refusal(entry);
     if (refusal !== undefined) {
-      this.#parts.dispatcher.noteRejected(entry, refusal);
+      this.#parts.executor.noteRejected(entry, refusal);
       return refusal;
     }
     const { state, client } = this;
@@ -232,9 +232,9 @@ export class ScriptCaller implements ScriptHost {
     // The script's slot is known now, if it was not before.
     if (this.#mode === 0 && state.slot >= 0) this.#openLane();
     if ((flagBits & WRITE) !== 0) state.hasWritten = true;
-    const { effects, dispatcher, tracking } = this.#parts;
+    const { effects, executor, tracking } = this.#parts;
     const { db } = client;
-    const execute = () => dispatcher.executeScripted(client, entry!);
+    const execute = () => executor.executeScripted(client, entry!);
     if (state.audience === "both") execute();
     else effects.limit(state.audience, execute);
     if (tracking.isActive) tracking.remember(state.caller, entry!);

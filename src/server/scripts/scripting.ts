@@ -208,7 +208,7 @@ export class Scripting implements ScriptControl {
       code,
       isReplacing,
       // It has loaded in time before, perhaps on a faster machine.
-      this.#parts.dispatcher.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
+      this.#parts.executor.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
     );
   }
 
@@ -609,7 +609,7 @@ export class Scripting implements ScriptControl {
     const isFirst = run.command.length === 0;
     if (isFirst) {
       run.command = this.#parts.shownArguments.texts(
-        this.#parts.dispatcher.call.entry,
+        this.#parts.executor.call.entry,
       );
       run.frame = this.#parts.core.x.frameSave();
       this.#suspension = new Suspension(this.#parts.core, client);
@@ -627,7 +627,7 @@ export class Scripting implements ScriptControl {
   #goOn(run: Run): void {
     const parts = this.#parts;
     if (parts.isEnding) return;
-    const { call } = parts.dispatcher;
+    const { call } = parts.executor;
     call.nested(() => {
       call.isReplay = run.isReplay;
       this.#resume(call, run);
@@ -655,7 +655,7 @@ export class Scripting implements ScriptControl {
     const suspension = this.#suspension!;
     this.#suspension = undefined;
     client.blocked = undefined;
-    const output = client.isClosed ? 0 : parts.dispatcher.outputOf(client);
+    const output = client.isClosed ? 0 : parts.executor.outputOf(client);
     this.#leave(call, run, outcome, output);
     x.framePop();
     if (run.frame !== 0) x.free(run.frame);

@@ -12,7 +12,7 @@ function exponential(): unknown {
 
 Deno.test("a reply that would have no end is an error", async () => {
   const { server } = await TestServer.start();
-  const { core, dispatcher: { call } } = server;
+  const { core, executor: { call } } = server;
   const { x } = core;
   const output = x.outputNew();
   x.outputSelect(output);
@@ -27,7 +27,7 @@ Deno.test("a reply that would have no end is an error", async () => {
 
 Deno.test("a reply that nobody gets is not written to its end", async () => {
   const { server } = await TestServer.start();
-  const { core, dispatcher: { call } } = server;
+  const { core, executor: { call } } = server;
   core.x.outputSelect(0);
   new ReplyWriter(core, call.reply).write(exponential(), 2);
   assert.equal(core.x.outputSelected(), 0);

@@ -16,8 +16,8 @@ import { invalidatorOf, type RemoteReadParts } from "./remote_reads.ts";
 
 /** Parts of the server that transactions use. */
 export interface TransactionParts extends RemoteReadParts {
+  readonly executor: { discardTransaction(client: Client): void };
   readonly dispatcher: {
-    discardTransaction(client: Client): void;
     /** Another node runs the command in the current frame; whether its reply is wanted. */
     noteForwarded(client: Client, entry: CommandEntry): boolean;
   };
@@ -75,12 +75,12 @@ export function execRefusal(
 
 /** Ends a transaction for another node that is not run, because of a watched key. */
 export function dropTransaction(
-  { dispatcher }: TransactionParts,
+  { dispatcher, executor }: TransactionParts,
   state: ClientCommands,
   entry: CommandEntry,
 ): void {
   const isHeard = dispatcher.noteForwarded(state.client, entry);
-  dispatcher.discardTransaction(state.client);
+  executor.discardTransaction(state.client);
   if (isHeard) state.writeUnwatched();
 }
 
@@ -99,7 +99,7 @@ export function runTransaction(
   const commands = queuedCommands(parts, client);
   const invalidate = invalidatorOf(parts, client, entry);
   const db = client.queueDb;
-  parts.dispatcher.discardTransaction(client);
+  parts.executor.discardTransaction(client);
   pipeline.add({
     bytes: concatenated(commands),
     target: slot!,

@@ -1,0 +1,307 @@
+/**
+ * Runs commands that have been admitted, with their statistics, effects and client
+ * tracking: a client's own, and those of transactions, scripts and logs.
+ */
+
+import { Call } from "../../commands/call.ts";
+import type { Client } from "../../commands/client.ts";
+import type { CommandEntry } from "../../commands/entries.ts";
+import type { Executor, Services } from "../../commands/services.ts";
+import type { Reply } from "../../core/mod.ts";
+import type { Tracking } from "../changes/tracking.ts";
+import { Accounting, type AccountingParts } from "./accounting.ts";
+import { CommandTimes, type CommandTimesParts } from "./command_times.ts";
+import { Invoker, type InvokerParts } from "./invoker.ts";
+import type { Refusals } from "./refusals.ts";
+import { advanceReplyMode, applyReplyMode } from "./reply_mode.ts";
+import { discardTransaction } from "./transaction_queue.ts";
+import type { Turns } from "./turns.ts";
+import { noteUnexpectedError } from "./unexpected_error.ts";
+
+/**
+ * Keys that these find expired have nothing to do with each other, so their
+ * removals are no transaction.
+ */
+const TOUCHES_ARBITRARY_KEYS = new Set(["randomkey", "scan"]);
+
+/** Parts of the server that the executor uses. */
+export interface ExecutorParts extends AccountingParts, InvokerParts {
+  readonly turns: Turns;
+  readonly lane: { readonly lastCommandId: number };
+  readonly refusals: Refusals;
+  readonly tracking: Tracking;
+  /** Whether a client's command has been left because its script takes long. */
+  readonly scripting: CommandTimesParts["scripting"] & {
+    isSuspended(client: Client): boolean;
+    /** When the script that has been suspended began. */
+    readonly startedMs: number;
+  };
+}
+
+/** Runs commands. It owns the `Call` that every handler is given. */
+export class CommandExecutor implements Executor {
+  readonly call: Call;
+  readonly invoker: Invoker;
+  readonly #parts: ExecutorParts;
+  readonly #services: Services;
+  readonly #accounting: Accounting;
+  readonly #times: CommandTimes;
+
+  constructor(parts: ExecutorParts, services: Services) {
+    this.#parts = parts;
+    this.#services = services;
+    this.#accounting = new Accounting(parts, services);
+    this.#times = new CommandTimes(parts, services);
+    this.invoker = new Invoker(parts, services);
+    this.call = new Call(services);
+    this.call.reply.onError = (text) => {
+      services.stats.countError(text);
+      const { current } = parts.tracking;
+      if (!current?.isReplica) return;
+      const name = current.lastCommand?.fullName ?? "<unknown>";
+      noteUnexpectedError(services, "master", "replica", text, name);
+    };
+    this.call.reply.onErrorAgain = () => {
+      services.commandStats.figures[this.call.entry.id].failedCalls++;
+    };
+  }
+
+  /** Runs a client's own command, which is in the current frame. */
+  execute(client: Client, entry: CommandEntry): void {
+    const call = this.#setUp(client, entry);
+    client.lastCommand = entry;
+    applyReplyMode(this.#services.core, client);
+    client.port.beginReply();
+    this.#accounting.begin();
+    const { tracking, turns } = this.#parts;
+    tracking.begin(client);
+    // Effects of the fast lane before belong to no transaction of this command.
+    turns.closeEffects(client);
+    this.#accounting.noteRequest(client, entry);
+    const startMs = this.#times.start(entry);
+    this.invoker.invoke(
+      call,
+      entry,
+      this.#services.table.specs[entry.id].handler!,
+      true,
+    );
+    const { scripting } = this.#parts;
+    if (scripting.isSuspended(client)) {
+      const { startedMs } = scripting;
+      tracking.isExecuting = false;
+      this.#services.scripting.whenDone(() => {
+        tracking.begin(client);
+        this.#accounting.beginAgain();
+        this.#complete(client, entry, startMs ?? startedMs);
+        tracking.current = undefined;
+      });
+    } else this.#complete(client, entry, startMs);
+  }
+
+  /** Everything that follows a command that has run. */
+  #complete(
+    client: Client,
+    entry: CommandEntry,
+    startMs: number | undefined,
+  ): void {
+    const { clock } = this.#services;
+    const { tracking, turns } = this.#parts;
+    const endMs = startMs === undefined ? undefined : clock.monotonicMs();
+    const microseconds = this.#times.took(entry, startMs, endMs);
+    this.call.client = client;
+    this.call.entry = entry;
+    // A command that has postponed itself is yet to come.
+    if (!client.isPaused) {
+      if (!client.isBlocked) {
+        this.#accounting.noteWhole(client, entry, microseconds);
+        advanceReplyMode(client);
+      }
+      this.#accounting.tellMonitors(client, entry);
+    }
+    turns.closeEffects(client, !TOUCHES_ARBITRARY_KEYS.has(entry.fullName));
+    if (tracking.isActive) tracking.afterCommand(client, entry);
+    tracking.isExecuting = false;
+    client.port.endReply();
+    if (client.closesAfterCommand) client.port.closeAfterReply();
+    turns.afterCommand(startMs, endMs);
+  }
+
+  /** A kernel has written a large reply; its command is in the current frame. */
+  noteLargeReply(client: Client): void {
+    const { commandSizes, lane } = this.#parts;
+    const bytes = this.#services.core.x.laneReplyBytes() >>> 0;
+    const entry = this.#services.table.entries[lane.lastCommandId];
+    commandSizes.noteReply(client, entry, bytes);
+  }
+
+  /** The output for the reply of a command that goes on, selected. */
+  outputOf(client: Client): number {
+    client.port.selectOutput();
+    applyReplyMode(this.#services.core, client);
+    return this.#services.core.x.outputSelected();
+  }
+
+  /** A script was refused a command; `entry` is undefined if there is none. */
+  noteRejected(entry: CommandEntry | undefined, text: string): void {
+    const { stats, commandStats } = this.#services;
+    stats.countError(text);
+    if (entry !== undefined) commandStats.figures[entry.id].rejectedCalls++;
+    this.#accounting.begin();
+  }
+
+  /** A script begins again, and the errors of its commands have been taken back. */
+  noteErrorsTakenBack(): void {
+    this.#accounting.begin();
+  }
+
+  /** Runs the command in the current frame for a script, within `call.nested`. */
+  executeScripted(client: Client, entry: CommandEntry): void {
+    const call = this.#setUp(client, entry);
+    const startMs = this.#times.startScripted(entry);
+    this.#invoke(call, entry);
+    const microseconds = this.#times.tookScripted(entry, startMs);
+    this.#accounting.note(client, entry, microseconds);
+    this.#accounting.tellMonitors(client, entry);
+  }
+
+  /** Replies QUEUED for the command in the current frame. */
+  replyQueued(client: Client, entry: CommandEntry): void {
+    applyReplyMode(this.#services.core, client);
+    this.#accounting.begin();
+    this.#services.core.x.replyQueued();
+    this.#accounting.noteQueued(client, entry);
+    advanceReplyMode(client);
+  }
+
+  /**
+   * Runs the end of a command that has waited, its arguments in the current frame.
+   * Nothing can refuse it, and the client may have gone.
+   */
+  executeEnd(
+    client: Client,
+    entry: CommandEntry,
+    end: (call: Call) => void,
+  ): void {
+    const services = this.#services;
+    const call = this.#setUp(client, entry);
+    const { tracking } = this.#parts;
+    const { current } = tracking;
+    applyReplyMode(this.#services.core, client);
+    client.port.beginReply();
+    tracking.begin(client);
+    this.#accounting.begin();
+    const startMs = services.clock.monotonicMs();
+    this.#invoke(call, entry, end);
+    if (!client.isBlocked) {
+      const microseconds = (services.clock.monotonicMs() - startMs) * 1000;
+      this.#accounting.noteWhole(client, entry, microseconds);
+      advanceReplyMode(client);
+    }
+    this.#parts.turns.closeEffects(client, true);
+    if (tracking.isActive) tracking.afterCommand(client, entry);
+    tracking.isExecuting = false;
+    tracking.current = current;
+    client.port.endReply();
+  }
+
+  /** Replies for a command that waited in vain. */
+  replyUnserved(
+    client: Client,
+    entry: CommandEntry,
+    write: (reply: Reply) => void,
+  ): void {
+    const call = this.#setUp(client, entry);
+    applyReplyMode(this.#services.core, client);
+    this.#accounting.begin();
+    write(call.reply);
+    advanceReplyMode(client);
+    this.#accounting.note(client, entry, 0);
+  }
+
+  #setUp(client: Client, entry: CommandEntry): Call {
+    const { call } = this;
+    call.become(client, entry);
+    call.nowMs = this.#parts.turns.nowMs;
+    return call;
+  }
+
+  #invoke(
+    call: Call,
+    entry: CommandEntry,
+    handler = this.#services.table.specs[entry.id].handler!,
+  ): void {
+    this.invoker.invoke(call, entry, handler, false);
+  }
+
+  /**
+   * Runs the command in the current frame from a log or a master. Nobody hears its reply.
+   *
+   * @param isNoted it shows in statistics and to monitors, as those of clients do
+   */
+  replay(client: Client, entry: CommandEntry, isNoted: boolean): void {
+    const { call } = this;
+    call.nested(() => {
+      this.#setUp(client, entry);
+      call.isReplay = true;
+      if (isNoted) this.#invokeNoted(call, entry);
+      else this.#invoke(call, entry);
+      call.isReplay = false;
+    });
+  }
+
+  #invokeNoted(call: Call, entry: CommandEntry): void {
+    const { client } = call;
+    const { turns } = this.#parts;
+    client.lastCommand = entry;
+    this.#accounting.begin();
+    const startMs = turns.commandStartMs();
+    this.#invoke(call, entry);
+    const endMs = this.#services.clock.monotonicMs();
+    this.#accounting.note(client, entry, (endMs - startMs) * 1000);
+    this.#accounting.tellMonitors(client, entry);
+    turns.exclude(startMs, endMs);
+  }
+
+  discardTransaction(client: Client): void {
+    discardTransaction(this.#services, client);
+  }
+
+  refusalInExec(client: Client, entry: CommandEntry): string | undefined {
+    return this.#parts.refusals.forExec(client, entry);
+  }
+
+  executeNested(client: Client, entry: CommandEntry): void {
+    this.call.nested(() => this.#executeInExec(client, entry));
+  }
+
+  #executeInExec(client: Client, entry: CommandEntry): void {
+    const services = this.#services;
+    const call = this.#setUp(client, entry);
+    const startMs = services.clock.monotonicMs();
+    const replyStart = this.#accounting.outputBytes;
+    services.effects.beginTransaction();
+    this.#invoke(call, entry);
+    if (this.#parts.scripting.isSuspended(client)) {
+      services.scripting.whenDone(() =>
+        call.nested(() => this.#completeInExec(client, entry, startMs, 0))
+      );
+    } else this.#completeInExec(client, entry, startMs, replyStart);
+  }
+
+  #completeInExec(
+    client: Client,
+    entry: CommandEntry,
+    startMs: number,
+    replyStart: number,
+  ): void {
+    const { clock, effects } = this.#services;
+    const { tracking } = this.#parts;
+    effects.endTransaction();
+    if (tracking.isActive) tracking.afterNested(client, entry);
+    const microseconds = (clock.monotonicMs() - startMs) * 1000;
+    this.call.client = client;
+    this.call.entry = entry;
+    this.#accounting.noteOwn(client, entry, microseconds, replyStart);
+    this.#accounting.tellMonitors(client, entry);
+  }
+}

@@ -1,0 +1,46 @@
+/** The commands that a client has queued since MULTI. */
+
+import type { Client } from "../../commands/client.ts";
+import type { CommandEntry } from "../../commands/entries.ts";
+import { databaseBehind } from "../../commands/database_positions.ts";
+import type { Services } from "../../commands/services.ts";
+
+/** A command that could not be queued makes EXEC fail. */
+export function flagTransaction(client: Client): void {
+  if (client.inMulti) client.multiFailed = true;
+}
+
+/** Queues the command in the current frame; false if memory ran out. */
+export function queueCommand(
+  services: Services,
+  refusals: { flagsOf(client: Client, entry: CommandEntry): number },
+  client: Client,
+  entry: CommandEntry,
+): boolean {
+  const { x } = services.core;
+  client.lastCommand = entry;
+  client.queueDb = databaseBehind(client, entry, services);
+  // A transaction that will fail anyway need not keep its commands.
+  if (client.multiFailed || client.isDirtyCas) return true;
+  const frame = x.frameSave();
+  if (frame === 0) return false;
+  client.queue.push({ entry, frame });
+  client.queueFlags |= refusals.flagsOf(client, entry);
+  client.multiBytes += x.frameSavedBytes(frame) >>> 0;
+  return true;
+}
+
+/** Ends MULTI without running anything, and unwatches the client's keys. */
+export function discardTransaction(services: Services, client: Client): void {
+  const { x } = services.core;
+  for (const { frame } of client.queue) x.free(frame);
+  client.queue = [];
+  client.queueFlags = 0;
+  client.queueDb = undefined;
+  client.multiBytes = 0;
+  client.inMulti = false;
+  client.multiFailed = false;
+  client.isDirtyCas = false;
+  services.watches.unwatchAll(client);
+  client.forwarded?.endTransaction();
+}
