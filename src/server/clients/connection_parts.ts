@@ -7,7 +7,6 @@ import type { Core } from "../../core/mod.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Backlog } from "./backlog.ts";
 import type { ClientEviction } from "./client_eviction.ts";
-import type { Connection } from "./connection.ts";
 import type { LoginQueries } from "./login_queries.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Replies } from "./replies.ts";
@@ -75,16 +74,23 @@ export interface HeldConnection {
   close(): void;
 }
 
+/** A connection, as its registry closes it. */
+export interface OwnedConnection {
+  readonly client: Client;
+  /** Closes the socket and frees the buffers. */
+  dispose(): void;
+}
+
 /** The registry that a connection belongs to. */
 export interface Owner {
   close(
-    connection: Connection,
+    connection: OwnedConnection,
     reason: string | undefined,
     level?: "verbose" | "warning",
   ): void;
   outputLimit(client: Client): OutputBufferLimit;
   /** Closes a client for the output that it has not taken. */
-  closeBeyondLimit(connection: Connection): void;
+  closeBeyondLimit(connection: OwnedConnection): void;
   /** A replica's link carries the stream: a reply would be taken for a part of it. */
-  closeForReply(connection: Connection): void;
+  closeForReply(connection: OwnedConnection): void;
 }

@@ -9,7 +9,7 @@ import type { OutputBufferLimit } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { Connection } from "./connection.ts";
-import type { ConnectionParts } from "./connection_parts.ts";
+import type { ConnectionParts, OwnedConnection } from "./connection_parts.ts";
 import { LastWords } from "./last_words.ts";
 
 /** Clients that have not authenticated may not make the server gather replies. */
@@ -160,7 +160,7 @@ export class Registry implements ClientRegistry {
   }
 
   close(
-    connection: Connection,
+    connection: OwnedConnection,
     reason: string | undefined,
     level: "verbose" | "warning" = "verbose",
   ): void {
@@ -180,7 +180,7 @@ export class Registry implements ClientRegistry {
     connection.dispose();
   }
 
-  closeBeyondLimit(connection: Connection): void {
+  closeBeyondLimit(connection: OwnedConnection): void {
     this.#parts.stats.outputLimitDisconnections++;
     this.close(
       connection,
@@ -195,7 +195,7 @@ export class Registry implements ClientRegistry {
     if (connection !== undefined) this.closeBeyondLimit(connection);
   }
 
-  closeForReply(connection: Connection): void {
+  closeForReply(connection: OwnedConnection): void {
     const name = connection.client.lastCommand?.fullName ?? "<unknown>";
     this.close(
       connection,

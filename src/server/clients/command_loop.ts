@@ -1,0 +1,371 @@
+/**
+ * The receiving side of a connection: reads queries and executes their commands.
+ *
+ * Bytes of the `Input` are copied once into the client's query buffer in the core, and
+ * parsed there. An idle client gives that buffer back.
+ */
+
+import type { Stream } from "../../base/interfaces.ts";
+import {
+  ENDED_CLIENT_SECONDS_MAX,
+  READ_BYTES_MAX,
+  SHORT_TURN_BYTES_MAX,
+} from "../../base/limits.ts";
+import type { Client, QueuedCommand } from "../../commands/client.ts";
+import {
+  type Core,
+  NEXT_LARGE_REPLY as LARGE_REPLY,
+  NEXT_NEED_MORE as NEED_MORE,
+  NEXT_OUT_OF_MEMORY as OUT_OF_MEMORY,
+  NEXT_OUTPUT_FULL as OUTPUT_FULL,
+  NEXT_PROTOCOL_ERROR as PROTOCOL_ERROR,
+  NEXT_UNKNOWN as UNKNOWN_COMMAND,
+  PARSER_STATE_BYTES,
+} from "../../core/mod.ts";
+import { blockBytes } from "./client_memory.ts";
+import type {
+  ConnectionParts,
+  OwnedConnection,
+  Owner,
+} from "./connection_parts.ts";
+import { Input, type InputTaker } from "./input.ts";
+import { QueryBuffer } from "./query_buffer.ts";
+import type { ReplySender } from "./reply_sender.ts";
+
+/** Owns a client's input, query buffer and parser, and runs its turns. */
+export class CommandLoop implements InputTaker {
+  readonly #parts: ConnectionParts;
+  readonly #owner: Owner;
+  readonly #connection: OwnedConnection;
+  readonly #client: Client;
+  readonly #sender: ReplySender;
+  readonly #core: Core;
+  readonly #input: Input;
+  readonly #query: QueryBuffer;
+  /** The core's parser state of this client; 0 if there was no memory for it. */
+  readonly #parser: number;
+  #isInTurn = false;
+  /** Bytes this turn began with. */
+  #turnBytes = 0;
+  /** It has not logged in, and must. */
+  #isStranger = false;
+  /** A command that waits for a pause to end, its arguments saved. */
+  #postponed: QueuedCommand | undefined = undefined;
+
+  constructor(
+    parts: ConnectionParts,
+    owner: Owner,
+    connection: OwnedConnection & { readonly stream: Stream },
+    sender: ReplySender,
+  ) {
+    const { core } = parts;
+    this.#parts = parts;
+    this.#owner = owner;
+    this.#connection = connection;
+    this.#client = connection.client;
+    this.#sender = sender;
+    this.#core = core;
+    this.#input = new Input(parts, connection.stream, this);
+    this.#query = new QueryBuffer(core, connection.client.id);
+    this.#parser = core.x.alloc(PARSER_STATE_BYTES);
+    if (this.#parser !== 0) core.view(this.#parser, PARSER_STATE_BYTES).fill(0);
+  }
+
+  /** Starts reading; false if there was no memory for the parser. */
+  start(): boolean {
+    if (this.#parser === 0) return false;
+    this.#input.read();
+    return true;
+  }
+
+  get isInTurn(): boolean {
+    return this.#isInTurn;
+  }
+
+  /** Whether the peer has sent its last byte. */
+  get isAtEnd(): boolean {
+    return this.#input.isAtEnd;
+  }
+
+  // --------------------------------------------------------------- reading
+
+  wantsBytes(): boolean {
+    return !this.#isHeldUp() || this.#listens();
+  }
+
+  missingBytes(): number {
+    const { needed, length } = this.#query;
+    return this.#isStranger ? -1 : Math.max(0, needed - length);
+  }
+
+  /**
+   * Closes a client that has sent its last byte, as soon as it is owed nothing. Redis
+   * has executed and answered all by the time it sees the end; here commands may still
+   * wait for the disk, for replicas or for another node.
+   */
+  takeEnd(): void {
+    if (!this.#isOwed()) {
+      this.#owner.close(this.#connection, "Client closed connection");
+    }
+  }
+
+  #isOwed(): boolean {
+    const client = this.#client;
+    // As in Redis, nothing is popped for who is gone, nor run for it after a pause.
+    if (client.blocked !== undefined) return client.blocked.isAtWork === true;
+    if (client.isPaused) return this.#parts.pause.mode === undefined;
+    return this.#isInTurn || this.#query.isReady ||
+      this.#postponed !== undefined || client.forwarded?.isBusy === true ||
+      this.#sender.outputBytes() > 0;
+  }
+
+  takeError(): void {
+    this.#owner.close(this.#connection, "Reading from client");
+  }
+
+  /** Whether nothing more is to be read or executed for now. */
+  #isHeldUp(): boolean {
+    const client = this.#client;
+    return client.isClosed || client.isClosing || this.#sender.isStalled ||
+      this.#sender.isHeld || client.isPaused || client.isBlocked ||
+      this.#parts.isEnding;
+  }
+
+  /**
+   * A client that waits is still listened to, to notice when it goes. One that
+   * does not read its replies may be one that sends a whole pipeline first, and one
+   * that waits for others may do so for ever: of them as much is taken as a query
+   * may be long.
+   */
+  #listens(): boolean {
+    const client = this.#client;
+    if (client.isClosed || client.isClosing) return false;
+    const { length } = this.#query;
+    if (
+      this.#sender.isStalled || (client.isBlocked && !client.blocked!.isAtWork)
+    ) {
+      const { clientQueryBufferLimit } = this.#parts.config.values;
+      return length + READ_BYTES_MAX < clientQueryBufferLimit;
+    }
+    return (client.isPaused || client.isBlocked || this.#sender.isHeld) &&
+      length < READ_BYTES_MAX;
+  }
+
+  /** Takes what was read: adds it to the query, and executes what is complete. */
+  takeBytes(source: Uint8Array, start: number, bytes: number): void {
+    const parts = this.#parts;
+    parts.stats.noteRead(this.#client, bytes);
+    const query = this.#query;
+    if (
+      query.length + bytes > parts.config.values.clientQueryBufferLimit
+    ) {
+      parts.stats.queryLimitDisconnections++;
+      this.#owner.close(
+        this.#connection,
+        "Closing client that reached max query buffer length",
+        "warning",
+      );
+      return;
+    }
+    if (
+      this.#isStranger &&
+      !parts.loginQueries.admits(this, query.length + bytes)
+    ) {
+      this.#owner.close(
+        this.#connection,
+        "Closing unauthenticated client: the query buffer limit for all unauthenticated clients was reached",
+      );
+      return;
+    }
+    if (!query.append(source, start, bytes)) {
+      this.#owner.close(
+        this.#connection,
+        "Out of memory for a query",
+        "warning",
+      );
+      return;
+    }
+    if (query.isReady && !this.#isHeldUp()) this.#execute();
+    else parts.clientEviction.afterTurn(this.#client);
+  }
+
+  /** A client that must log in before it may do anything else holds little. */
+  restrictQuery(isStranger: boolean): void {
+    this.#isStranger = isStranger;
+    this.#core.x.parserSetFlags(this.#parser, isStranger ? 1 : 0);
+    this.#query.isSparing = isStranger;
+    if (!isStranger) this.#parts.loginQueries.remove(this);
+  }
+
+  // ------------------------------------------------------------- executing
+
+  /** Executes what is complete of the query, keeps the rest. */
+  #execute(): void {
+    const query = this.#query;
+    const { length } = query;
+    const parts = this.#parts;
+    const client = this.#client;
+    // Everything that it was told of was let go; the next reply may tell of nothing.
+    if (client.knowsData && !this.#sender.hasUnsentReplies) {
+      client.knowsData = false;
+    }
+    this.#isInTurn = true;
+    this.#turnBytes = length;
+    parts.turns.begin(client, length + client.argumentBytes);
+    const x = this.#core.x;
+    let next = this.#core.laneTurn(
+      client.replyMode === "on" ? this.#sender.output : 0,
+      client.protocol,
+      this.#parser,
+      query.ptr,
+      this.#postponed === undefined ? length : 0,
+      client.db,
+      parts.lane.modeFor(client, length),
+    );
+    const isShort = next === NEED_MORE && this.#postponed === undefined &&
+      length <= SHORT_TURN_BYTES_MAX;
+    if (!isShort) {
+      // Replies of other clients are not to wait for this one's commands.
+      parts.replies.send();
+      if (this.#postponed !== undefined) next = this.#runPostponed(length);
+      if (next !== NEED_MORE) this.#run(next);
+    }
+    parts.turns.end(client);
+    this.#isInTurn = false;
+    if (client.isClosed) return;
+    const { left } = parts.lane;
+    if (left === 0) query.clear();
+    else {
+      const needed = this.#isHeldUp() ? 0 : x.parseNeeded(this.#parser) >>> 0;
+      query.keep(parts.lane.position, left, needed);
+    }
+    if (isShort) parts.replies.add(this.#sender);
+    else if (!client.forwarded?.gathersReplies) {
+      this.#sender.flush();
+      parts.replyGate.hurryIfMany();
+    }
+    if (this.#sender.isStalled) this.#sender.resumeSoon();
+    parts.clientEviction.afterTurn(client);
+  }
+
+  /** Runs the command that waited, before what came after it. */
+  #runPostponed(length: number): number {
+    const client = this.#client;
+    const { dispatcher } = this.#parts;
+    const x = this.#core.x;
+    const { entry, frame } = this.#postponed!;
+    this.#postponed = undefined;
+    client.argumentBytes = 0;
+    x.laneInput(this.#parser, this.#query.ptr, length);
+    if (x.frameLoad(frame)) dispatcher.process(client, entry.id);
+    else dispatcher.outOfMemory(client, entry);
+    x.free(frame);
+    if (this.#postponed === undefined) client.waitsUntilMs = undefined;
+    return this.#isHeldUp() ? NEED_MORE : this.#next();
+  }
+
+  /** The next thing to be done for this client: a command's id, or a code. */
+  #next(): number {
+    const client = this.#client;
+    const x = this.#core.x;
+    x.laneMode(client.db, this.#parts.lane.modeFor(client, this.#turnBytes));
+    return this.#core.laneNext();
+  }
+
+  /** Runs commands until the input is used up or something holds up. */
+  #run(first: number): void {
+    const parts = this.#parts;
+    const client = this.#client;
+    const { dispatcher } = parts;
+    for (let next = first; next !== NEED_MORE; next = this.#next()) {
+      if (next >= 0) dispatcher.process(client, next);
+      else if (next === LARGE_REPLY) parts.executor.noteLargeReply(client);
+      else if (next === UNKNOWN_COMMAND) dispatcher.processUnknown(client);
+      else if (next === PROTOCOL_ERROR) {
+        dispatcher.protocolError(client);
+        return;
+      } else if (next === OUT_OF_MEMORY) {
+        this.#owner.close(
+          this.#connection,
+          "Out of memory for a query",
+          "warning",
+        );
+        return;
+      }
+      if (this.#isHeldUp()) return;
+      if (this.#sender.stallIfFull(next === OUTPUT_FULL)) return;
+    }
+  }
+
+  /** Goes on with what was held up (pause, stall, block). */
+  resume(): void {
+    if (this.#client.isClosed || this.#isHeldUp() || this.#isInTurn) return;
+    if (this.#query.isReady || this.#postponed !== undefined) this.#execute();
+    this.#input.read();
+  }
+
+  postpone(command: QueuedCommand): void {
+    this.#postponed = command;
+    const bytes = this.#core.x.frameSavedBytes(command.frame) >>> 0;
+    this.#client.argumentBytes = bytes;
+  }
+
+  /** Called by the cron: closes a client that has sent its last byte, at the latest after a timeout. */
+  checkEnded(idleMs: number): void {
+    if (!this.#input.isAtEnd) return;
+    if (idleMs <= ENDED_CLIENT_SECONDS_MAX * 1000) this.takeEnd();
+    else this.#owner.close(this.#connection, "Client closed connection");
+  }
+
+  // ---------------------------------------------------------------- memory
+
+  /** Shrinks the query buffer of an idle client. */
+  trim(idleMs: number): void {
+    this.#query.trim(idleMs / 1000);
+  }
+
+  queryBytes(): number {
+    if (this.#isInTurn) return this.#turnBytes;
+    const { length } = this.#query;
+    return length - (this.#core.x.parsePassed(this.#parser, length) >>> 0);
+  }
+
+  queryRoomBytes(): number {
+    const { room, length } = this.#query;
+    return room - (this.#isInTurn ? this.#turnBytes : length);
+  }
+
+  inputBytes(): number {
+    return this.#query.room;
+  }
+
+  argumentBytes(): number {
+    return this.#client.argumentBytes +
+      (this.#isInTurn
+        ? 0
+        : this.#core.x.parseArgumentBytes(this.#parser) >>> 0);
+  }
+
+  /** Memory that the input holds, in the core and outside it. */
+  memoryBytes(): number {
+    return this.#input.heldBytes + this.#query.room +
+      (this.#core.x.parserHeldBytes(this.#parser) >>> 0);
+  }
+
+  /** Memory that the input holds in the core. */
+  coreBytes(): number {
+    const x = this.#core.x;
+    return blockBytes(x, this.#parser) + blockBytes(x, this.#query.block) +
+      (x.parserHeldBytes(this.#parser) >>> 0);
+  }
+
+  free(): void {
+    const x = this.#core.x;
+    this.#parts.loginQueries.remove(this);
+    this.#query.free();
+    if (this.#postponed !== undefined) x.free(this.#postponed.frame);
+    x.parserReset(this.#parser);
+    x.free(this.#parser);
+    this.#input.free();
+  }
+}

@@ -1,0 +1,394 @@
+/**
+ * The sending side of a connection.
+ *
+ * Replies gather in the core's output block. At the end of a turn the block is
+ * detached and handed to the socket, and new replies gather in another. Backpressure
+ * stalls the client's commands while much is unsent, and for a client that never reads
+ * no more is executed than `Backlog` allows, so it costs bounded memory.
+ */
+
+import type { Stream } from "../../base/interfaces.ts";
+import {
+  OUTPUT_STALL_BYTES,
+  QUERY_IDLE_SECONDS,
+  SEND_DIRECT_BYTES_MAX,
+} from "../../base/limits.ts";
+import { OutputLimitCheck } from "../../base/output_limit.ts";
+import type { Client, ReplyBuffers } from "../../commands/client.ts";
+import { type Core, OUTPUT_OVER_LIMIT, SEND_FAILED } from "../../core/mod.ts";
+import { blockBytes } from "./client_memory.ts";
+import type {
+  ConnectionParts,
+  HeldConnection,
+  OwnedConnection,
+  Owner,
+} from "./connection_parts.ts";
+import { DirectOutput } from "./direct_output.ts";
+import { Pushes, type PushTarget } from "./pushes.ts";
+import { SentBytes } from "./send_buffers.ts";
+import {
+  REPLY_BUFFER_BYTES,
+  replyBuffersOf,
+  ReplyPeak,
+} from "./reply_buffers.ts";
+
+const OUTPUT_BYTES_MAX = 2 ** 32 - 1;
+
+/** The connection, as its sending side sees it. */
+export interface SendingConnection extends OwnedConnection {
+  readonly stream: Stream;
+  /** The peer has sent its last byte. */
+  readonly isInputAtEnd: boolean;
+  /** Closes the connection if the peer has sent its last byte and is owed nothing. */
+  closeIfEnded(): void;
+  /** Continues with the client's commands. */
+  resume(): void;
+}
+
+/** Owns a client's output: the reply gate, socket writes, backpressure and output limits. */
+export class ReplySender implements HeldConnection, PushTarget {
+  readonly client: Client;
+  /** The core's output of this client; 0 if there was no memory for it. */
+  readonly output: number;
+  readonly pushes: Pushes;
+  readonly direct: DirectOutput;
+  readonly awaited = { offset: 0, ms: -Infinity };
+
+  readonly #parts: ConnectionParts;
+  readonly #owner: Owner;
+  readonly #connection: SendingConnection;
+  readonly #core: Core;
+  readonly #stream: Stream;
+  /** The block being sent, and how much of it is left. */
+  #sending = 0;
+  #sendStart = 0;
+  #sendLeft = 0;
+  readonly #sent: SentBytes;
+  /** It was executed for although it had not read everything. */
+  #isAhead = false;
+  /** Bytes that waited already when the turn of a client that does not read began. */
+  #aheadBytes = 0;
+  /** Too much output on its way: execution goes on when it has been sent. */
+  #isStalled = false;
+  readonly #limit = new OutputLimitCheck();
+  /** Replies wait at the reply gate, and the client's next commands for them. */
+  #isHeld = false;
+  /** Since they wait, something was added to them. */
+  #hasNewer = false;
+  readonly #replyPeak: ReplyPeak;
+
+  constructor(
+    parts: ConnectionParts,
+    owner: Owner,
+    connection: SendingConnection,
+  ) {
+    const { client, stream } = connection;
+    this.client = client;
+    this.#parts = parts;
+    this.#owner = owner;
+    this.#connection = connection;
+    this.#core = parts.core;
+    this.#stream = stream;
+    this.#replyPeak = new ReplyPeak(parts.turns.nowMs);
+    this.#sent = new SentBytes(parts.sendBuffers);
+    this.pushes = new Pushes(parts.core, this);
+    this.direct = new DirectOutput(
+      stream,
+      parts.stats,
+      client,
+      () => this.#sending !== 0,
+    );
+    this.output = parts.core.x.outputNew();
+  }
+
+  /** Whether the client's commands wait until it has read its replies. */
+  get isStalled(): boolean {
+    return this.#isStalled;
+  }
+
+  /** Whether the client's commands wait until its replies may leave. */
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
+  holdUntil(until: Promise<void>): void {
+    this.#isHeld = true;
+    until.then(() => this.release());
+  }
+
+  flush(): void {
+    if (this.#isHeld) {
+      this.#hasNewer = true;
+      return;
+    }
+    const { replyGate } = this.#parts;
+    if (!replyGate.isOpen && this.client.knowsData) {
+      this.#isHeld = true;
+      replyGate.add(this);
+      return;
+    }
+    this.#flushNow();
+  }
+
+  #flushNow(): void {
+    if (this.#sending !== 0) {
+      if (!this.client.isClosed) this.checkOutputLimit();
+      return;
+    }
+    const core = this.#core;
+    const x = core.x;
+    if (this.client.isReplica && this.hasUnsentReplies) {
+      this.#owner.closeForReply(this.#connection);
+      return;
+    }
+    const block = x.outputSend(this.output);
+    if (block === SEND_FAILED) {
+      if (x.outputFlags(this.output) === OUTPUT_OVER_LIMIT) {
+        this.#owner.closeBeyondLimit(this.#connection);
+        return;
+      }
+      this.#owner.close(
+        this.#connection,
+        "Out of memory for replies",
+        "warning",
+      );
+      return;
+    }
+    if (block === 0) {
+      if (this.#isAhead) {
+        this.#isAhead = false;
+        this.#parts.backlog.remove(this);
+      }
+      if (this.client.isClosing) this.#closeWhenDrained();
+      else if (this.#isStalled) this.#unstall();
+      else this.#connection.closeIfEnded();
+      return;
+    }
+    this.#sending = block;
+    this.#sendStart = x.outputTakenStart() >>> 0;
+    this.#sendLeft = x.outputTakenLength() >>> 0;
+    this.#replyPeak.note(this.#sendLeft);
+    // As in Redis, what exceeds a limit is not sent, not even in part.
+    if (this.#sendLeft > REPLY_BUFFER_BYTES && !this.checkOutputLimit()) {
+      this.#freeSending();
+      return;
+    }
+    this.#send();
+  }
+
+  /** Until its last replies are out, a client is there to be seen, timed out or killed. */
+  #closeWhenDrained(): void {
+    if (!this.#stream.mustDrain?.(() => this.sendReplies())) this.close();
+  }
+
+  get hasUnsentReplies(): boolean {
+    return this.#core.x.outputLength(this.output) !== 0;
+  }
+
+  sendReplies(): void {
+    if (!this.client.isClosed) this.flush();
+  }
+
+  /** The reply gate lets the replies go. */
+  release(): void {
+    const hasNewer = this.#hasNewer || this.pushes.isUnsent;
+    this.#isHeld = false;
+    this.#hasNewer = false;
+    if (this.client.isClosed) return;
+    if (hasNewer) this.flush();
+    else this.#flushNow();
+    // Held again: what came meanwhile told of something newer.
+    if (!this.#isHeld) this.#connection.resume();
+  }
+
+  #send(): void {
+    const stream = this.#stream;
+    const { u8 } = this.#core;
+    const start = this.#sendStart;
+    const left = this.#sendLeft;
+    if (stream.send !== undefined) stream.send(u8, start, left, this.#onSent);
+    else {
+      stream.write(this.#sent.take(u8, start, left, this.#mustCopy()))
+        .then(this.#onSent, this.#onSendError);
+    }
+  }
+
+  /** Whether it matters that closing the client frees what it did not read. */
+  #mustCopy(): boolean {
+    if (this.#sendLeft <= SEND_DIRECT_BYTES_MAX) return false;
+    const parts = this.#parts;
+    return this.#isAhead || parts.config.values.maxmemory !== 0 ||
+      parts.clientEviction.isOn;
+  }
+
+  readonly #onSent = (bytes: number): void => {
+    this.#parts.stats.noteWrite(this.client, bytes);
+    if (this.client.isClosed) {
+      this.#freeSending();
+      return;
+    }
+    this.#sendStart += bytes;
+    this.#sendLeft -= bytes;
+    if (this.#sendLeft > 0) {
+      this.#send();
+      return;
+    }
+    const waiting = this.#core.x.outputGive(this.output, this.#sending);
+    this.#sending = 0;
+    this.#sent.release();
+    this.#limit.reset();
+    this.direct.repliesSent();
+    if (
+      waiting !== 0 || this.client.isClosing || this.#isStalled ||
+      this.#isAhead || this.#connection.isInputAtEnd
+    ) this.flush();
+    this.#parts.clientEviction.note(this.client);
+  };
+
+  readonly #onSendError = (): void => {
+    this.#freeSending();
+    if (!this.client.isClosed) {
+      this.#owner.close(this.#connection, "Writing to client");
+    }
+  };
+
+  #freeSending(): void {
+    this.#core.x.free(this.#sending);
+    this.#sending = 0;
+    this.#sendLeft = 0;
+    this.direct.repliesSent();
+    this.#sent.release();
+  }
+
+  isBeyondHardLimit(): boolean {
+    const { hardBytes } = this.#owner.outputLimit(this.client);
+    return hardBytes !== 0 && this.outputBytes() >= hardBytes;
+  }
+
+  sendPushesSoon(): void {
+    this.#parts.outbox.add(this);
+  }
+
+  /** Sends the messages of a turn that has ended. */
+  flushPushes(): void {
+    this.pushes.noteSent();
+    if (this.client.isClosed || !this.checkOutputLimit()) return;
+    this.flush();
+    this.#parts.clientEviction.afterTurn(this.client);
+  }
+
+  /** Stalls the client's commands if this turn has written much; true if the turn is to end. */
+  stallIfFull(isOutputFull: boolean): boolean {
+    const written = (this.#core.x.outputLength(this.output) >>> 0) -
+      this.#aheadBytes;
+    if (!isOutputFull && written <= OUTPUT_STALL_BYTES) return false;
+    this.#isStalled = this.checkOutputLimit();
+    return true;
+  }
+
+  /** Resumes a stalled client after other clients, although it has not read everything. */
+  resumeSoon(): void {
+    const parts = this.#parts;
+    parts.afterWaitingEvents(() => {
+      if (
+        !this.#isStalled || this.client.isClosed || !this.#mayRunAhead()
+      ) return;
+      this.#isStalled = false;
+      this.#isAhead = true;
+      this.#aheadBytes = this.#core.x.outputLength(this.output) >>> 0;
+      parts.limitLane(this.#aheadBytes);
+      this.#connection.resume();
+      this.#aheadBytes = 0;
+      parts.limitLane(0);
+    });
+  }
+
+  /** Whether more may be executed; a hard limit closes the client in time. */
+  #mayRunAhead(): boolean {
+    const { backlog } = this.#parts;
+    return this.#owner.outputLimit(this.client).hardBytes !== 0 ||
+      backlog.admits(this, this.outputBytes());
+  }
+
+  #unstall(): void {
+    this.#isStalled = false;
+    // Not at once: other clients come first.
+    this.#parts.afterWaitingEvents(() => this.#connection.resume());
+  }
+
+  /** Closes a client beyond its output limits; false if it did. */
+  checkOutputLimit(): boolean {
+    const limit = this.#owner.outputLimit(this.client);
+    if (limit.hardBytes === 0 && limit.softBytes === 0) return true;
+    const { nowMs } = this.#parts.turns;
+    if (!this.#limit.isBeyond(this.outputBytes(), limit, nowMs)) return true;
+    this.#owner.closeBeyondLimit(this.#connection);
+    return false;
+  }
+
+  selectOutput(): void {
+    const x = this.#core.x;
+    // Nothing follows the last reply.
+    x.outputSelect(this.client.isClosing ? 0 : this.output);
+    x.replySetProtocol(this.client.protocol);
+  }
+
+  cutLongReply(isCut: boolean): void {
+    const limit = isCut ? this.#owner.outputLimit(this.client).hardBytes : 0;
+    this.#core.x.outputSetLimit(this.output, Math.min(limit, OUTPUT_BYTES_MAX));
+  }
+
+  close(): void {
+    this.#owner.close(this.#connection, undefined);
+  }
+
+  outputBytes(): number {
+    return (this.#core.x.outputLength(this.output) >>> 0) + this.#sendLeft +
+      this.pushes.lateBytes;
+  }
+
+  replyBuffers(): ReplyBuffers {
+    const x = this.#core.x;
+    return replyBuffersOf({
+      capacity: x.outputCapacity(this.output) >>> 0,
+      sending: blockBytes(x, this.#sending),
+      waiting: this.outputBytes(),
+      peak: this.#replyPeak.bytes,
+    });
+  }
+
+  /** Ages the reply peak, and frees the output block of an idle client. */
+  trim(nowMs: number, idleMs: number): void {
+    this.#replyPeak.age(nowMs);
+    if (idleMs > QUERY_IDLE_SECONDS * 1000) {
+      this.#core.x.outputTrim(this.output);
+    }
+  }
+
+  /** Memory that the output holds, in the core and outside it. */
+  memoryBytes(): number {
+    const x = this.#core.x;
+    return this.#sent.copyBytes + (x.outputCapacity(this.output) >>> 0) +
+      blockBytes(x, this.#sending) + this.pushes.lateBytes;
+  }
+
+  /** Memory that the output holds in the core. */
+  coreBytes(): number {
+    const x = this.#core.x;
+    return blockBytes(x, this.#sending) + blockBytes(x, this.output) +
+      (x.outputCapacity(this.output) >>> 0);
+  }
+
+  /** Frees everything but what the socket may still be reading from. */
+  free(): void {
+    const x = this.#core.x;
+    this.#parts.backlog.remove(this);
+    if (this.#sent.areCopied) {
+      x.free(this.#sending);
+      this.#sending = 0;
+    }
+    x.outputFree(this.output);
+    this.pushes.free();
+    this.direct.repliesSent();
+  }
+}
