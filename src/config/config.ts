@@ -1,6 +1,6 @@
 import { untilNul } from "../base/byte_string.ts";
 import { fileErrorText } from "../base/file_error.ts";
-import type { Files } from "../base/interfaces.ts";
+import type { ConfigEnvironment } from "./environment.ts";
 import { globMatches } from "./glob_match.ts";
 import { camelCase, type Option, type ParseContext } from "./option_types.ts";
 import {
@@ -20,15 +20,6 @@ import {
   OPTIONS,
 } from "./options.ts";
 import { rewriteFile } from "./rewrite.ts";
-
-/** World outside of the configuration: what it asks, and whom it tells. */
-export interface ConfigEnvironment {
-  readonly files: Files;
-  /** Where warnings go. */
-  log(level: "warning" | "verbose" | "debug", message: string): void;
-  /** Six characters that make the name of a temporary file unique. */
-  temporarySuffix(): string;
-}
 
 /** Circumstances of a `CONFIG SET`: the client, and the moment. */
 export interface SetRequest {

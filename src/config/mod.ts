@@ -8,7 +8,8 @@ export { fromBytes, fromText, toBytes, toText } from "../base/byte_string.ts";
 export { absolutePath, parseCommandLine } from "./command_line.ts";
 export type { CommandLine } from "./command_line.ts";
 export { Config } from "./config.ts";
-export type { Apply, ConfigEnvironment, SetRequest } from "./config.ts";
+export type { Apply, SetRequest } from "./config.ts";
+export type { ConfigEnvironment } from "./environment.ts";
 export { globMatches } from "./glob_match.ts";
 export {
   formatKeyspaceEvents,

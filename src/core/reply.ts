@@ -3,7 +3,15 @@
  * output buffer of the selected client in that client's protocol version.
  */
 
-import type { Core } from "./mod.ts";
+import type { Exports } from "../../wasm/exports.d.ts";
+
+/** The core, as replies use it. */
+interface ReplyCore {
+  readonly x: Exports;
+  /** Copies a byte string into the scratch area and returns its address. */
+  putText(text: string): number;
+  putBytes(bytes: Uint8Array): number;
+}
 
 /** Writes the reply of the command being executed. */
 export class Reply {
@@ -11,9 +19,9 @@ export class Reply {
   onError: (text: string) => void = () => {};
   /** Hears of errors that have been counted, as of another command. */
   onErrorAgain: () => void = () => {};
-  readonly #core: Core;
+  readonly #core: ReplyCore;
 
-  constructor(core: Core) {
+  constructor(core: ReplyCore) {
     this.#core = core;
   }
 

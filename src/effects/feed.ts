@@ -5,7 +5,9 @@
  */
 
 import { type Core, SLOTS_ADDED, SLOTS_ANY } from "../core/mod.ts";
-import type { SlotEffects } from "./mod.ts";
+
+/** `any`: one of them may concern any key, and what was added is of no use. */
+export type SlotEffects = "added" | "any" | "out of memory";
 
 /** See the top of the file. The owner frees it. */
 export class Feed {

@@ -9,9 +9,9 @@
  */
 
 import { type Core, FOR_ALL, FOR_LOGS, FOR_REPLICAS } from "../core/mod.ts";
-import { Feed } from "./feed.ts";
+import { Feed, type SlotEffects } from "./feed.ts";
 
-export { Feed };
+export { Feed, type SlotEffects };
 export type {
   Confirmations,
   Confirmer,
@@ -44,9 +44,6 @@ export interface Effect {
   /** The command as RESP; valid during the call only. */
   readonly resp: Uint8Array<ArrayBuffer>;
 }
-
-/** `any`: one of them may concern any key, and what was added is of no use. */
-export type SlotEffects = "added" | "any" | "out of memory";
 
 /**
  * Effects of one outermost command, transaction or script, or of several plain

@@ -5,12 +5,12 @@ import {
   ACCESS_LFU,
   ACCESS_LRM,
   ACCESS_LRU,
+  type Core,
   EVICT_LFU,
   EVICT_LRU,
   EVICT_RANDOM,
   EVICT_TTL,
 } from "../core/mod.ts";
-import type { Keyspace } from "./mod.ts";
 import type { ColdSlots } from "./slots.ts";
 
 /** How the core chooses, by the last word of the policy; what counts as an access is another matter. */
@@ -52,6 +52,18 @@ export interface StorageEngine extends ColdSlots {
   ): EvictionResult;
 }
 
+/** The key space, as eviction uses it. */
+interface EvictedKeyspace {
+  readonly core: Core;
+  readonly engine: StorageEngine | undefined;
+  readonly capacity: { readonly excessBytes: number };
+  /** Memory outside the core that counts for `maxmemory`. */
+  readonly outsideBytes: number;
+  /** Frees a batch of lazily deleted values; true if there are more. */
+  freeRetired(limit: number): boolean;
+  evictEntry(db: number, entry: number, lazy: boolean): void;
+}
+
 /**
  * Time one round may take, microseconds: the tenacity's curve in Redis's
  * evict.c (evictionTimeLimitUs): 0 to 500 µs up to 10, then growing by 15 % a
@@ -64,7 +76,10 @@ function limitMicroseconds(tenacity: number): number {
 }
 
 /** Bytes above `maxmemory`, 0 if the data fits. */
-export function bytesOver(keyspace: Keyspace, maxmemory: number): number {
+export function bytesOver(
+  keyspace: EvictedKeyspace,
+  maxmemory: number,
+): number {
   if (maxmemory === 0) return 0;
   const used = keyspace.core.x.memoryUsed() + keyspace.outsideBytes;
   return Math.max(0, used - maxmemory);
@@ -76,7 +91,7 @@ export function bytesOver(keyspace: Keyspace, maxmemory: number): number {
  * meanwhile. Only `maxmemory` makes it fail; the heaps refuse writes themselves.
  */
 export function evict(
-  keyspace: Keyspace,
+  keyspace: EvictedKeyspace,
   settings: EvictionSettings,
   monotonicMs: () => number,
 ): EvictionResult {
@@ -96,7 +111,7 @@ export function evict(
 
 /** Whether keys leave memory when it is full. */
 export function isEvicting(
-  keyspace: Keyspace,
+  keyspace: EvictedKeyspace,
   { maxmemoryPolicy }: EvictionSettings,
 ): boolean {
   return keyspace.engine !== undefined || maxmemoryPolicy !== "noeviction";
@@ -107,7 +122,7 @@ export function isEvicting(
  * does. Without a clock it takes as long as that needs.
  */
 export function evictBytes(
-  keyspace: Keyspace,
+  keyspace: EvictedKeyspace,
   settings: EvictionSettings,
   bytes: number,
   monotonicMs: () => number = () => 0,
@@ -121,7 +136,7 @@ export function evictBytes(
 }
 
 function evictTo(
-  keyspace: Keyspace,
+  keyspace: EvictedKeyspace,
   settings: EvictionSettings,
   targetBytes: number,
   isTimeUp: () => boolean,
@@ -146,7 +161,7 @@ const BLESSED_SHARE_MAX = 1.25;
 
 /** Whether nothing could be evicted because of blessed keys, and the data is not far too large. */
 function isTolerable(
-  keyspace: Keyspace,
+  keyspace: EvictedKeyspace,
   { maxmemory, maxmemoryPolicy }: EvictionSettings,
 ): boolean {
   return keyspace.engine === undefined && maxmemoryPolicy !== "noeviction" &&
@@ -155,7 +170,7 @@ function isTolerable(
 }
 
 function evictKeys(
-  keyspace: Keyspace,
+  keyspace: EvictedKeyspace,
   settings: EvictionSettings,
   targetBytes: number,
   isTimeUp: () => boolean,

@@ -5,7 +5,11 @@
  */
 
 import type { Core } from "../core/mod.ts";
-import type { Keyspace } from "./mod.ts";
+
+/** The key space, which removes an expired entry with all that follows from it. */
+interface ExpiringKeyspace {
+  expireEntry(db: number, entry: number): void;
+}
 
 /** Keys looked at between two looks at the clock. */
 const BATCH = 64;
@@ -19,13 +23,13 @@ interface LocalExpiry {
 /** See the top of the file. */
 export class LocalExpiries {
   readonly #core: Core;
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: ExpiringKeyspace;
   readonly #expiries = new Map<string, LocalExpiry>();
   /** Where to go on: each slice looks at a part of many keys. */
   #walk: Iterator<[string, LocalExpiry]> | undefined = undefined;
   #isNoting = false;
 
-  constructor(core: Core, keyspace: Keyspace) {
+  constructor(core: Core, keyspace: ExpiringKeyspace) {
     this.#core = core;
     this.#keyspace = keyspace;
   }

@@ -3,8 +3,8 @@
  * at those of other slots (docs/internals/decisions/0041).
  */
 
-import { SCAN_SLOT, SLOT_COUNT } from "../core/mod.ts";
-import type { Keyspace } from "./mod.ts";
+import { type Core, SCAN_SLOT, SLOT_COUNT } from "../core/mod.ts";
+import type { Effects } from "../effects/mod.ts";
 
 /** Keys removed at once between two looks at the clock. */
 const REMOVE_BATCH = 64;
@@ -41,11 +41,23 @@ export interface ColdSlots {
   ): ColdKeys;
 }
 
+/** The key space, as the operations on slots use it. */
+interface SlotKeyspace {
+  readonly core: Core;
+  readonly effects: Effects;
+  readonly databases: number;
+  readonly engine: ColdSlots | undefined;
+  /** Called before and after keys are removed. */
+  onDrop(isDone: boolean): void;
+  /** Throws `OutOfMemory` for 0, and returns any other result. */
+  need(result: number): number;
+}
+
 /** See the top of the file. Slots are numbers below {@linkcode SLOT_COUNT}. */
 export class SlotKeys {
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: SlotKeyspace;
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: SlotKeyspace) {
     this.#keyspace = keyspace;
   }
 
@@ -139,7 +151,7 @@ export class SlotKeys {
 export class SlotRemoval {
   /** Keys removed so far. */
   removed = 0;
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: SlotKeyspace;
   readonly #slots: readonly number[];
   #index = 0;
   #db = 0;
@@ -148,7 +160,7 @@ export class SlotRemoval {
   /** The same of those on disk; 0 at the beginning. */
   #place: number | undefined = undefined;
 
-  constructor(keyspace: Keyspace, slots: readonly number[]) {
+  constructor(keyspace: SlotKeyspace, slots: readonly number[]) {
     this.#keyspace = keyspace;
     this.#slots = slots;
   }

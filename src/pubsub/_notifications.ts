@@ -5,7 +5,13 @@
 
 import { KeyspaceEvent } from "../config/mod.ts";
 import type { EventClass, EventListener, Keyspace } from "../keyspace/mod.ts";
-import type { PubSub } from "./mod.ts";
+
+/** The channels that notifications are published to. */
+interface Channels {
+  /** Clients that are subscribed to anything. */
+  readonly clientCount: number;
+  announce(channel: string, message: string): void;
+}
 
 const CLASS_BITS: Readonly<Record<EventClass, number>> = {
   generic: KeyspaceEvent.GENERIC,
@@ -41,10 +47,10 @@ function withLength(text: string): string {
 /** Publishes what happens to keys. Listens only while somebody would hear of it. */
 export class Notifications implements EventListener {
   readonly #keyspace: Keyspace;
-  readonly #pubsub: PubSub;
+  readonly #pubsub: Channels;
   #bits = 0;
 
-  constructor(keyspace: Keyspace, pubsub: PubSub) {
+  constructor(keyspace: Keyspace, pubsub: Channels) {
     this.#keyspace = keyspace;
     this.#pubsub = pubsub;
   }

@@ -7,9 +7,9 @@ import {
   change,
   type ClusterRequest,
   type DocumentRequest,
-  type Standing,
   withClaims,
 } from "../topology/changes.ts";
+import type { Standing } from "../topology/standing.ts";
 import {
   type ClusterDocument,
   documentText,

@@ -1,6 +1,5 @@
 /** Changes of a cluster's document that concern its nodes: who comes, goes, and moves. */
 
-import type { Standing } from "./changes.ts";
 import {
   type ClusterDocument,
   generationsOf,
@@ -8,6 +7,7 @@ import {
   shardOf,
 } from "./document.ts";
 import { withOwners } from "./edits.ts";
+import type { Standing } from "./standing.ts";
 
 /** CLUSTER FORGET: the cluster goes on without a node. An error text if that may not be. */
 export function forget(

@@ -10,12 +10,23 @@
  * memory, which nobody can rely on: here they have any.
  */
 
-import type { Key, Nodes } from "./nodes.ts";
+/** A value, neither nil nor NaN. */
+export type Key = unknown;
 
 const EMPTY = -1;
 
 /** Keys in the order in which they came. */
-export type Keys = Pick<Nodes, "keys" | "size">;
+export interface Keys {
+  readonly keys: readonly Key[];
+  /** The number of places in use. */
+  readonly size: number;
+}
+
+/** Keys with their values, of which a layout may remove one whose value is nil. */
+interface Entries extends Keys {
+  readonly values: readonly unknown[];
+  remove(place: number): void;
+}
 
 /** Which key is in which place. Keys are known by their places in `nodes`. */
 export class Layout {
@@ -66,7 +77,7 @@ export class Layout {
    * place where the new one belongs, is removed from `nodes`, where the new one then
    * takes its place.
    */
-  add(key: Key, nodes: Nodes): boolean {
+  add(key: Key, nodes: Entries): boolean {
     if (this.#size === 0) return false;
     const main = mainPlace(key, hashOf(key), this.#size);
     const there = this.#there[main];

@@ -5,10 +5,8 @@
  */
 
 import { newPlaces } from "./items.ts";
+import type { Key } from "./node_order.ts";
 import { NO_KEYS, type SharedKeys } from "./shared_keys.ts";
-
-/** A value, neither nil nor NaN. */
-export type Key = unknown;
 
 /** More keys than this are found by a `Map`. */
 const SEARCHED_MAX = 8;

@@ -6,8 +6,7 @@
  */
 
 import { interned } from "./latin1.ts";
-import { type Layout, orderOfNodes } from "./node_order.ts";
-import type { Key } from "./nodes.ts";
+import { type Key, type Layout, orderOfNodes } from "./node_order.ts";
 import type { SharedKeys } from "./shared_keys.ts";
 import type { Phrase } from "./text_writer.ts";
 

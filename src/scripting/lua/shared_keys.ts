@@ -4,8 +4,7 @@
  * finds it in the same place of all tables whose keys have the same number.
  */
 
-import { orderOfNodes } from "./node_order.ts";
-import type { Key } from "./nodes.ts";
+import { type Key, orderOfNodes } from "./node_order.ts";
 
 /** When so many lists of keys have been made they are forgotten: scripts could make any number. */
 const KNOWN_MAX = 4096;

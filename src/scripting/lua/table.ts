@@ -14,8 +14,8 @@
  */
 
 import { allocate, announceText, HeapFull, spend } from "./meter.ts";
-import { Layout, orderOfNodes } from "./node_order.ts";
-import { type Key, Nodes } from "./nodes.ts";
+import { type Key, Layout, orderOfNodes } from "./node_order.ts";
+import { Nodes } from "./nodes.ts";
 import { newItems, NO_ITEMS, ofOneKind } from "./items.ts";
 import { type SharedKeys, sharedKeysOf } from "./shared_keys.ts";
 import {

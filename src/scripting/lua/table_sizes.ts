@@ -1,6 +1,6 @@
 /** How large Lua 5.1 makes the parts of a table. */
 
-import type { Key } from "./nodes.ts";
+import type { Key } from "./node_order.ts";
 
 /**
  * The limit on the size of the array part, as a power of two. Lua's is 26; V8

@@ -3,8 +3,8 @@
 import {
   change,
   type DocumentRequest,
-  type Standing,
 } from "../../../../src/cluster/topology/changes.ts";
+import type { Standing } from "../../../../src/cluster/topology/standing.ts";
 import {
   type ClusterDocument,
   foundCluster,
