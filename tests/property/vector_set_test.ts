@@ -200,16 +200,17 @@ class Both {
   ): number[] {
     const { call } = this.space;
     const effort = filters ? 1000 : 0;
-    assert.equal(call.vectorSearchBegin(entry, count, 0, effort, exact), 1);
-    while (call.vectorSearchRun() !== 0) {
+    const search = call.vectorSearchBegin(entry, count, 0, effort, exact);
+    assert.notEqual(search, 0);
+    while (call.vectorSearchRun(search) !== 0) {
       const text = this.space.text(
-        call.vectorSearchTextPtr(),
-        call.vectorSearchTextLength(),
+        call.vectorSearchTextPtr(search),
+        call.vectorSearchTextLength(search),
       );
-      if (text.includes("a")) call.vectorSearchAccept();
+      if (text.includes("a")) call.vectorSearchAccept(search);
     }
-    call.vectorSearchReply(count, 2, 1, 0);
-    call.vectorSearchEnd();
+    call.vectorSearchReply(search, count, 2, 1, 0);
+    call.vectorSearchEnd(search);
     return bulks(this.space.reply()).filter((_, i) => i % 2 === 1).map(Number);
   }
 

@@ -1,19 +1,20 @@
-/** Putting nodes into the graph and taking them out. */
+/**
+ * Putting nodes into a graph and taking them out. A change that returns false has run
+ * out of memory half-way, and the undo log must roll it back.
+ */
 import { alloc, free, memoryUseReserve, reserveOpen } from "../../base/memory";
-import { put32, undoIsOpen, undoReserve } from "../../keyspace/undo";
+import { undoBytes, undoIsOpen, undoReserve } from "../../keyspace/undo";
 import {
-  current,
+  Graph,
   isMarked,
+  LEVEL_MAX,
   linkAt,
   linksRoom,
   linksOf,
   markNode,
   marksClear,
   nodeAt,
-  nodeLevel,
   NO_NODE,
-  setCount,
-  SET_ENTRY,
 } from "./layout";
 import {
   hasRoom,
@@ -22,36 +23,89 @@ import {
   linksBegin,
   linksCount,
   linksFail,
-  linksFailed,
   linkParts,
   makeRoom,
   splice,
   unlink,
 } from "./links";
 import { heapPush, heapSort, nearNode, nearOf } from "./near";
+import { nodeNew, nodeRemove, putField } from "./nodes";
 import {
   descend,
   foundAt,
-  foundCount,
   foundDistance,
-  searchBegin,
+  Search,
+  searchBeginAt,
   searchEnd,
   searchLayer,
   searchRun,
   searchScratch,
   SEARCH_DONE,
 } from "./search";
-import { distanceBetween, queryNode } from "./vector";
+import { distanceBetween, Vector, vectorIsStored, vectorStore } from "./vector";
+
+/** The highest layer of a node, from 64 evenly distributed bits: above 0 for one of M. */
+function levelOf(graph: Graph, hash: u64): u32 {
+  const m = <u64>graph.m;
+  let below = u64.MAX_VALUE / m;
+  let level: u32 = 0;
+  while (hash < below && level < LEVEL_MAX) {
+    below /= m;
+    level++;
+  }
+  return level;
+}
+
+/**
+ * Adds a node with an encoded vector, whose number is the count before. `hash` decides
+ * its level, so the same calls make the same graph. `ef` nodes are looked at in each layer.
+ */
+export function graphAdd(
+  graph: Graph,
+  item: u32,
+  hash: u64,
+  vector: Vector,
+  ef: u32,
+): bool {
+  const number = graph.count;
+  if (!nodeNew(graph, item, levelOf(graph, hash))) return false;
+  vectorStore(graph, nodeAt(graph, number), vector);
+  return linkNode(graph, number, ef);
+}
+
+/** Gives a node another encoded vector, and the links that go with it. */
+export function graphReplace(
+  graph: Graph,
+  number: u32,
+  vector: Vector,
+  ef: u32,
+): bool {
+  const node = nodeAt(graph, number);
+  if (vectorIsStored(graph, node, vector)) return true;
+  if (!unlinkNode(graph, number) || !undoReserve(1)) return false;
+  if (!undoBytes(changetype<u32>(node), graph.nodeBytes)) return false;
+  vectorStore(graph, node, vector);
+  return linkNode(graph, number, ef);
+}
+
+/**
+ * Removes a node, which needs no undo log. Unless it was the last, the last node has
+ * its number afterwards, and an owner that keeps numbers must update that one.
+ */
+export function graphRemove(graph: Graph, number: u32): bool {
+  return unlinkNode(graph, number) && nodeRemove(graph, number);
+}
 
 // --------------------------------------------------------------------- adding
 
 /** Whether a node found is nearer to one of those chosen than to the query. */
-function isCovered(chosen: u32, count: u32, index: u32): bool {
-  const number = foundAt(index);
-  const distance = foundDistance(index);
+function isCovered(search: Search, chosen: u32, count: u32, index: u32): bool {
+  const graph = search.graph;
+  const number = foundAt(search, index);
+  const distance = foundDistance(search, index);
   for (let i: u32 = 0; i < count; i++) {
-    const other = foundAt(load<u32>(chosen + (i << 2)));
-    if (distanceBetween(other, number) < distance) return true;
+    const other = foundAt(search, load<u32>(chosen + (i << 2)));
+    if (distanceBetween(graph, other, number) < distance) return true;
   }
   return false;
 }
@@ -60,62 +114,66 @@ function isCovered(chosen: u32, count: u32, index: u32): bool {
  * Links a node to some of those found: to each that is not nearer to one taken
  * before (algorithm 4 of the paper), so that links lead in all directions.
  */
-function linkFound(number: u32, layer: u32): void {
-  const most = linksRoom(layer);
-  const chosen = searchScratch(most << 2);
-  if (chosen == 0) return linksFail();
+function linkFound(search: Search, number: u32, layer: u32): void {
+  const graph = search.graph;
+  const most = linksRoom(graph, layer);
+  const chosen = searchScratch(search, most << 2);
+  if (chosen == 0) return linksFail(graph);
   let count: u32 = 0;
-  for (let i: u32 = 0; i < foundCount && count < most; i++) {
-    if (foundAt(i) == number || isCovered(chosen, count, i)) continue;
+  for (let i: u32 = 0; i < search.foundCount && count < most; i++) {
+    if (foundAt(search, i) == number || isCovered(search, chosen, count, i)) {
+      continue;
+    }
     store<u32>(chosen + (count++ << 2), i);
   }
   // Those passed over, the nearest first, where there is room: places are in order.
   const directed = count;
-  for (let i: u32 = 0, at: u32 = 0; i < foundCount && count < most; i++) {
+  for (let i: u32 = 0, at: u32 = 0; i < search.foundCount && count < most; i++) {
     if (at < directed && load<u32>(chosen + (at << 2)) == i) at++;
-    else if (foundAt(i) != number) store<u32>(chosen + (count++ << 2), i);
+    else if (foundAt(search, i) != number) store<u32>(chosen + (count++ << 2), i);
   }
   for (let i: u32 = 0; i < count; i++) {
     const index = load<u32>(chosen + (i << 2));
-    const other = foundAt(index);
+    const other = foundAt(search, index);
     if (
-      hasRoom(other, layer) ||
-      makeRoom(other, number, layer, foundDistance(index))
-    ) link(number, other, layer);
-    if (linksFailed) return;
+      hasRoom(graph, other, layer) ||
+      makeRoom(graph, other, number, layer, foundDistance(search, index))
+    ) link(graph, number, other, layer);
+    if (graph.linksFailed) return;
   }
-  if (linksCount(number, layer) == 0) {
-    splice(number, foundAt(load<u32>(chosen)), layer);
+  if (linksCount(graph, number, layer) == 0) {
+    splice(graph, number, foundAt(search, load<u32>(chosen)), layer);
   }
 }
 
 /**
- * Puts a node that has no links, and the vector that distances are asked from, into
- * the graph of the others, in all its layers; `ef` nodes are looked at in each. False
- * when out of memory.
+ * Links a node that has no links to the others, in all its layers; `ef` nodes are
+ * looked at in each. False when out of memory.
  */
-export function graphAdd(number: u32, ef: u32): bool {
-  const level = nodeLevel(nodeAt(number));
-  const entry = load<u32>(current, SET_ENTRY);
-  if (entry == NO_NODE) return setEntry(number);
-  const top = nodeLevel(nodeAt(entry));
-  if (!searchBegin(min<u32>(max<u32>(ef, 1), setCount(current)))) return false;
-  linksBegin();
-  let from = descend(min<u32>(level, top));
+function linkNode(graph: Graph, number: u32, ef: u32): bool {
+  const level = nodeAt(graph, number).level;
+  const entry = graph.entry;
+  if (entry == NO_NODE) return setEntry(graph, number);
+  const top = nodeAt(graph, entry).level;
+  const kept = min<u32>(max<u32>(ef, 1), graph.count);
+  const search = searchBeginAt(graph, number, kept);
+  if (!search) return false;
+  linksBegin(graph);
+  let from = descend(search, min<u32>(level, top));
   for (let layer = min<u32>(level, top) + 1; layer-- > 0;) {
-    searchLayer(layer, from);
-    if (searchRun() != SEARCH_DONE) linksFail();
-    else linkFound(number, layer);
-    if (linksFailed) break;
-    from = foundAt(0);
+    searchLayer(search, layer, from);
+    if (searchRun(search) != SEARCH_DONE) linksFail(graph);
+    else linkFound(search, number, layer);
+    if (graph.linksFailed) break;
+    from = foundAt(search, 0);
   }
-  searchEnd();
-  return !linksFailed && (level <= top || setEntry(number));
+  searchEnd(search);
+  return !graph.linksFailed && (level <= top || setEntry(graph, number));
 }
 
-function setEntry(number: u32): bool {
+function setEntry(graph: Graph, number: u32): bool {
   if (!undoReserve(1)) return false;
-  put32(current + SET_ENTRY, number);
+  putField(graph, offsetof<Graph>("entry"), number);
   return true;
 }
 
@@ -126,54 +184,69 @@ const PAIRS_A_NODE: u32 = 32;
 /** Of more nodes it is not asked who is linked already. */
 const KNOWN_MAX: u32 = 64;
 
-/** The others: u32 number, u16 whose part it is, u16 links won. */
-let others: u32 = 0;
-let othersCount: u32 = 0;
+/**
+ * The nodes that lost a link, as a union-find structure of the parts that they are in:
+ *
+ *   +0 u32 count   +4 for each: u32 number, u16 parent, u16 whether it has won a link
+ */
+@unmanaged
+class Others {
+  count: u32;
+}
+
 const OTHER_BYTES: u32 = 8;
 
 // @ts-ignore: decorator
 @inline
-function otherAt(index: u32): u32 {
-  return load<u32>(others + index * OTHER_BYTES);
+function otherRecord(others: Others, index: u32): u32 {
+  return changetype<u32>(others) + <u32>offsetof<Others>() + index * OTHER_BYTES;
+}
+
+// @ts-ignore: decorator
+@inline
+function otherAt(others: Others, index: u32): u32 {
+  return load<u32>(otherRecord(others, index));
 }
 
 /** The node that stands for the part of the graph that one is in. */
-function partOf(index: u32): u32 {
+function partOf(others: Others, index: u32): u32 {
   let at = index;
   let above = index;
   do {
     at = above;
-    above = <u32>load<u16>(others + at * OTHER_BYTES, 4);
+    above = <u32>load<u16>(otherRecord(others, at), 4);
   } while (above != at);
   return at;
 }
 
-function join(one: u32, other: u32): void {
-  store<u16>(others + partOf(one) * OTHER_BYTES, <u16>partOf(other), 4);
+function join(others: Others, one: u32, other: u32): void {
+  store<u16>(otherRecord(others, partOf(others, one)), <u16>partOf(others, other), 4);
 }
 
-function joinLinked(layer: u32): void {
-  if (othersCount > KNOWN_MAX) return;
-  marksClear();
-  for (let i: u32 = 0; i < othersCount; i++) markNode(otherAt(i));
-  for (let i: u32 = 0; i < othersCount; i++) {
-    const links = linksOf(nodeAt(otherAt(i)), layer);
+function joinLinked(graph: Graph, others: Others, layer: u32): void {
+  if (others.count > KNOWN_MAX) return;
+  marksClear(graph);
+  for (let i: u32 = 0; i < others.count; i++) markNode(graph, otherAt(others, i));
+  for (let i: u32 = 0; i < others.count; i++) {
+    const links = linksOf(graph, otherAt(others, i), layer);
     const count = load<u32>(links);
     for (let k: u32 = 0; k < count; k++) {
       const to = linkAt(links, k);
-      if (!isMarked(to)) continue;
-      for (let j: u32 = 0; j < i; j++) if (otherAt(j) == to) join(i, j);
+      if (!isMarked(graph, to)) continue;
+      for (let j: u32 = 0; j < i; j++) {
+        if (otherAt(others, j) == to) join(others, i, j);
+      }
     }
   }
 }
 
 /** Pairs of the others, the nearest first: their distance, and u16 place of each. */
-function pairOthers(pairs: u32): u32 {
+function pairOthers(graph: Graph, others: Others, pairs: u32): u32 {
   let count: u32 = 0;
-  for (let i: u32 = 0; i < othersCount; i++) {
-    const end = min<u32>(othersCount, i + PAIRS_A_NODE);
+  for (let i: u32 = 0; i < others.count; i++) {
+    const end = min<u32>(others.count, i + PAIRS_A_NODE);
     for (let j = i + 1; j < end; j++) {
-      const distance = distanceBetween(otherAt(i), otherAt(j));
+      const distance = distanceBetween(graph, otherAt(others, i), otherAt(others, j));
       heapPush(pairs, count++, nearOf(distance, i << 16 | j));
     }
   }
@@ -183,35 +256,43 @@ function pairOthers(pairs: u32): u32 {
 
 // @ts-ignore: decorator
 @inline
-function wins(index: u32): u32 {
-  return <u32>load<u16>(others + index * OTHER_BYTES, 6);
+function wins(others: Others, index: u32): u32 {
+  return <u32>load<u16>(otherRecord(others, index), 6);
 }
 
-function winLink(i: u32, j: u32, layer: u32): void {
-  link(otherAt(i), otherAt(j), layer);
-  store<u16>(others + i * OTHER_BYTES, 1, 6);
-  store<u16>(others + j * OTHER_BYTES, 1, 6);
-  join(i, j);
+function winLink(
+  graph: Graph,
+  others: Others,
+  i: u32,
+  j: u32,
+  layer: u32,
+): void {
+  link(graph, otherAt(others, i), otherAt(others, j), layer);
+  store<u16>(otherRecord(others, i), 1, 6);
+  store<u16>(otherRecord(others, j), 1, 6);
+  join(others, i, j);
 }
 
 /** Links the others, so that all can be reached from each, and each has its links again. */
-function reconnect(layer: u32, pairs: u32): void {
-  joinLinked(layer);
-  const count = pairOthers(pairs);
-  for (let at: u32 = 0; at < count && !linksFailed; at++) {
+function reconnect(graph: Graph, others: Others, layer: u32, pairs: u32): void {
+  joinLinked(graph, others, layer);
+  const count = pairOthers(graph, others, pairs);
+  for (let at: u32 = 0; at < count && !graph.linksFailed; at++) {
     const pair = nearNode(load<u64>(pairs + (at << 3)));
     const i = pair >> 16;
     const j = pair & 0xffff;
-    const a = otherAt(i);
-    const b = otherAt(j);
+    const a = otherAt(others, i);
+    const b = otherAt(others, j);
     // Among very many it is enough that all can be reached.
-    const isEnough = wins(i) != 0 || wins(j) != 0 || othersCount > KNOWN_MAX;
-    if (isEnough && partOf(i) == partOf(j)) continue;
-    if (isLinked(a, b, layer)) join(i, j);
-    else if (hasRoom(a, layer) && hasRoom(b, layer)) winLink(i, j, layer);
-    else if (partOf(i) != partOf(j)) {
-      linkParts(a, b, layer);
-      join(i, j);
+    const isEnough = wins(others, i) != 0 || wins(others, j) != 0 ||
+      others.count > KNOWN_MAX;
+    if (isEnough && partOf(others, i) == partOf(others, j)) continue;
+    if (isLinked(graph, a, b, layer)) join(others, i, j);
+    else if (hasRoom(graph, a, layer) && hasRoom(graph, b, layer)) {
+      winLink(graph, others, i, j, layer);
+    } else if (partOf(others, i) != partOf(others, j)) {
+      linkParts(graph, a, b, layer);
+      join(others, i, j);
     }
   }
 }
@@ -227,35 +308,38 @@ function mustAlloc(bytes: u32): u32 {
   return reserved;
 }
 
-function leaveLayer(number: u32, layer: u32): void {
-  const links = linksOf(nodeAt(number), layer);
-  othersCount = load<u32>(links);
-  if (othersCount == 0) return;
-  const pairsBytes = othersCount * PAIRS_A_NODE << 3;
-  const block = mustAlloc(pairsBytes + othersCount * OTHER_BYTES);
-  if (block == 0) return linksFail();
-  others = block + pairsBytes;
-  for (let i: u32 = 0; i < othersCount; i++) {
-    store<u32>(others + i * OTHER_BYTES, linkAt(links, i));
-    store<u32>(others + i * OTHER_BYTES, i, 4);
+function leaveLayer(graph: Graph, number: u32, layer: u32): void {
+  const links = linksOf(graph, number, layer);
+  const count = load<u32>(links);
+  if (count == 0) return;
+  const pairsBytes = count * PAIRS_A_NODE << 3;
+  const othersBytes = <u32>offsetof<Others>() + count * OTHER_BYTES;
+  const block = mustAlloc(pairsBytes + othersBytes);
+  if (block == 0) return linksFail(graph);
+  const others = changetype<Others>(block + pairsBytes);
+  others.count = count;
+  for (let i: u32 = 0; i < others.count; i++) {
+    store<u32>(otherRecord(others, i), linkAt(links, i));
+    store<u32>(otherRecord(others, i), i, 4);
   }
-  for (let i: u32 = 0; i < othersCount; i++) unlink(number, otherAt(i), layer);
-  if (!linksFailed) reconnect(layer, block);
+  for (let i: u32 = 0; i < others.count; i++) {
+    unlink(graph, number, otherAt(others, i), layer);
+  }
+  if (!graph.linksFailed) reconnect(graph, others, layer, block);
   free(block);
 }
 
 /** Where searches begin when they cannot begin at this node: in the highest layer it shares. */
-function nextEntry(number: u32): u32 {
-  const node = nodeAt(number);
-  for (let layer = nodeLevel(node) + 1; layer-- > 0;) {
-    const links = linksOf(node, layer);
+function nextEntry(graph: Graph, number: u32): u32 {
+  for (let layer = nodeAt(graph, number).level + 1; layer-- > 0;) {
+    const links = linksOf(graph, number, layer);
     const count = load<u32>(links);
     let highest = NO_NODE;
     for (let i: u32 = 0; i < count; i++) {
       const other = linkAt(links, i);
       if (
         highest == NO_NODE ||
-        nodeLevel(nodeAt(other)) > nodeLevel(nodeAt(highest))
+        nodeAt(graph, other).level > nodeAt(graph, highest).level
       ) highest = other;
     }
     if (highest != NO_NODE) return highest;
@@ -263,16 +347,16 @@ function nextEntry(number: u32): u32 {
   return NO_NODE;
 }
 
-/** Takes a node out of the graph; false when out of memory for undoing it. */
-export function graphRemove(number: u32): bool {
-  if (load<u32>(current, SET_ENTRY) == number) {
-    if (!setEntry(nextEntry(number))) return false;
+/** Takes all links of a node away; false when out of memory for undoing it. */
+function unlinkNode(graph: Graph, number: u32): bool {
+  if (graph.entry == number) {
+    if (!setEntry(graph, nextEntry(graph, number))) return false;
   }
-  linksBegin();
-  for (let layer = nodeLevel(nodeAt(number)) + 1; layer-- > 0;) {
-    leaveLayer(number, layer);
+  linksBegin(graph);
+  for (let layer = nodeAt(graph, number).level + 1; layer-- > 0;) {
+    leaveLayer(graph, number, layer);
   }
-  return !linksFailed;
+  return !graph.linksFailed;
 }
 
 // --------------------------------------------------------------------- mending
@@ -281,16 +365,19 @@ export function graphRemove(number: u32): bool {
 const MENDS_MAX: u32 = 1024;
 const MEND_EF: u32 = 8;
 
-/** Nodes reached: u8 each; then those to go on from, u32 each. */
-let reached: u32 = 0;
-let queue: u32 = 0;
-
-function reach(from: u32, layer: u32): void {
+/** Sets the byte in `reached` of every node that one leads to; `queue` has a u32 for each. */
+function reach(
+  graph: Graph,
+  from: u32,
+  layer: u32,
+  reached: u32,
+  queue: u32,
+): void {
   store<u8>(reached + from, 1);
   store<u32>(queue, from);
   let end: u32 = 1;
   for (let at: u32 = 0; at < end; at++) {
-    const links = linksOf(nodeAt(load<u32>(queue + (at << 2))), layer);
+    const links = linksOf(graph, load<u32>(queue + (at << 2)), layer);
     const count = load<u32>(links);
     for (let i: u32 = 0; i < count; i++) {
       const to = linkAt(links, i);
@@ -302,49 +389,59 @@ function reach(from: u32, layer: u32): void {
 }
 
 /** Links a node to one near it of those reached; false when out of memory. */
-function mend(number: u32, layer: u32): bool {
-  if (!queryNode(number) || !searchBegin(MEND_EF)) return false;
-  searchLayer(layer, descend(layer));
-  const isFound = searchRun() == SEARCH_DONE;
+function mend(graph: Graph, number: u32, layer: u32): bool {
+  const search = searchBeginAt(graph, number, MEND_EF);
+  if (!search) return false;
+  searchLayer(search, layer, descend(search, layer));
+  const isFound = searchRun(search) == SEARCH_DONE;
   if (isFound) {
-    const other = foundAt(0);
-    if (linksCount(number, layer) == 0 && !hasRoom(other, layer)) {
-      splice(number, other, layer);
-    } else linkParts(number, other, layer);
+    const other = foundAt(search, 0);
+    if (linksCount(graph, number, layer) == 0 && !hasRoom(graph, other, layer)) {
+      splice(graph, number, other, layer);
+    } else linkParts(graph, number, other, layer);
   }
-  searchEnd();
+  searchEnd(search);
   return isFound;
 }
 
-function mendLayer(layer: u32, count: u32): bool {
+function mendLayer(graph: Graph, layer: u32, reached: u32, queue: u32): bool {
+  const count = graph.count;
   memory.fill(reached, 0, count);
-  reach(load<u32>(current, SET_ENTRY), layer);
+  reach(graph, graph.entry, layer, reached, queue);
   let mends: u32 = 0;
   for (let i: u32 = 0; i < count && mends < MENDS_MAX; i++) {
-    if (nodeLevel(nodeAt(i)) < layer || load<u8>(reached + i) != 0) continue;
-    if (!mend(i, layer)) return false;
-    reach(i, layer);
+    if (nodeAt(graph, i).level < layer || load<u8>(reached + i) != 0) continue;
+    if (!mend(graph, i, layer)) return false;
+    reach(graph, i, layer, reached, queue);
     mends++;
   }
   return true;
 }
 
+/** Searches begin at one of the highest nodes. */
+function chooseEntry(graph: Graph): void {
+  let highest: u32 = 0;
+  for (let i: u32 = 1; i < graph.count; i++) {
+    if (nodeAt(graph, i).level > nodeAt(graph, highest).level) highest = i;
+  }
+  graph.entry = highest;
+}
+
 /**
- * Joins what is apart in a graph that comes from elsewhere; false when out of memory.
- * No undo log may be open.
+ * Completes a graph that was loaded with `nodeNew` and `link` and is not empty: chooses
+ * its entry and joins what is apart. False when out of memory. No undo log may be open.
  */
-export function graphMend(): bool {
-  const count = setCount(current);
+export function graphMend(graph: Graph): bool {
+  const count = graph.count;
   const queueBytes = count << 2;
   const block = alloc(queueBytes + count);
   if (block == 0) return false;
-  queue = block;
-  reached = block + queueBytes;
-  linksBegin();
+  chooseEntry(graph);
+  linksBegin(graph);
   let isDone = true;
-  const top = nodeLevel(nodeAt(load<u32>(current, SET_ENTRY)));
+  const top = nodeAt(graph, graph.entry).level;
   for (let layer = top + 1; layer-- > 0 && isDone;) {
-    isDone = mendLayer(layer, count);
+    isDone = mendLayer(graph, layer, block + queueBytes, block);
   }
   free(block);
   return isDone;

@@ -1,68 +1,82 @@
 /**
- * Vector sets: elements with a vector each, in a graph that leads to the nearest
- * ones. The graph is an HNSW, a hierarchical navigable small world (Malkov and
- * Yashunin, arXiv 1603.09320): each node is in layer 0, one of M nodes also in the
- * next layer, and so on; within a layer a node is linked to some that are near.
+ * An HNSW graph, a hierarchical navigable small world (Malkov and Yashunin, arXiv
+ * 1603.09320), finds the vectors nearest to a query. Each node is in layer 0, one of
+ * M nodes also in the next layer, and so on; within a layer a node is linked to some
+ * that are near.
  *
- * Nodes are numbered from 0 without gaps, and stand by their number in chunks of
+ * Nodes are numbered from 0 without gaps, and are stored by number in chunks of
  * equal blocks. So a link is a number, a copy is a copy of the chunks, and a node
- * drawn by its number is a random one. Who is removed is replaced by the last.
+ * drawn by its number is a random one. The last node takes the number of a removed one.
  *
- *   a vector set   +0  u32 elements by name: a tree (zset/tree.ts)
- *                  +4  u32 chunks: u32 pointers
- *                  +8  u32 nodes         +12 u32 nodes that the chunks have room for
- *                  +16 u32 number of the node where searches begin
- *                  +20 u32 marks: u32 the mark last used, u8 a node
- *                  +24 u32 components of a vector
- *                  +28 u32 of those that are given, which are projected; 0 if as many
- *                  +32 u32 matrix of the projection; 0 for the usual one
- *                  +36 u32 M             +40 u32 quantisation
- *                  +44 u32 nodes with attributes
- *                  +48 u32 bytes of a node
- *                  +52 u32 nodes of a chunk, as a power of two
- *                  +56 u32 number of the set, as no other has it
- *                  +60 u32 while it is being freed: leaf of the tree to free next
- *   an element     +0  u32 number of its node   +4 u32 attributes: u32 length, bytes
- *                  +8  key header, name (structures/dict/element.ts)
- *   a node         +0  u32 element              +4 u32 layers above 0
- *                  +8  u32 highest layer
- *                  +12 f32 length of the vector that was given
- *                  +16 f32 greatest component, where those are quantised to 8 bits
- *                  +20 u32 links, u32 number of a node each, of 2 M
- *                  then the vector, from a multiple of 16
- *   layers above 0 for each, from 1 on: u32 links, u32 number of a node each, of M
+ *   a graph   +0  u32 chunks          +4  u32 count          +8  u32 room
+ *             +12 u32 entry           +16 u32 marks          +20 u32 dimension
+ *             +24 u32 nodeBytes       +28 u32 vectorBytes
+ *             +32 u16 vectorOffset    +34 u16 m
+ *             +36 u8  quantisation    +37 u8  chunkBits      +38 u8  linksFailed
+ *   a node    +0  u32 item            +4  u32 layers         +8  u32 level
+ *             +12 f32 length          +16 f32 range
+ *             +20 links of layer 0, with room for 2 M
+ *             +vectorOffset, a multiple of 16: the vector
+ *   layers    links of each layer from 1 on, with room for M
+ *   links     +0  u32 count           +4  u32 number of a node each
+ *   marks     +0  u32 the current mark                       +4  u8 for each node
  *
- * Invariants: links go both ways; no layer falls apart by what is done to it.
+ * The owner provides the GRAPH_BYTES of a graph, and owns the items. The graph owns
+ * its chunks, layers and marks. Changes go through the undo log.
+ *
+ * Graphs share no state, so an operation on one may run while a search of another
+ * is suspended. One graph has one set of marks, and so one traversal at a time.
+ *
+ * Invariants (check.ts): links go both ways, and every layer is connected.
  */
 
 import { usableSize } from "../../base/memory";
 
-export const SET_NAMES: u32 = 0;
-export const SET_CHUNKS: u32 = 4;
-export const SET_COUNT: u32 = 8;
-export const SET_ROOM: u32 = 12;
-export const SET_ENTRY: u32 = 16;
-export const SET_MARKS: u32 = 20;
-export const SET_DIMENSION: u32 = 24;
-export const SET_INPUT: u32 = 28;
-export const SET_MATRIX: u32 = 32;
-export const SET_M: u32 = 36;
-export const SET_QUANTISATION: u32 = 40;
-export const SET_ATTRIBUTES: u32 = 44;
-export const SET_NODE_BYTES: u32 = 48;
-export const SET_CHUNK_BITS: u32 = 52;
-export const SET_UID: u32 = 56;
-export const SET_LEAF: u32 = 60;
-export const SET_BYTES: u32 = 64;
+@unmanaged
+export class Graph {
+  /** The block of pointers to the chunks. */
+  chunks: u32;
+  /** The number of nodes. */
+  count: u32;
+  /** The number of nodes that the chunks have room for. */
+  room: u32;
+  /** The node where searches begin; NO_NODE in an empty graph. */
+  entry: u32;
+  /** The block that says which nodes a traversal has visited. */
+  marks: u32;
+  /** The number of components of a vector. */
+  dimension: u32;
+  nodeBytes: u32;
+  /** The bytes of a stored vector, with zeros up to a multiple of 16. */
+  vectorBytes: u32;
+  /** The offset of the vector in a node. */
+  vectorOffset: u16;
+  /** The most links of a node in a layer above 0. */
+  m: u16;
+  /** VECTOR_F32, VECTOR_Q8 or VECTOR_BIN. */
+  quantisation: u8;
+  /** The number of nodes in a full chunk, as a power of two. */
+  chunkBits: u8;
+  /** Whether memory has run out during the current change of links (links.ts). */
+  linksFailed: bool;
+}
 
-export const ELEMENT_ATTRIBUTES: u32 = 4;
-export const ELEMENT_NAME: u32 = 8;
+@unmanaged
+export class Node {
+  /** The owner's word for the node, which the graph never interprets. */
+  item: u32;
+  /** The block of links in the layers above 0; 0 if there are none. */
+  layers: u32;
+  /** The highest layer that the node is in. */
+  level: u32;
+  /** The length of the vector before it was normalised. */
+  length: f32;
+  /** The greatest component, if the vector is quantised to 8 bits. */
+  range: f32;
+}
 
-export const NODE_LAYERS: u32 = 4;
-export const NODE_LEVEL: u32 = 8;
-export const NODE_LENGTH: u32 = 12;
-export const NODE_RANGE: u32 = 16;
-export const NODE_LINKS: u32 = 20;
+export const GRAPH_BYTES: u32 = <u32>offsetof<Graph>() + 3 & ~3;
+export const NODE_LINKS: u32 = <u32>offsetof<Node>();
 
 /** Quantisations, by Redis's numbers: none, 8 bits a component, one bit. */
 export const VECTOR_F32: u32 = 0;
@@ -79,106 +93,54 @@ export const LEVEL_MAX: u32 = 16;
 /** No node. */
 export const NO_NODE: u32 = 0xffffffff;
 
-/** Bytes of a chunk, at most; a node may be larger. */
-const CHUNK_BYTES_MAX: u32 = 1 << 20;
-
-// The set in use. What is asked for with every node is kept here.
-export let current: u32 = 0;
-export let dimension: u32 = 0;
-export let quantisation: u32 = 0;
-export let vectorAt: u32 = 0;
-/** Bytes of a vector as it is kept: with zeros up to a multiple of 16. */
-export let vectorBytes: u32 = 0;
-export let linksMax: u32 = 0;
-let chunks: u32 = 0;
-let chunkBits: u32 = 0;
-let chunkMask: u32 = 0;
-let nodeBytes: u32 = 0;
-
-/** Bytes that say all of a vector in a quantisation: as Redis keeps it. */
-export function plainBytes(components: u32, by: u32): u32 {
-  if (by == VECTOR_F32) return components << 2;
-  return by == VECTOR_Q8 ? components : components + 63 >> 6 << 3;
+/** Bytes of a stored vector without its padding: as Redis keeps it. */
+export function plainBytes(graph: Graph): u32 {
+  const dimension = graph.dimension;
+  if (graph.quantisation == VECTOR_F32) return dimension << 2;
+  return graph.quantisation == VECTOR_Q8 ? dimension : dimension + 63 >> 6 << 3;
 }
 
+/** The node of a number. It may move when a node is added or removed. */
 // @ts-ignore: decorator
 @inline
-function vectorPlace(m: u32): u32 {
-  return NODE_LINKS + 4 + 8 * m + 15 & ~15;
+export function nodeAt(graph: Graph, number: u32): Node {
+  const bits = <u32>graph.chunkBits;
+  const chunk = number >> bits;
+  return changetype<Node>(
+    load<u32>(graph.chunks + (chunk << 2)) +
+      (number - (chunk << bits)) * graph.nodeBytes,
+  );
 }
 
-/** Bytes of a node of a set like this. */
-export function nodeBytesOf(components: u32, by: u32, m: u32): u32 {
-  return vectorPlace(m) + (plainBytes(components, by) + 15 & ~15);
-}
-
-/** Nodes of a chunk, as a power of two. */
-export function chunkBitsOf(bytes: u32): u32 {
-  return bytes >= CHUNK_BYTES_MAX ? 0 : 31 - clz(CHUNK_BYTES_MAX / bytes);
-}
-
-/** Makes a set the one in use; again after it has grown. */
-export function use(set: u32): void {
-  const m = load<u32>(set, SET_M);
-  current = set;
-  dimension = load<u32>(set, SET_DIMENSION);
-  quantisation = load<u32>(set, SET_QUANTISATION);
-  vectorAt = vectorPlace(m);
-  vectorBytes = plainBytes(dimension, quantisation) + 15 & ~15;
-  linksMax = m;
-  chunks = load<u32>(set, SET_CHUNKS);
-  chunkBits = load<u32>(set, SET_CHUNK_BITS);
-  chunkMask = (1 << chunkBits) - 1;
-  nodeBytes = load<u32>(set, SET_NODE_BYTES);
-}
-
-/** The node of a number, of the set in use. */
+/** The address of a node's stored vector. */
 // @ts-ignore: decorator
 @inline
-export function nodeAt(number: u32): u32 {
-  return load<u32>(chunks + (number >> chunkBits << 2)) +
-    (number & chunkMask) * nodeBytes;
-}
-
-// @ts-ignore: decorator
-@inline
-export function setCount(set: u32): u32 {
-  return load<u32>(set, SET_COUNT);
-}
-
-// @ts-ignore: decorator
-@inline
-export function nodeElement(node: u32): u32 {
-  return load<u32>(node);
-}
-
-// @ts-ignore: decorator
-@inline
-export function nodeLevel(node: u32): u32 {
-  return load<u32>(node, NODE_LEVEL);
+export function vectorOf(graph: Graph, node: Node): u32 {
+  return changetype<u32>(node) + <u32>graph.vectorOffset;
 }
 
 /** Bytes of a layer above 0. */
 // @ts-ignore: decorator
 @inline
-export function layerBytes(): u32 {
-  return 4 + 4 * linksMax;
+export function layerBytes(graph: Graph): u32 {
+  return 4 + 4 * <u32>graph.m;
 }
 
 /** Where the links of a node in a layer begin: with how many there are. */
 // @ts-ignore: decorator
 @inline
-export function linksOf(node: u32, layer: u32): u32 {
+export function linksOf(graph: Graph, number: u32, layer: u32): u32 {
+  const node = nodeAt(graph, number);
   return layer == 0
-    ? node + NODE_LINKS
-    : load<u32>(node, NODE_LAYERS) + (layer - 1) * layerBytes();
+    ? changetype<u32>(node) + NODE_LINKS
+    : node.layers + (layer - 1) * layerBytes(graph);
 }
 
 /** Links that a node may have in a layer. */
 // @ts-ignore: decorator
 @inline
-export function linksRoom(layer: u32): u32 {
-  return layer == 0 ? linksMax << 1 : linksMax;
+export function linksRoom(graph: Graph, layer: u32): u32 {
+  return layer == 0 ? <u32>graph.m << 1 : <u32>graph.m;
 }
 
 // @ts-ignore: decorator
@@ -189,29 +151,32 @@ export function linkAt(links: u32, index: u32): u32 {
 
 // --------------------------------------------------------------------- marks
 
-let marks: u32 = 0;
-let mark: u32 = 0;
-
-/** Takes the marks of all nodes of the set in use away. */
-export function marksClear(): void {
-  const block = load<u32>(current, SET_MARKS);
-  mark = load<u32>(block) + 1;
+/** Begins a traversal, in which no node is marked yet; returns its mark. */
+export function marksClear(graph: Graph): u32 {
+  const block = graph.marks;
+  let mark = load<u32>(block) + 1;
   if (mark > 255) {
     memory.fill(block + 4, 0, usableSize(block) - 4);
     mark = 1;
   }
   store<u32>(block, mark);
-  marks = block + 4;
+  return mark;
 }
 
 // @ts-ignore: decorator
 @inline
-export function isMarked(number: u32): bool {
-  return <u32>load<u8>(marks + number) == mark;
+export function currentMark(graph: Graph): u32 {
+  return load<u32>(graph.marks);
 }
 
 // @ts-ignore: decorator
 @inline
-export function markNode(number: u32): void {
-  store<u8>(marks + number, <u8>mark);
+export function isMarked(graph: Graph, number: u32): bool {
+  return <u32>load<u8>(graph.marks + number, 4) == currentMark(graph);
+}
+
+// @ts-ignore: decorator
+@inline
+export function markNode(graph: Graph, number: u32): void {
+  store<u8>(graph.marks + number, <u8>currentMark(graph), 4);
 }

@@ -1,4 +1,4 @@
-/** Room for nodes: chunks of them, of which the first grows, and a mark for each. */
+/** The memory of a graph: chunks of nodes, of which the first grows, and a mark for each node. */
 import { alloc, free, usableSize } from "../../base/memory";
 import {
   put32,
@@ -8,161 +8,71 @@ import {
   undoReserve,
 } from "../../keyspace/undo";
 import {
+  DIMENSION_MAX,
+  Graph,
+  GRAPH_BYTES,
+  layerBytes,
+  M_MAX,
+  M_MIN,
   nodeAt,
-  nodeElement,
-  nodeLevel,
-  setCount,
-  SET_CHUNKS,
-  SET_CHUNK_BITS,
-  SET_COUNT,
-  SET_ENTRY,
-  SET_MARKS,
-  SET_NODE_BYTES,
-  SET_ROOM,
-  use,
+  NODE_LINKS,
+  NO_NODE,
+  plainBytes,
+  VECTOR_BIN,
 } from "./layout";
-import { linksBegin, linksFailed, renumber } from "./links";
+import { linksBegin, renumber } from "./links";
 
 const RECORDS: u32 = 16;
 
+/** Bytes of a chunk, at most; a node may be larger. */
+const CHUNK_BYTES_MAX: u32 = 1 << 20;
+
+/** Changes a u32 field of a graph through the undo log. */
 // @ts-ignore: decorator
 @inline
-function chunkNodes(set: u32): u32 {
-  return 1 << load<u32>(set, SET_CHUNK_BITS);
+export function putField(graph: Graph, offset: usize, value: u32): void {
+  put32(changetype<u32>(graph) + <u32>offset, value);
 }
 
-/** The marks have room for so many nodes; false when out of memory. */
-function markRoom(set: u32, room: u32): bool {
-  const old = load<u32>(set, SET_MARKS);
-  if (old != 0 && usableSize(old) >= room + 4) return true;
-  const marks = undoAlloc(room + (room >> 2) + 4);
-  if (marks == 0) return false;
-  memory.fill(marks, 0, usableSize(marks));
-  undoFree(old);
-  put32(set + SET_MARKS, marks);
-  return true;
+// @ts-ignore: decorator
+@inline
+function chunkNodes(graph: Graph): u32 {
+  return <u32>1 << <u32>graph.chunkBits;
 }
 
-/** The first chunk has another size. */
-function resizeFirst(set: u32, room: u32): bool {
-  const nodeBytes = load<u32>(set, SET_NODE_BYTES);
-  const chunks = load<u32>(set, SET_CHUNKS);
-  const old = load<u32>(chunks);
-  const chunk = undoAlloc(room * nodeBytes);
-  if (chunk == 0) return false;
-  memory.copy(chunk, old, setCount(set) * nodeBytes);
-  undoFree(old);
-  put32(chunks, chunk);
-  put32(set + SET_ROOM, room);
-  return true;
-}
-
-function addChunk(set: u32): bool {
-  const size = chunkNodes(set);
-  const room = load<u32>(set, SET_ROOM);
-  const count = room >> load<u32>(set, SET_CHUNK_BITS);
-  const old = load<u32>(set, SET_CHUNKS);
-  if (count == usableSize(old) >> 2) {
-    const chunks = undoAlloc(count * 8);
-    if (chunks == 0) return false;
-    memory.copy(chunks, old, count << 2);
-    undoFree(old);
-    put32(set + SET_CHUNKS, chunks);
-  }
-  const chunk = undoAlloc(size * load<u32>(set, SET_NODE_BYTES));
-  if (chunk == 0) return false;
-  put32(load<u32>(set, SET_CHUNKS) + (count << 2), chunk);
-  put32(set + SET_ROOM, room + size);
-  return true;
+/** The address of the pointer to the chunk that holds a node. */
+// @ts-ignore: decorator
+@inline
+function chunkSlot(graph: Graph, number: u32): u32 {
+  return graph.chunks + (number >> <u32>graph.chunkBits << 2);
 }
 
 /**
- * There is room for one more node than there are, of the set in use; what stands
- * there can be undone. False when out of memory.
+ * Makes an empty graph in GRAPH_BYTES of its owner's memory; false when out of memory.
+ * The undo log does not record this.
  */
-export function nodeRoom(set: u32): bool {
-  if (!undoReserve(RECORDS)) return false;
-  const count = setCount(set);
-  const room = load<u32>(set, SET_ROOM);
-  const size = chunkNodes(set);
-  if (count == room) {
-    const next = room < size ? min<u32>(room * 2, size) : room + size;
-    if (!markRoom(set, next)) return false;
-    if (!(room < size ? resizeFirst(set, next) : addChunk(set))) return false;
-    use(set);
-    return true;
+export function graphInit(
+  graph: Graph,
+  dimension: u32,
+  quantisation: u32,
+  m: u32,
+): bool {
+  if (dimension == 0 || dimension > DIMENSION_MAX) unreachable();
+  if (quantisation > VECTOR_BIN || m < M_MIN || m > M_MAX) unreachable();
+  memory.fill(changetype<u32>(graph), 0, GRAPH_BYTES);
+  graph.dimension = dimension;
+  graph.quantisation = <u8>quantisation;
+  graph.m = <u16>m;
+  graph.entry = NO_NODE;
+  graph.vectorOffset = <u16>(NODE_LINKS + 4 + 8 * m + 15 & ~15);
+  graph.vectorBytes = plainBytes(graph) + 15 & ~15;
+  const nodeBytes = <u32>graph.vectorOffset + graph.vectorBytes;
+  graph.nodeBytes = nodeBytes;
+  if (nodeBytes < CHUNK_BYTES_MAX) {
+    graph.chunkBits = <u8>(31 - clz(CHUNK_BYTES_MAX / nodeBytes));
   }
-  // A node that was there may come back.
-  return undoBytes(nodeAt(count), load<u32>(set, SET_NODE_BYTES));
-}
-
-/** Gives chunks back that hold nothing, but for one. */
-function giveBack(set: u32): void {
-  const size = chunkNodes(set);
-  const room = load<u32>(set, SET_ROOM);
-  const count = setCount(set);
-  if (room > size) {
-    if (count + 2 * size > room) return;
-    const last = room - size;
-    const chunks = load<u32>(set, SET_CHUNKS);
-    undoFree(load<u32>(chunks + (last >> load<u32>(set, SET_CHUNK_BITS) << 2)));
-    put32(set + SET_ROOM, last);
-  } else if (count * 4 <= room && room > 4) resizeFirst(set, room >> 1);
-}
-
-/**
- * Takes out a node that has no links: the last one gets its number. False when out
- * of memory for undoing it.
- */
-export function nodeRemove(set: u32, number: u32): bool {
-  const last = setCount(set) - 1;
-  const node = nodeAt(number);
-  if (!undoReserve(RECORDS)) return false;
-  if (number != last) {
-    const moved = nodeAt(last);
-    linksBegin();
-    for (let layer = nodeLevel(moved) + 1; layer-- > 0;) {
-      renumber(last, number, layer);
-    }
-    if (linksFailed || !undoReserve(RECORDS)) return false;
-    const nodeBytes = load<u32>(set, SET_NODE_BYTES);
-    if (!undoBytes(node, nodeBytes)) return false;
-    memory.copy(node, moved, nodeBytes);
-    put32(nodeElement(moved), number);
-    if (load<u32>(set, SET_ENTRY) == last) put32(set + SET_ENTRY, number);
-  }
-  put32(set + SET_COUNT, last);
-  giveBack(set);
-  use(set);
-  return true;
-}
-
-/** Chunks of a copy; false when out of memory. No undo log may be open. */
-export function copyChunks(from: u32, to: u32): bool {
-  const room = load<u32>(from, SET_ROOM);
-  const count = setCount(from);
-  const size = chunkNodes(from);
-  const nodeBytes = load<u32>(from, SET_NODE_BYTES);
-  const chunks = load<u32>(from, SET_CHUNKS);
-  if (!markRoom(to, room)) return false;
-  for (let at: u32 = 0; at < room; at += size) {
-    if (at != 0 ? !addChunk(to) : !resizeFirst(to, min<u32>(room, size))) {
-      return false;
-    }
-    const place = at >> load<u32>(from, SET_CHUNK_BITS) << 2;
-    memory.copy(
-      load<u32>(load<u32>(to, SET_CHUNKS) + place),
-      load<u32>(chunks + place),
-      min<u32>(size, max<u32>(count, at) - at) * nodeBytes,
-    );
-  }
-  return true;
-}
-
-/** Room for the first node of a new set; false when out of memory. */
-export function nodesBegin(set: u32): bool {
   const chunks = alloc(4);
-  const chunk = alloc(load<u32>(set, SET_NODE_BYTES));
+  const chunk = alloc(nodeBytes);
   const marks = alloc(8);
   if (chunks == 0 || chunk == 0 || marks == 0) {
     free(chunks);
@@ -172,8 +82,193 @@ export function nodesBegin(set: u32): bool {
   }
   store<u32>(chunks, chunk);
   memory.fill(marks, 0, usableSize(marks));
-  store<u32>(set, chunks, SET_CHUNKS);
-  store<u32>(set, marks, SET_MARKS);
-  store<u32>(set, 1, SET_ROOM);
+  graph.chunks = chunks;
+  graph.marks = marks;
+  graph.room = 1;
   return true;
+}
+
+// ------------------------------------------------------- growing and shrinking
+
+/** The marks have room for so many nodes; false when out of memory. */
+function markRoom(graph: Graph, room: u32): bool {
+  const old = graph.marks;
+  if (usableSize(old) >= room + 4) return true;
+  const marks = undoAlloc(room + (room >> 2) + 4);
+  if (marks == 0) return false;
+  memory.fill(marks, 0, usableSize(marks));
+  undoFree(old);
+  putField(graph, offsetof<Graph>("marks"), marks);
+  return true;
+}
+
+/** The first chunk has another size. */
+function resizeFirst(graph: Graph, room: u32): bool {
+  const old = load<u32>(graph.chunks);
+  const chunk = undoAlloc(room * graph.nodeBytes);
+  if (chunk == 0) return false;
+  memory.copy(chunk, old, graph.count * graph.nodeBytes);
+  undoFree(old);
+  put32(graph.chunks, chunk);
+  putField(graph, offsetof<Graph>("room"), room);
+  return true;
+}
+
+function addChunk(graph: Graph): bool {
+  const size = chunkNodes(graph);
+  const room = graph.room;
+  const count = room >> <u32>graph.chunkBits;
+  const old = graph.chunks;
+  if (count == usableSize(old) >> 2) {
+    const chunks = undoAlloc(count * 8);
+    if (chunks == 0) return false;
+    memory.copy(chunks, old, count << 2);
+    undoFree(old);
+    putField(graph, offsetof<Graph>("chunks"), chunks);
+  }
+  const chunk = undoAlloc(size * graph.nodeBytes);
+  if (chunk == 0) return false;
+  put32(chunkSlot(graph, room), chunk);
+  putField(graph, offsetof<Graph>("room"), room + size);
+  return true;
+}
+
+/**
+ * There is room for one more node than there are; what stands there can be undone.
+ * False when out of memory.
+ */
+function nodeRoom(graph: Graph): bool {
+  if (!undoReserve(RECORDS)) return false;
+  const room = graph.room;
+  const size = chunkNodes(graph);
+  if (graph.count == room) {
+    const next = room < size ? min<u32>(room * 2, size) : room + size;
+    if (!markRoom(graph, next)) return false;
+    return room < size ? resizeFirst(graph, next) : addChunk(graph);
+  }
+  // A node that was there may come back.
+  return undoBytes(changetype<u32>(nodeAt(graph, graph.count)), graph.nodeBytes);
+}
+
+/**
+ * Appends a node without links; the caller writes its vector. False when out of
+ * memory.
+ */
+export function nodeNew(graph: Graph, item: u32, level: u32): bool {
+  if (!nodeRoom(graph) || !undoReserve(RECORDS)) return false;
+  let layers: u32 = 0;
+  if (level != 0) {
+    const bytes = layerBytes(graph);
+    layers = undoAlloc(level * bytes);
+    if (layers == 0) return false;
+    for (let i: u32 = 0; i < level; i++) store<u32>(layers + i * bytes, 0);
+  }
+  const node = nodeAt(graph, graph.count);
+  node.item = item;
+  node.layers = layers;
+  node.level = level;
+  store<u32>(changetype<u32>(node), 0, NODE_LINKS);
+  putField(graph, offsetof<Graph>("count"), graph.count + 1);
+  return true;
+}
+
+/** Gives chunks back that hold nothing, but for one. */
+function giveBack(graph: Graph): void {
+  const size = chunkNodes(graph);
+  const room = graph.room;
+  const count = graph.count;
+  if (room > size) {
+    if (count + 2 * size > room) return;
+    const last = room - size;
+    undoFree(load<u32>(chunkSlot(graph, last)));
+    putField(graph, offsetof<Graph>("room"), last);
+  } else if (count * 4 <= room && room > 4) resizeFirst(graph, room >> 1);
+}
+
+/**
+ * Takes out a node that has no links: the last one gets its number. False when out
+ * of memory for undoing it.
+ */
+export function nodeRemove(graph: Graph, number: u32): bool {
+  const last = graph.count - 1;
+  const node = nodeAt(graph, number);
+  if (!undoReserve(RECORDS)) return false;
+  undoFree(node.layers);
+  if (number != last) {
+    const moved = nodeAt(graph, last);
+    linksBegin(graph);
+    for (let layer = moved.level + 1; layer-- > 0;) {
+      renumber(graph, last, number, layer);
+    }
+    if (graph.linksFailed || !undoReserve(RECORDS)) return false;
+    if (!undoBytes(changetype<u32>(node), graph.nodeBytes)) return false;
+    memory.copy(changetype<u32>(node), changetype<u32>(moved), graph.nodeBytes);
+    if (graph.entry == last) putField(graph, offsetof<Graph>("entry"), number);
+  }
+  putField(graph, offsetof<Graph>("count"), last);
+  giveBack(graph);
+  return true;
+}
+
+// ------------------------------------------------- copying, measuring, freeing
+
+function copyChunks(from: Graph, to: Graph): bool {
+  const room = from.room;
+  const size = chunkNodes(from);
+  if (!markRoom(to, room)) return false;
+  for (let at: u32 = 0; at < room; at += size) {
+    if (at != 0 ? !addChunk(to) : !resizeFirst(to, min<u32>(room, size))) {
+      return false;
+    }
+    memory.copy(
+      load<u32>(chunkSlot(to, at)),
+      load<u32>(chunkSlot(from, at)),
+      min<u32>(size, max<u32>(from.count, at) - at) * from.nodeBytes,
+    );
+  }
+  return true;
+}
+
+/**
+ * Copies a graph into an empty one of the same shape, where every item is 0. No undo
+ * log may be open. False when out of memory: the copy can only be freed then.
+ */
+export function graphCopy(from: Graph, to: Graph): bool {
+  if (!copyChunks(from, to)) return false;
+  to.entry = from.entry;
+  for (; to.count < from.count; to.count++) {
+    const node = nodeAt(to, to.count);
+    node.item = 0;
+    if (node.level == 0) continue;
+    const bytes = node.level * layerBytes(to);
+    const layers = alloc(bytes);
+    if (layers == 0) return false;
+    memory.copy(layers, node.layers, bytes);
+    node.layers = layers;
+  }
+  return true;
+}
+
+/** Bytes of the chunks and marks; the `layers` of nodes come on top. */
+export function graphBytes(graph: Graph): f64 {
+  const chunkCount = graph.room + chunkNodes(graph) - 1 >> <u32>graph.chunkBits;
+  return <f64>usableSize(load<u32>(graph.chunks)) * <f64>chunkCount +
+    <f64>(usableSize(graph.chunks) + usableSize(graph.marks));
+}
+
+/** Frees the last node of a graph that is being freed; returns its item. */
+export function graphFreeLast(graph: Graph): u32 {
+  const node = nodeAt(graph, --graph.count);
+  free(node.layers);
+  return node.item;
+}
+
+/** Frees the blocks of a graph that has no nodes left. */
+export function graphFree(graph: Graph): void {
+  if (graph.count != 0) unreachable();
+  for (let at: u32 = 0; at < graph.room; at += chunkNodes(graph)) {
+    free(load<u32>(chunkSlot(graph, at)));
+  }
+  free(graph.chunks);
+  free(graph.marks);
 }

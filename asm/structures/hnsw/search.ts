@@ -3,24 +3,25 @@
  * long as that leads nearer. At most `foundMax` nodes are kept; those not looked
  * from yet are in another heap, the nearest first, as complements.
  *
- * With a filter only nodes that the host accepts are kept; it is asked in the midst
- * of the search, which goes on from there.
+ * A filtered search keeps only nodes that its caller accepts. It is suspended for
+ * each question (SEARCH_ASK), and the next `searchRun` resumes it. Until it ends,
+ * its graph must be neither changed nor traversed by anything else.
+ *
+ *   a search   +0 the fields of `Search`
+ *              +QUERY_OFFSET  a copy of the query, as a node stores it
+ *              then u64 for each node found (near.ts)
  */
 import { alloc, free, usableSize } from "../../base/memory";
 import {
-  current,
-  ELEMENT_ATTRIBUTES,
-  isMarked,
+  currentMark,
+  Graph,
   linkAt,
   linksOf,
   markNode,
   marksClear,
   nodeAt,
-  nodeElement,
-  nodeLevel,
   NO_NODE,
-  setCount,
-  SET_ENTRY,
+  vectorOf,
 } from "./layout";
 import {
   heapPush,
@@ -30,134 +31,184 @@ import {
   nearNode,
   nearOf,
 } from "./near";
-import { distanceTo } from "./vector";
+import { distanceOf } from "./vector";
 
 /** States of a search: over, waiting for an answer, out of memory. */
 export const SEARCH_DONE: u32 = 0;
 export const SEARCH_ASK: u32 = 1;
 export const SEARCH_OUT_OF_MEMORY: u32 = 2;
 
-/** Nodes found: a heap while the search goes on, sorted then. */
-export let found: u32 = 0;
-export let foundCount: u32 = 0;
-let foundMax: u32 = 0;
+@unmanaged
+export class Search {
+  /** The node that the caller is asked about, with its distance. */
+  asked: u64;
+  graph: Graph;
+  /** The greatest component of the query, if it is quantised to 8 bits. */
+  queryRange: f32;
+  /** The nodes found: a heap while the search goes on, sorted then. */
+  found: u32;
+  foundCount: u32;
+  foundMax: u32;
+  /** The heap of complements of nodes to look from, in a block of its own. */
+  open: u32;
+  openCount: u32;
+  openRoom: u32;
+  layer: u32;
+  /** The node where the search begins; NO_NODE once it has. */
+  first: u32;
+  /** The mark of the nodes that this search has visited. */
+  mark: u32;
+  /** The number of nodes that a filtered search may still look from. */
+  effort: u32;
+  /** The links that are being followed; 0 if none are. */
+  links: u32;
+  /** The index of the next link, or the next node of a scan. */
+  next: u32;
+  /** Whether the caller is asked about nodes. */
+  asks: bool;
+  /** Whether the search looks at all nodes and follows no links. */
+  scans: bool;
+}
 
-/** Complements of nodes to look from. */
-let open: u32 = 0;
-let openCount: u32 = 0;
-let openRoom: u32 = 0;
+const QUERY_OFFSET: u32 = <u32>offsetof<Search>() + 15 & ~15;
 
-let layer: u32 = 0;
-/** Where the search begins, until it has. */
-let first: u32 = NO_NODE;
-/** Whether the host is asked, and from how many nodes more it may look then. */
-let asks: bool = false;
-let effort: u32 = 0;
-
-/** Links that are being followed, and the next of them; or the next node of a scan. */
-let links: u32 = 0;
-let next: u32 = 0;
-let scans: bool = false;
-/** The node that the host is asked about. */
-let asked: u64 = 0;
-
-/** Nodes looked at more than once a slice would be in vain: they are few. */
+/** Nodes to look from that there is room for at first. */
 const OPEN_MIN: u32 = 256;
 
-/** Room for `max` nodes; false when out of memory. `searchEnd` must follow a true. */
-export function searchBegin(max: u32): bool {
-  found = alloc(max << 3);
-  open = alloc(OPEN_MIN << 3);
-  if (found == 0 || open == 0) {
-    searchEnd();
-    return false;
+/**
+ * A search for the `foundMax` nodes nearest to a vector in stored form, which is
+ * copied; null when out of memory. `searchEnd` frees it.
+ */
+export function searchBegin(
+  graph: Graph,
+  query: u32,
+  queryRange: f32,
+  foundMax: u32,
+): Search | null {
+  const foundOffset = QUERY_OFFSET + graph.vectorBytes;
+  const block = alloc(foundOffset + (foundMax << 3));
+  const open = alloc(OPEN_MIN << 3);
+  if (block == 0 || open == 0) {
+    free(block);
+    free(open);
+    return null;
   }
-  foundMax = max;
-  foundCount = 0;
-  openRoom = usableSize(open) >> 3;
-  asks = false;
-  scans = false;
-  return true;
+  memory.fill(block, 0, QUERY_OFFSET);
+  memory.copy(block + QUERY_OFFSET, query, graph.vectorBytes);
+  const search = changetype<Search>(block);
+  search.graph = graph;
+  search.queryRange = queryRange;
+  search.found = block + foundOffset;
+  search.foundMax = foundMax;
+  search.open = open;
+  search.openRoom = usableSize(open) >> 3;
+  return search;
 }
 
-export function searchEnd(): void {
-  free(found);
-  free(open);
-  found = 0;
-  open = 0;
+/** As `searchBegin`, for the vector of one of the graph's nodes. */
+export function searchBeginAt(
+  graph: Graph,
+  number: u32,
+  foundMax: u32,
+): Search | null {
+  const node = nodeAt(graph, number);
+  return searchBegin(graph, vectorOf(graph, node), node.range, foundMax);
 }
 
-/** Room for so many numbers, until the next search: where nodes to look from were. */
-export function searchScratch(bytes: u32): u32 {
-  openCount = 0;
-  return openReserve(bytes + 7 >> 3) ? open : 0;
+export function searchEnd(search: Search): void {
+  free(search.open);
+  free(changetype<u32>(search));
 }
 
-function openReserve(more: u32): bool {
-  const need = openCount + more;
-  if (need <= openRoom) return true;
-  const larger = alloc(max<u32>(need, openRoom * 2) << 3);
+/** Room for so many bytes, until the next `searchLayer`: where nodes to look from were. */
+export function searchScratch(search: Search, bytes: u32): u32 {
+  search.openCount = 0;
+  return openReserve(search, bytes + 7 >> 3) ? search.open : 0;
+}
+
+function openReserve(search: Search, more: u32): bool {
+  const need = search.openCount + more;
+  if (need <= search.openRoom) return true;
+  const larger = alloc(max<u32>(need, search.openRoom * 2) << 3);
   if (larger == 0) return false;
-  memory.copy(larger, open, openCount << 3);
-  free(open);
-  open = larger;
-  openRoom = usableSize(larger) >> 3;
+  memory.copy(larger, search.open, search.openCount << 3);
+  free(search.open);
+  search.open = larger;
+  search.openRoom = usableSize(larger) >> 3;
   return true;
 }
 
+/** Distance of a node from the query. */
 // @ts-ignore: decorator
 @inline
-function isFull(): bool {
-  return foundCount == foundMax;
+function distanceTo(search: Search, number: u32): f32 {
+  const graph = search.graph;
+  const node = nodeAt(graph, number);
+  return distanceOf(
+    graph,
+    changetype<u32>(search) + QUERY_OFFSET,
+    search.queryRange,
+    vectorOf(graph, node),
+    node.range,
+  );
 }
 
 // @ts-ignore: decorator
 @inline
-function keep(near: u64): void {
-  if (isFull()) heapReplace(found, foundCount, near);
-  else heapPush(found, foundCount++, near);
+function isFull(search: Search): bool {
+  return search.foundCount == search.foundMax;
+}
+
+// @ts-ignore: decorator
+@inline
+function keep(search: Search, near: u64): void {
+  if (isFull(search)) heapReplace(search.found, search.foundCount, near);
+  else heapPush(search.found, search.foundCount++, near);
 }
 
 /** Whether a node may be kept as far as its distance goes. */
 // @ts-ignore: decorator
 @inline
-function isWorthKeeping(near: u64): bool {
-  return !isFull() || near < load<u64>(found);
+function isWorthKeeping(search: Search, near: u64): bool {
+  return !isFull(search) || near < load<u64>(search.found);
 }
 
-function attributesOf(number: u32): u32 {
-  return load<u32>(nodeElement(nodeAt(number)), ELEMENT_ATTRIBUTES);
+/** Keeps a node that is near enough; true if the caller must be asked instead. */
+// @ts-ignore: decorator
+@inline
+function offer(search: Search, near: u64): bool {
+  const asks = search.asks;
+  if (asks) search.asked = near;
+  else keep(search, near);
+  return asks;
 }
 
-/** Whether the host must be asked; those without attributes meet no condition. */
-function mustAsk(near: u64): bool {
-  if (attributesOf(nearNode(near)) == 0) return false;
-  asked = near;
-  return true;
+/** The item of the node that the caller is asked about. */
+export function askedItem(search: Search): u32 {
+  return nodeAt(search.graph, nearNode(search.asked)).item;
 }
 
-/** The attributes that the host is asked about: u32 length, bytes. */
-export function askedAttributes(): u32 {
-  return attributesOf(nearNode(asked));
+/** The caller accepts the node that it was asked about. */
+export function searchAccept(search: Search): void {
+  if (isWorthKeeping(search, search.asked)) keep(search, search.asked);
 }
 
-/** The host accepts the node it was asked about. */
-export function searchAccept(): void {
-  if (isWorthKeeping(asked)) keep(asked);
-}
-
-/** From the entry down to a layer: the nearest node that can be reached by single steps. */
-export function descend(to: u32): u32 {
-  let here = load<u32>(current, SET_ENTRY);
-  let distance = distanceTo(here);
-  for (let at = nodeLevel(nodeAt(here)); at > to; at--) {
+/**
+ * From the entry of a graph that is not empty down to a layer: the nearest node that
+ * can be reached by single steps.
+ */
+export function descend(search: Search, to: u32): u32 {
+  const graph = search.graph;
+  let here = graph.entry;
+  let distance = distanceTo(search, here);
+  for (let at = nodeAt(graph, here).level; at > to; at--) {
     for (let from = NO_NODE; from != here;) {
       from = here;
-      const steps = linksOf(nodeAt(from), at);
+      const steps = linksOf(graph, from, at);
       const count = load<u32>(steps);
       for (let i: u32 = 0; i < count; i++) {
         const number = linkAt(steps, i);
-        const other = distanceTo(number);
+        const other = distanceTo(search, number);
         if (other < distance) {
           distance = other;
           here = number;
@@ -169,96 +220,108 @@ export function descend(to: u32): u32 {
 }
 
 /** The next `searchRun` searches a layer from a node on. */
-export function searchLayer(inLayer: u32, from: u32): void {
-  layer = inLayer;
-  first = from;
-  links = 0;
-  openCount = 0;
-  foundCount = 0;
-  marksClear();
+export function searchLayer(search: Search, layer: u32, from: u32): void {
+  search.layer = layer;
+  search.first = from;
+  search.links = 0;
+  search.openCount = 0;
+  search.foundCount = 0;
+  search.mark = marksClear(search.graph);
 }
 
-/** The next `searchRun` asks the host, and looks from at most so many nodes. */
-export function searchAsking(effortMax: u32, from: u32): void {
-  searchLayer(0, from);
-  asks = true;
-  effort = effortMax;
+/** The next `searchRun` asks the caller, and looks from at most so many nodes. */
+export function searchAsking(search: Search, effortMax: u32, from: u32): void {
+  searchLayer(search, 0, from);
+  search.asks = true;
+  search.effort = effortMax;
 }
 
 /** The next `searchRun` looks at all nodes. */
-export function searchAll(isFiltered: bool): void {
-  scans = true;
-  asks = isFiltered;
-  next = 0;
+export function searchAll(search: Search, isFiltered: bool): void {
+  search.scans = true;
+  search.asks = isFiltered;
+  search.next = 0;
 }
 
-/** Comes to a node; true if the host is to be asked about it. */
-function meet(number: u32): bool {
-  markNode(number);
-  const near = nearOf(distanceTo(number), number);
-  const isNear = isWorthKeeping(near);
-  if (isNear || asks && openCount < foundMax) heapPush(open, openCount++, ~near);
-  if (!isNear) return false;
-  if (asks) return mustAsk(near);
-  keep(near);
-  return false;
+/** Comes to a marked node; true if the caller is to be asked about it. */
+// @ts-ignore: decorator
+@inline
+function meet(search: Search, number: u32): bool {
+  const near = nearOf(distanceTo(search, number), number);
+  const isNear = isWorthKeeping(search, near);
+  if (isNear || search.asks && search.openCount < search.foundMax) {
+    heapPush(search.open, search.openCount++, ~near);
+  }
+  return isNear && offer(search, near);
 }
 
-/** Goes on until the search is over or the host is to be asked. */
-export function searchRun(): u32 {
-  if (scans) return scan();
+/** Goes on until the search is over or the caller is to be asked. */
+export function searchRun(search: Search): u32 {
+  if (search.scans) return scan(search);
+  const graph = search.graph;
+  // Another traversal of the same graph would have replaced the marks.
+  if (search.mark != currentMark(graph)) unreachable();
+  const first = search.first;
   if (first != NO_NODE) {
-    const from = first;
-    first = NO_NODE;
-    if (meet(from)) return SEARCH_ASK;
+    search.first = NO_NODE;
+    markNode(graph, first);
+    if (meet(search, first)) return SEARCH_ASK;
   }
   for (;;) {
-    if (links != 0 && follow()) return SEARCH_ASK;
-    links = 0;
-    if (openCount == 0) break;
+    if (search.links != 0 && follow(search)) return SEARCH_ASK;
+    search.links = 0;
+    if (search.openCount == 0) break;
+    const open = search.open;
     const nearest = ~load<u64>(open);
-    if (isFull() && nearest > load<u64>(found)) break;
-    if (asks && effort-- == 0) break;
-    openCount--;
-    if (openCount != 0) {
-      heapReplace(open, openCount, load<u64>(open + (openCount << 3)));
-    }
-    links = linksOf(nodeAt(nearNode(nearest)), layer);
-    next = 0;
-    if (!openReserve(load<u32>(links))) return SEARCH_OUT_OF_MEMORY;
+    if (isFull(search) && nearest > load<u64>(search.found)) break;
+    if (search.asks && search.effort-- == 0) break;
+    const left = --search.openCount;
+    if (left != 0) heapReplace(open, left, load<u64>(open + (left << 3)));
+    const links = linksOf(graph, nearNode(nearest), search.layer);
+    search.links = links;
+    search.next = 0;
+    if (!openReserve(search, load<u32>(links))) return SEARCH_OUT_OF_MEMORY;
   }
-  heapSort(found, foundCount);
+  heapSort(search.found, search.foundCount);
   return SEARCH_DONE;
 }
 
-/** Follows the links; true if the host is to be asked. */
-function follow(): bool {
+/** Follows the links; true if the caller is to be asked. */
+function follow(search: Search): bool {
+  const links = search.links;
   const count = load<u32>(links);
-  while (next < count) {
+  // This is `isMarked` and `markNode`, with their loads taken out of the loop.
+  const marks = search.graph.marks;
+  const mark = search.mark;
+  for (let next = search.next; next < count;) {
     const number = linkAt(links, next++);
-    if (!isMarked(number) && meet(number)) return true;
+    if (<u32>load<u8>(marks + number, 4) == mark) continue;
+    store<u8>(marks + number, <u8>mark, 4);
+    if (!meet(search, number)) continue;
+    search.next = next;
+    return true;
   }
   return false;
 }
 
-function scan(): u32 {
-  const count = setCount(current);
-  while (next < count) {
-    const number = next++;
-    const near = nearOf(distanceTo(number), number);
-    if (!isWorthKeeping(near)) continue;
-    if (!asks) keep(near);
-    else if (mustAsk(near)) return SEARCH_ASK;
+function scan(search: Search): u32 {
+  const count = search.graph.count;
+  for (let number = search.next; number < count; number++) {
+    const near = nearOf(distanceTo(search, number), number);
+    if (!isWorthKeeping(search, near) || !offer(search, near)) continue;
+    search.next = number + 1;
+    return SEARCH_ASK;
   }
-  heapSort(found, foundCount);
+  search.next = count;
+  heapSort(search.found, search.foundCount);
   return SEARCH_DONE;
 }
 
-/** A node found, the nearest first, and its distance. */
-export function foundAt(index: u32): u32 {
-  return nearNode(load<u64>(found + (index << 3)));
+/** The number of a node found, the nearest first. */
+export function foundAt(search: Search, index: u32): u32 {
+  return nearNode(load<u64>(search.found + (index << 3)));
 }
 
-export function foundDistance(index: u32): f32 {
-  return nearDistance(load<u64>(found + (index << 3)));
+export function foundDistance(search: Search, index: u32): f32 {
+  return nearDistance(load<u64>(search.found + (index << 3)));
 }

@@ -9,33 +9,24 @@ import {
   treeFirst,
   treeFreeInner,
 } from "../../structures/btree";
+import { NO_NODE, nodeAt } from "../../structures/hnsw/layout";
+import {
+  graphBytes,
+  graphCopy,
+  graphFree,
+  graphFreeLast,
+} from "../../structures/hnsw/nodes";
 import {
   ELEMENT_ATTRIBUTES,
-  layerBytes,
-  nodeAt,
-  nodeElement,
-  nodeLevel,
-  NODE_LAYERS,
-  NO_NODE,
-  setCount,
+  graphOf,
   SET_ATTRIBUTES,
-  SET_CHUNKS,
-  SET_CHUNK_BITS,
-  SET_COUNT,
-  SET_DIMENSION,
-  SET_ENTRY,
   SET_INPUT,
   SET_LEAF,
-  SET_M,
-  SET_MARKS,
   SET_MATRIX,
   SET_NAMES,
-  SET_QUANTISATION,
-  SET_ROOM,
-  use,
-} from "../../structures/hnsw/layout";
+  setCount,
+} from "./layout";
 import { nameAdd } from "./names";
-import { copyChunks } from "../../structures/hnsw/nodes";
 import { setGone, setNew } from "./vector_set";
 
 /** Of a large set, so many elements stand for all when it is measured. */
@@ -47,25 +38,19 @@ export function vectorSetLength(ptr: u32): u32 {
 
 /** Bytes of all blocks; about, if there are many elements. */
 export function vectorSetUsage(set: u32): f64 {
-  use(set);
+  const graph = graphOf(set);
   const count = setCount(set);
   const seen = min<u32>(count, MEASURED_MAX);
   let bytes: f64 = 0;
   for (let i: u32 = 0; i < seen; i++) {
-    const node = nodeAt(i);
-    const element = nodeElement(node);
-    bytes += <f64>(usableSize(element) + sizeOf(load<u32>(node, NODE_LAYERS)) +
+    const node = nodeAt(graph, i);
+    const element = node.item;
+    bytes += <f64>(usableSize(element) + sizeOf(node.layers) +
       sizeOf(load<u32>(element, ELEMENT_ATTRIBUTES)));
   }
   if (seen != 0) bytes *= <f64>count / <f64>seen;
-  const chunks = load<u32>(set, SET_CHUNKS);
-  const room = load<u32>(set, SET_ROOM);
-  const chunkBits = load<u32>(set, SET_CHUNK_BITS);
-  const chunkCount = room + (1 << chunkBits) - 1 >> chunkBits;
-  bytes += <f64>usableSize(load<u32>(chunks)) * <f64>chunkCount;
   return Math.round(bytes) + treeBytes(load<u32>(set, SET_NAMES)) +
-    <f64>(usableSize(set) + usableSize(chunks) +
-      usableSize(load<u32>(set, SET_MARKS)) + sizeOf(load<u32>(set, SET_MATRIX)));
+    graphBytes(graph) + <f64>(usableSize(set) + sizeOf(load<u32>(set, SET_MATRIX)));
 }
 
 // @ts-ignore: decorator
@@ -83,46 +68,26 @@ function copyBlock(block: u32, bytes: u32): u32 {
   return copy;
 }
 
-/** The copy of a node has an element, attributes and layers of its own; false when out of memory. */
-function copyNode(node: u32, copy: u32): bool {
-  const element = nodeElement(node);
+/** The copy's node has an element and attributes of its own; false when out of memory. */
+function copyElement(element: u32, copy: u32): bool {
   const own = copyBlock(element, usableSize(element));
   if (own == 0) return false;
-  store<u32>(copy, own);
-  store<u32>(own, 0, ELEMENT_ATTRIBUTES);
+  nodeAt(graphOf(copy), load<u32>(element)).item = own;
   const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
   if (attributes != 0) {
     const block = copyBlock(attributes, 4 + load<u32>(attributes));
-    if (block == 0) return false;
     store<u32>(own, block, ELEMENT_ATTRIBUTES);
+    if (block == 0) return false;
   }
-  const level = nodeLevel(node);
-  if (level == 0) return true;
-  const layers = copyBlock(load<u32>(node, NODE_LAYERS), level * layerBytes());
-  store<u32>(copy, layers, NODE_LAYERS);
-  return layers != 0;
+  return nameAdd(copy + SET_NAMES, own);
 }
 
-/** Copies nodes, which the copy has, and their names; false when out of memory. */
+/** Copies the elements of nodes that the copy has; false when out of memory. */
 function copyElements(set: u32, copy: u32): bool {
-  const count = setCount(set);
-  use(copy);
-  for (let i: u32 = 0; i < count; i++) {
-    const node = nodeAt(i);
-    store<u32>(node, 0);
-    store<u32>(node, 0, NODE_LAYERS);
-  }
-  store<u32>(copy, count, SET_COUNT);
   for (let leaf = treeFirst(load<u32>(set, SET_NAMES)); leaf != 0;) {
     const names = nodeCount(leaf);
     for (let i: u32 = 0; i < names; i++) {
-      const number = load<u32>(leafElement(leaf, i));
-      use(set);
-      const node = nodeAt(number);
-      use(copy);
-      const own = nodeAt(number);
-      if (!copyNode(node, own)) return false;
-      if (!nameAdd(copy + SET_NAMES, nodeElement(own))) return false;
+      if (!copyElement(leafElement(leaf, i), copy)) return false;
     }
     leaf = leafAfter(leaf);
   }
@@ -141,16 +106,15 @@ function copyMatrix(set: u32, copy: u32): bool {
 export function vectorSetCopy(set: u32): u32 {
   const wasOpen = undoSuspend();
   let copy = setNew(
-    load<u32>(set, SET_DIMENSION),
-    load<u32>(set, SET_QUANTISATION),
-    load<u32>(set, SET_M),
+    graphOf(set).dimension,
+    graphOf(set).quantisation,
+    graphOf(set).m,
     load<u32>(set, SET_INPUT),
   );
   if (copy != 0) {
-    store<u32>(copy, load<u32>(set, SET_ENTRY), SET_ENTRY);
     store<u32>(copy, load<u32>(set, SET_ATTRIBUTES), SET_ATTRIBUTES);
     if (
-      !copyMatrix(set, copy) || !copyChunks(set, copy) ||
+      !copyMatrix(set, copy) || !graphCopy(graphOf(set), graphOf(copy)) ||
       !copyElements(set, copy)
     ) {
       while (vectorSetFreeSome(copy, NO_NODE));
@@ -163,20 +127,16 @@ export function vectorSetCopy(set: u32): u32 {
 
 // -------------------------------------------------------------------- freeing
 
-function freeNode(node: u32): void {
-  const element = nodeElement(node);
+function freeElement(element: u32): void {
   if (element != 0) free(load<u32>(element, ELEMENT_ATTRIBUTES));
   free(element);
-  free(load<u32>(node, NODE_LAYERS));
 }
 
 /** Frees about `limit` elements; true while more remain. */
 export function vectorSetFreeSome(set: u32, limit: u32): bool {
-  use(set);
-  const count = setCount(set);
-  const left = count - min<u32>(count, limit);
-  for (let i = count; i > left; i--) freeNode(nodeAt(i - 1));
-  store<u32>(set, left, SET_COUNT);
+  const graph = graphOf(set);
+  const left = graph.count - min<u32>(graph.count, limit);
+  while (graph.count > left) freeElement(graphFreeLast(graph));
   if (left != 0) return true;
   return freeNames(set, limit);
 }
@@ -198,14 +158,7 @@ function freeNames(set: u32, limit: u32): bool {
   // The root is the leaf itself, unless there are inner nodes.
   if (root != leaf) treeFreeInner(root);
   free(leaf);
-  const chunks = load<u32>(set, SET_CHUNKS);
-  const room = load<u32>(set, SET_ROOM);
-  const chunkBits = load<u32>(set, SET_CHUNK_BITS);
-  for (let at: u32 = 0; at < room; at += 1 << chunkBits) {
-    free(load<u32>(chunks + (at >> chunkBits << 2)));
-  }
-  free(chunks);
-  free(load<u32>(set, SET_MARKS));
+  graphFree(graphOf(set));
   free(load<u32>(set, SET_MATRIX));
   free(set);
   setGone();

@@ -2,7 +2,7 @@
 import {
   ELEMENT_ATTRIBUTES,
   ELEMENT_NAME,
-} from "../../structures/hnsw/layout";
+} from "./layout";
 import {
   memberHeaderBytes,
   memberKey,

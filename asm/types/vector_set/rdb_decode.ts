@@ -14,38 +14,25 @@ import { siphash } from "../../base/siphash";
 import { graphMend } from "../../structures/hnsw/graph";
 import {
   DIMENSION_MAX,
-  dimension,
+  Graph,
   isMarked,
   LEVEL_MAX,
-  markNode,
-  marksClear,
   M_MAX,
   M_MIN,
-  nodeAt,
-  nodeLevel,
-  NODE_LENGTH,
-  NODE_RANGE,
+  markNode,
+  marksClear,
   NO_NODE,
+  nodeAt,
   plainBytes,
-  quantisation,
-  setCount,
-  SET_ENTRY,
-  SET_MATRIX,
-  use,
-  vectorAt,
-  vectorBytes,
   VECTOR_BIN,
+  vectorOf,
 } from "../../structures/hnsw/layout";
 import { hasRoom, link, linksBegin } from "../../structures/hnsw/links";
+import { nodeNew } from "../../structures/hnsw/nodes";
+import { matrixValue } from "./given";
+import { graphOf, SET_MATRIX, setCount } from "./layout";
 import { vectorSetFreeSome } from "./mod";
-import { matrixValue } from "../../structures/hnsw/vector";
-import {
-  nodeNew,
-  setAttributes,
-  setFind,
-  setName,
-  setNew,
-} from "./vector_set";
+import { setAttributes, setFind, setName, setNew } from "./vector_set";
 import {
   inputPause,
   inputResume,
@@ -165,10 +152,11 @@ function readElement(set: u32): u32 {
 
 /** Reads a node, passing over its links; the element is in the set already. */
 function readNode(set: u32, element: u32): void {
+  const graph = graphOf(set);
   const attributesAt = inputPause();
   if (hasAttributes) passText();
   if (!readText()) return;
-  const bytes = plainBytes(dimension, quantisation);
+  const bytes = plainBytes(graph);
   if (textLength != bytes) return problemNote(PROBLEM_VECTORS);
   const vector = textPtr;
   let params = readUpTo(left());
@@ -178,15 +166,15 @@ function readNode(set: u32, element: u32): void {
   for (params -= 3; params != 0 && problem == 0; params--) readUnsigned();
   const form = readUnsigned();
   if (problem != 0) return;
-  if (!bufferReserve(ids, 8) || !nodeNew(set, element, level)) {
+  if (!bufferReserve(ids, 8) || !nodeNew(graph, element, level)) {
     return problemNote(PROBLEM_MEMORY);
   }
   store<u64>(bufferTake(ids, 8), id);
-  const node = nodeAt(setCount(set) - 1);
-  memory.copy(node + vectorAt, vector, bytes);
-  memory.fill(node + vectorAt + bytes, 0, vectorBytes - bytes);
-  store<u32>(node, <u32>form, NODE_LENGTH);
-  store<u32>(node, <u32>(form >> 32), NODE_RANGE);
+  const node = nodeAt(graph, setCount(set) - 1);
+  memory.copy(vectorOf(graph, node), vector, bytes);
+  memory.fill(vectorOf(graph, node) + bytes, 0, graph.vectorBytes - bytes);
+  node.length = reinterpret<f32>(<u32>form);
+  node.range = reinterpret<f32>(<u32>(form >> 32));
   if (hasAttributes) readAttributes(set, element, attributesAt);
 }
 
@@ -256,23 +244,23 @@ function indexIds(count: u32): bool {
 let balance: u64 = 0;
 
 /** Links a node to one that comes before it, or notes that the other will. */
-function readLink(number: u32, layer: u32): void {
+function readLink(graph: Graph, number: u32, layer: u32): void {
   const id = readUnsigned();
   if (problem != 0) return;
   const other = load<u32>(table + (placeOf(id) << 2));
   if (
-    other == NO_NODE || other == number || isMarked(other) ||
-    nodeLevel(nodeAt(other)) < layer
+    other == NO_NODE || other == number || isMarked(graph, other) ||
+    nodeAt(graph, other).level < layer
   ) return problemNote(PROBLEM_VECTORS);
-  markNode(other);
+  markNode(graph, other);
   balance ^= hashOf(min<u32>(number, other), max<u32>(number, other), layer + 1);
   // A few nodes may have more links in Redis than they have room for here.
-  if (other < number && hasRoom(number, layer) && hasRoom(other, layer)) {
-    link(number, other, layer);
+  if (other < number && hasRoom(graph, number, layer) && hasRoom(graph, other, layer)) {
+    link(graph, number, other, layer);
   }
 }
 
-function readLinks(number: u32): void {
+function readLinks(graph: Graph, number: u32): void {
   passText();
   if (hasAttributes) passText();
   passText();
@@ -287,25 +275,18 @@ function readLinks(number: u32): void {
     readUnsigned();
     if (linked + 2 + tail > params) return problemNote(PROBLEM_VECTORS);
     params -= linked + 2 + tail;
-    marksClear();
-    for (let i: u32 = 0; i < linked && problem == 0; i++) readLink(number, layer);
+    marksClear(graph);
+    for (let i: u32 = 0; i < linked && problem == 0; i++) {
+      readLink(graph, number, layer);
+    }
     if (tail != 0) readUnsigned();
   }
   if (params != 0) problemNote(PROBLEM_VECTORS);
   readUnsigned();
 }
 
-/** Searches begin at one of the highest nodes. */
-function chooseEntry(set: u32, count: u32): void {
-  let highest: u32 = 0;
-  for (let i: u32 = 1; i < count; i++) {
-    if (nodeLevel(nodeAt(i)) > nodeLevel(nodeAt(highest))) highest = i;
-  }
-  store<u32>(set, highest, SET_ENTRY);
-}
-
 function readAll(set: u32): void {
-  use(set);
+  const graph = graphOf(set);
   const start = inputPause();
   for (let i: u32 = 0; i < expected && problem == 0; i++) {
     const element = readElement(set);
@@ -316,12 +297,11 @@ function readAll(set: u32): void {
   if (problem != 0 || !indexIds(expected)) return;
   inputResume(start);
   balance = 0;
-  linksBegin();
-  for (let i: u32 = 0; i < expected && problem == 0; i++) readLinks(i);
+  linksBegin(graph);
+  for (let i: u32 = 0; i < expected && problem == 0; i++) readLinks(graph, i);
   if (readLength() != MODULE_END || balance != 0) problemNote(PROBLEM_VECTORS);
   if (problem != 0) return;
-  chooseEntry(set, expected);
-  if (!graphMend()) problemNote(PROBLEM_MEMORY);
+  if (!graphMend(graph)) problemNote(PROBLEM_MEMORY);
 }
 
 /** A vector set, behind the ID of its type; 0 if there is a problem. No undo log may be open. */

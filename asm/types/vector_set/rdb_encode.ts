@@ -4,28 +4,24 @@
  * works out itself.
  */
 import {
-  dimension,
-  ELEMENT_ATTRIBUTES,
+  Graph,
   linkAt,
   linksOf,
   linksRoom,
   nodeAt,
-  nodeElement,
-  nodeLevel,
-  NODE_LENGTH,
-  NODE_RANGE,
   plainBytes,
-  quantisation,
-  setCount,
+  vectorOf,
+} from "../../structures/hnsw/layout";
+import { matrixValue } from "./given";
+import {
+  ELEMENT_ATTRIBUTES,
+  graphOf,
   SET_ATTRIBUTES,
   SET_INPUT,
-  SET_M,
   SET_MATRIX,
-  use,
-  vectorAt,
-} from "../../structures/hnsw/layout";
+  setCount,
+} from "./layout";
 import { elementName, elementNameLength } from "./names";
-import { matrixValue } from "../../structures/hnsw/vector";
 import {
   MODULE_END,
   MODULE_STRING,
@@ -57,6 +53,7 @@ const VALUE: u32 = <u32>memory.data(4, 4);
 
 /** The matrix of the projection, row by row. */
 function putMatrix(set: u32, input: u32): void {
+  const dimension = graphOf(set).dimension;
   const matrix = load<u32>(set, SET_MATRIX);
   putUnsigned(input);
   if (matrix != 0) return putBytes(matrix, input * dimension << 2);
@@ -71,52 +68,53 @@ function putMatrix(set: u32, input: u32): void {
 }
 
 /** ID, layers with their links, and what the vector was before it was brought to form. */
-function putNode(node: u32, number: u32): void {
-  const level = nodeLevel(node);
+function putNode(graph: Graph, number: u32): void {
+  const node = nodeAt(graph, number);
+  const level = node.level;
   let count: u32 = 3 + 2 * (level + 1);
   for (let layer: u32 = 0; layer <= level; layer++) {
-    count += load<u32>(linksOf(node, layer));
+    count += load<u32>(linksOf(graph, number, layer));
   }
   putUnsigned(count);
   putUnsigned(number + 1);
   putUnsigned(level);
   for (let layer: u32 = 0; layer <= level; layer++) {
-    const links = linksOf(node, layer);
+    const links = linksOf(graph, number, layer);
     const linked = load<u32>(links);
     putUnsigned(linked);
-    putUnsigned(linksRoom(layer));
+    putUnsigned(linksRoom(graph, layer));
     for (let i: u32 = 0; i < linked; i++) putUnsigned(linkAt(links, i) + 1);
   }
   putUnsigned(
-    <u64>load<u32>(node, NODE_RANGE) << 32 | <u64>load<u32>(node, NODE_LENGTH),
+    <u64>reinterpret<u32>(node.range) << 32 | <u64>reinterpret<u32>(node.length),
   );
 }
 
 export function encodeVectorSet(set: u32): void {
-  use(set);
+  const graph = graphOf(set);
   const count = setCount(set);
   const input = load<u32>(set, SET_INPUT);
   const hasAttributes = load<u32>(set, SET_ATTRIBUTES) != 0;
   putLength(MODULE_VECTOR_SET);
-  putUnsigned(dimension);
+  putUnsigned(graph.dimension);
   putUnsigned(count);
-  putUnsigned(quantisation | load<u32>(set, SET_M) << 8);
+  putUnsigned(<u32>graph.quantisation | <u32>graph.m << 8);
   putUnsigned(
     (input != 0 ? VECTORS_HAVE_MATRIX : 0) |
       (hasAttributes ? VECTORS_HAVE_ATTRIBUTES : 0),
   );
   if (input != 0) putMatrix(set, input);
   for (let i: u32 = 0; i < count; i++) {
-    const node = nodeAt(i);
-    const element = nodeElement(node);
+    const node = nodeAt(graph, i);
+    const element = node.item;
     putText(elementName(element), elementNameLength(element));
     if (hasAttributes) {
       const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
       if (attributes == 0) putText(0, 0);
       else putText(attributes + 4, load<u32>(attributes));
     }
-    putBytes(node + vectorAt, plainBytes(dimension, quantisation));
-    putNode(node, i);
+    putBytes(vectorOf(graph, node), plainBytes(graph));
+    putNode(graph, i);
   }
   putLength(MODULE_END);
 }

@@ -1,48 +1,27 @@
 /** Making a vector set, finding, adding and removing its elements. */
 import { alloc, free } from "../../base/memory";
 import { xxh64 } from "../../base/xxh64";
-import {
-  put32,
-  undoAlloc,
-  undoBytes,
-  undoFree,
-  undoReserve,
-} from "../../keyspace/undo";
+import { put32, undoAlloc, undoFree, undoReserve } from "../../keyspace/undo";
 import { treeNew, TREE_RECORDS } from "../../structures/btree";
-import { graphAdd, graphRemove } from "../../structures/hnsw/graph";
 import {
-  chunkBitsOf,
+  graphAdd,
+  graphRemove,
+  graphReplace,
+} from "../../structures/hnsw/graph";
+import { nodeAt } from "../../structures/hnsw/layout";
+import { graphInit } from "../../structures/hnsw/nodes";
+import { givenEncoded } from "./given";
+import {
   ELEMENT_ATTRIBUTES,
-  LEVEL_MAX,
-  layerBytes,
-  nodeAt,
-  nodeBytesOf,
-  NODE_LAYERS,
-  NODE_LENGTH,
-  NODE_LEVEL,
-  NODE_LINKS,
-  NODE_RANGE,
-  NO_NODE,
-  setCount,
+  graphOf,
   SET_ATTRIBUTES,
   SET_BYTES,
-  SET_CHUNK_BITS,
-  SET_COUNT,
-  SET_DIMENSION,
-  SET_ENTRY,
   SET_INPUT,
-  SET_M,
   SET_NAMES,
-  SET_NODE_BYTES,
-  SET_QUANTISATION,
   SET_UID,
-  use,
-  vectorAt,
-  vectorBytes,
-} from "../../structures/hnsw/layout";
+  setCount,
+} from "./layout";
 import { elementNew, nameAdd, nameFind, nameRemove } from "./names";
-import { nodeRemove, nodeRoom, nodesBegin } from "../../structures/hnsw/nodes";
-import { query, queryGiven, queryLength, queryRange } from "../../structures/hnsw/vector";
 
 const RECORDS: u32 = 16;
 
@@ -73,17 +52,10 @@ export function setNew(
   const set = alloc(SET_BYTES);
   if (set == 0) return 0;
   memory.fill(set, 0, SET_BYTES);
-  const nodeBytes = nodeBytesOf(dimension, quantisation, m);
-  store<u32>(set, NO_NODE, SET_ENTRY);
-  store<u32>(set, dimension, SET_DIMENSION);
   store<u32>(set, input, SET_INPUT);
-  store<u32>(set, m, SET_M);
-  store<u32>(set, quantisation, SET_QUANTISATION);
-  store<u32>(set, nodeBytes, SET_NODE_BYTES);
-  store<u32>(set, chunkBitsOf(nodeBytes), SET_CHUNK_BITS);
   store<u32>(set, ++lastUid, SET_UID);
   const names = treeNew();
-  if (names == 0 || !nodesBegin(set)) {
+  if (names == 0 || !graphInit(graphOf(set), dimension, quantisation, m)) {
     free(names);
     free(set);
     return 0;
@@ -96,57 +68,6 @@ export function setNew(
 /** The element of a name; 0 if there is none. */
 export function setFind(set: u32, ptr: u32, length: u32): u32 {
   return nameFind(load<u32>(set, SET_NAMES), ptr, length);
-}
-
-/**
- * The highest layer of a node: above 0 for one of M. It follows from the name, so
- * that replicas, and whoever replays a log, make the same graph.
- */
-function levelOf(ptr: u32, length: u32, m: u32): u32 {
-  const hash = xxh64(ptr, length, 0);
-  let below = u64.MAX_VALUE / m;
-  let level: u32 = 0;
-  while (hash < below && level < LEVEL_MAX) {
-    below /= m;
-    level++;
-  }
-  return level;
-}
-
-/** A block for the links of a node in the layers above 0, of which it has none yet. */
-export function layersNew(level: u32): u32 {
-  const layers = undoAlloc(level * layerBytes());
-  if (layers == 0) return 0;
-  for (let i: u32 = 0; i < level; i++) store<u32>(layers + i * layerBytes(), 0);
-  return layers;
-}
-
-/** The vector at query is that of a node. */
-function storeVector(node: u32): void {
-  store<f32>(node, queryLength, NODE_LENGTH);
-  store<f32>(node, queryRange, NODE_RANGE);
-  memory.copy(node + vectorAt, query, vectorBytes);
-}
-
-/**
- * One more node for an element, without links; the caller writes its vector. False when
- * out of memory.
- */
-export function nodeNew(set: u32, element: u32, level: u32): bool {
-  if (!nodeRoom(set) || !undoReserve(RECORDS)) return false;
-  let layers: u32 = 0;
-  if (level != 0) {
-    layers = layersNew(level);
-    if (layers == 0) return false;
-  }
-  const number = setCount(set);
-  const node = nodeAt(number);
-  store<u32>(node, element);
-  store<u32>(node, layers, NODE_LAYERS);
-  store<u32>(node, level, NODE_LEVEL);
-  store<u32>(node, 0, NODE_LINKS);
-  put32(set + SET_COUNT, number + 1);
-  return true;
 }
 
 /**
@@ -166,45 +87,33 @@ export function setName(set: u32, ptr: u32, length: u32): u32 {
  * an undo log must be open then.
  */
 export function setAdd(set: u32, ptr: u32, length: u32, ef: u32): u32 {
-  use(set);
-  queryGiven();
-  const number = setCount(set);
+  const graph = graphOf(set);
   const element = setName(set, ptr, length);
-  const level = levelOf(ptr, length, load<u32>(set, SET_M));
-  if (element == 0 || !nodeNew(set, element, level)) return 0;
-  storeVector(nodeAt(number));
-  return graphAdd(number, ef) ? element : 0;
+  if (element == 0) return 0;
+  // The level follows from the name, so that replicas and replayed logs make the
+  // same graph.
+  const hash = xxh64(ptr, length, 0);
+  return graphAdd(graph, element, hash, givenEncoded(graph), ef) ? element : 0;
 }
 
 /** Gives an element the vector given; false when out of memory, as `setAdd`. */
 export function setReplace(set: u32, element: u32, ef: u32): bool {
-  use(set);
-  queryGiven();
-  const number = load<u32>(element);
-  const node = nodeAt(number);
-  if (
-    queryLength == load<f32>(node, NODE_LENGTH) &&
-    queryRange == load<f32>(node, NODE_RANGE) &&
-    memory.compare(query, node + vectorAt, vectorBytes) == 0
-  ) return true;
-  if (!graphRemove(number) || !undoReserve(RECORDS)) return false;
-  if (!undoBytes(node, vectorAt + vectorBytes)) return false;
-  storeVector(node);
-  return graphAdd(number, ef);
+  const graph = graphOf(set);
+  return graphReplace(graph, load<u32>(element), givenEncoded(graph), ef);
 }
 
 /** Removes an element; false when out of memory, which is only so while an undo log is open. */
 export function setRemove(set: u32, element: u32): bool {
-  use(set);
+  const graph = graphOf(set);
   const number = load<u32>(element);
-  if (!graphRemove(number)) return false;
+  if (!graphRemove(graph, number)) return false;
   if (!undoReserve(TREE_RECORDS + RECORDS)) return false;
+  if (number < graph.count) put32(nodeAt(graph, number).item, number);
   if (!nameRemove(set + SET_NAMES, element)) return false;
   if (!undoReserve(RECORDS)) return false;
   dropAttributes(set, element);
-  undoFree(load<u32>(nodeAt(number), NODE_LAYERS));
   undoFree(element);
-  return nodeRemove(set, number);
+  return true;
 }
 
 function dropAttributes(set: u32, element: u32): void {

@@ -2,17 +2,8 @@
 import { writeU64 } from "../../../base/number";
 import { digestClear, digestMix, digestXorDigest } from "../../../base/sha1";
 import { valuePtr } from "../../../keyspace/entry";
-import {
-  dimension,
-  ELEMENT_ATTRIBUTES,
-  nodeAt,
-  nodeElement,
-  plainBytes,
-  quantisation,
-  setCount,
-  use,
-  vectorAt,
-} from "../../../structures/hnsw/layout";
+import { nodeAt, plainBytes, vectorOf } from "../../../structures/hnsw/layout";
+import { ELEMENT_ATTRIBUTES, graphOf, setCount } from "../layout";
 import { elementName, elementNameLength } from "../names";
 
 const TEXT: u32 = <u32>memory.data(24, 16);
@@ -28,17 +19,17 @@ function mixNumber(value: u32): void {
 export function vectorSetDigest(digest: u32, entry: u32): void {
   const set = valuePtr(entry);
   const count = setCount(set);
-  use(set);
+  const graph = graphOf(set);
   digestClear(SET);
   digestClear(ELEMENT);
   mixNumber(count);
-  mixNumber(dimension);
+  mixNumber(graph.dimension);
   digestXorDigest(SET, ELEMENT);
   for (let i: u32 = 0; i < count; i++) {
-    const node = nodeAt(i);
-    const element = nodeElement(node);
+    const node = nodeAt(graph, i);
+    const element = node.item;
     digestClear(ELEMENT);
-    digestMix(ELEMENT, node + vectorAt, plainBytes(dimension, quantisation));
+    digestMix(ELEMENT, vectorOf(graph, node), plainBytes(graph));
     digestMix(ELEMENT, elementName(element), elementNameLength(element));
     const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
     if (attributes != 0) {

@@ -4,20 +4,16 @@ import { parsedI64, parseI64 } from "../../../base/number";
 import { lowerByte } from "../../../base/bytes";
 import { valuePtr } from "../../../keyspace/entry";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
-import {
-  DIMENSION_MAX,
-  SET_DIMENSION,
-  SET_MATRIX,
-  use,
-} from "../../../structures/hnsw/layout";
-import { setFind } from "../vector_set";
+import { DIMENSION_MAX } from "../../../structures/hnsw/layout";
 import {
   given,
   givenDimension,
-  givenRoom,
   giveNode,
+  givenRoom,
   projectGiven,
-} from "../../../structures/hnsw/vector";
+} from "../given";
+import { graphOf, SET_MATRIX } from "../layout";
+import { setFind } from "../vector_set";
 
 const FP32: u32 = <u32>memory.data<u8>([0x66, 0x70, 0x33, 0x32]);
 const VALUES: u32 = <u32>memory.data<u8>([0x76, 0x61, 0x6c, 0x75, 0x65, 0x73]);
@@ -68,12 +64,11 @@ export function vectorOfElement(entry: u32, argument: u32): i32 {
   const set = valuePtr(entry);
   const element = setFind(set, argPtr(argument), argLength(argument));
   if (element == 0) return 0;
-  use(set);
-  return giveNode(load<u32>(element)) ? 1 : -1;
+  return giveNode(graphOf(set), load<u32>(element)) ? 1 : -1;
 }
 
 /** The vector given is projected to as many components as the entry's set keeps. */
 export function vectorProject(entry: u32): void {
   const set = valuePtr(entry);
-  projectGiven(load<u32>(set, SET_DIMENSION), load<u32>(set, SET_MATRIX));
+  projectGiven(graphOf(set).dimension, load<u32>(set, SET_MATRIX));
 }

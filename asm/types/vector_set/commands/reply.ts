@@ -12,40 +12,34 @@ import {
   replySimple,
 } from "../../../resp/reply";
 import {
-  dimension,
-  ELEMENT_ATTRIBUTES,
+  Graph,
   isMarked,
   linkAt,
   linksOf,
   markNode,
   marksClear,
+  Node,
   nodeAt,
-  nodeElement,
-  nodeLevel,
-  NODE_LENGTH,
-  NODE_RANGE,
   plainBytes,
-  quantisation,
-  setCount,
-  SET_ATTRIBUTES,
-  SET_DIMENSION,
-  SET_ENTRY,
-  SET_INPUT,
-  SET_M,
-  SET_NAMES,
-  SET_QUANTISATION,
-  SET_UID,
-  use,
-  vectorAt,
   VECTOR_F32,
   VECTOR_Q8,
+  vectorOf,
 } from "../../../structures/hnsw/layout";
+import { componentAt, distanceBetween } from "../../../structures/hnsw/vector";
+import {
+  ELEMENT_ATTRIBUTES,
+  graphOf,
+  SET_ATTRIBUTES,
+  SET_INPUT,
+  SET_NAMES,
+  SET_UID,
+  setCount,
+} from "../layout";
 import {
   elementName,
   elementNameLength,
   namesBefore,
 } from "../names";
-import { componentAt, distanceBetween } from "../../../structures/hnsw/vector";
 import { setFind } from "../vector_set";
 import {
   foundIndex,
@@ -73,7 +67,7 @@ export function vectorSetCount(entry: u32): u32 {
 
 /** Components of the vectors that are kept. */
 export function vectorSetDimension(entry: u32): u32 {
-  return load<u32>(valuePtr(entry), SET_DIMENSION);
+  return graphOf(valuePtr(entry)).dimension;
 }
 
 /** Components of vectors before they are projected; 0 if they are not. */
@@ -82,17 +76,17 @@ export function vectorSetInputDimension(entry: u32): u32 {
 }
 
 export function vectorSetQuantisation(entry: u32): u32 {
-  return load<u32>(valuePtr(entry), SET_QUANTISATION);
+  return graphOf(valuePtr(entry)).quantisation;
 }
 
 export function vectorSetM(entry: u32): u32 {
-  return load<u32>(valuePtr(entry), SET_M);
+  return graphOf(valuePtr(entry)).m;
 }
 
 /** The highest layer. */
 export function vectorSetLevel(entry: u32): u32 {
-  use(valuePtr(entry));
-  return nodeLevel(nodeAt(load<u32>(valuePtr(entry), SET_ENTRY)));
+  const graph = graphOf(valuePtr(entry));
+  return nodeAt(graph, graph.entry).level;
 }
 
 /** Elements with attributes. */
@@ -111,11 +105,9 @@ export function vectorSetLastId(entry: u32): u32 {
 
 // --------------------------------------------------------------------- replies
 
-/** The element whose name is an argument, of the set that is used then; 0 if there is none. */
+/** The element whose name is an argument; 0 if there is none. */
 function elementAt(entry: u32, argument: u32): u32 {
-  const set = valuePtr(entry);
-  use(set);
-  return setFind(set, argPtr(argument), argLength(argument));
+  return setFind(valuePtr(entry), argPtr(argument), argLength(argument));
 }
 
 export function vectorSetHas(entry: u32, argument: u32): bool {
@@ -146,26 +138,27 @@ export function vectorSetVectorReply(
   argument: u32,
   raw: bool,
 ): void {
+  const graph = graphOf(valuePtr(entry));
   const element = elementAt(entry, argument);
   if (element == 0) replyNull();
-  else if (raw) replyRaw(nodeAt(load<u32>(element)));
+  else if (raw) replyRaw(graph, nodeAt(graph, load<u32>(element)));
   else {
-    const node = nodeAt(load<u32>(element));
-    replyArray(dimension);
-    for (let i: u32 = 0; i < dimension; i++) {
-      replyDouble(<f64>componentAt(node, i));
+    const node = nodeAt(graph, load<u32>(element));
+    replyArray(graph.dimension);
+    for (let i: u32 = 0; i < graph.dimension; i++) {
+      replyDouble(<f64>componentAt(graph, node, i));
     }
   }
 }
 
-function replyRaw(node: u32): void {
-  const isQ8 = quantisation == VECTOR_Q8;
+function replyRaw(graph: Graph, node: Node): void {
+  const isQ8 = graph.quantisation == VECTOR_Q8;
   replyArray(isQ8 ? 4 : 3);
   if (isQ8) replySimple(INT8, 4);
-  else replySimple(quantisation == VECTOR_F32 ? F32 : BIN, 3);
-  replyBulk(node + vectorAt, plainBytes(dimension, quantisation));
-  replyDouble(<f64>load<f32>(node, NODE_LENGTH));
-  if (isQ8) replyDouble(<f64>load<f32>(node, NODE_RANGE));
+  else replySimple(graph.quantisation == VECTOR_F32 ? F32 : BIN, 3);
+  replyBulk(vectorOf(graph, node), plainBytes(graph));
+  replyDouble(<f64>node.length);
+  if (isQ8) replyDouble(<f64>node.range);
 }
 
 /** Score of a distance: 1 for the same direction, 0 for the opposite one. */
@@ -181,21 +174,22 @@ export function vectorSetLinksReply(
   argument: u32,
   withScores: bool,
 ): void {
+  const graph = graphOf(valuePtr(entry));
   const element = elementAt(entry, argument);
   if (element == 0) return replyNull();
   const number = load<u32>(element);
-  const node = nodeAt(number);
-  replyArray(nodeLevel(node) + 1);
-  for (let layer = nodeLevel(node) + 1; layer-- > 0;) {
-    const links = linksOf(node, layer);
+  const node = nodeAt(graph, number);
+  replyArray(node.level + 1);
+  for (let layer = node.level + 1; layer-- > 0;) {
+    const links = linksOf(graph, number, layer);
     const count = load<u32>(links);
     if (withScores) replyMap(count);
     else replyArray(count);
     for (let i: u32 = 0; i < count; i++) {
       const other = linkAt(links, i);
-      replyName(nodeElement(nodeAt(other)));
+      replyName(nodeAt(graph, other).item);
       if (withScores) {
-        replyDouble(<f64><f32>scoreOf(distanceBetween(number, other)));
+        replyDouble(<f64><f32>scoreOf(distanceBetween(graph, number, other)));
       }
     }
   }
@@ -204,8 +198,8 @@ export function vectorSetLinksReply(
 /** VRANDMEMBER without a count. */
 export function vectorSetRandomReply(entry: u32): void {
   const set = valuePtr(entry);
-  use(set);
-  replyName(nodeElement(nodeAt(random32() % setCount(set))));
+  const graph = graphOf(set);
+  replyName(nodeAt(graph, random32() % setCount(set)).item);
 }
 
 /** Draws between two looks at whether the reply still has room. */
@@ -227,26 +221,26 @@ export function vectorSetRandomManyReply(entry: u32, wanted: f64): void {
     }
     return;
   }
-  use(set);
+  const graph = graphOf(set);
   let left = wanted < <f64>count ? <u32>wanted : count;
   replyArray(left);
-  if (left > count >> 2) return replySample(count, left);
-  marksClear();
+  if (left > count >> 2) return replySample(graph, count, left);
+  marksClear(graph);
   while (left != 0) {
     const number = random32() % count;
-    if (isMarked(number)) continue;
-    markNode(number);
-    replyName(nodeElement(nodeAt(number)));
+    if (isMarked(graph, number)) continue;
+    markNode(graph, number);
+    replyName(nodeAt(graph, number).item);
     left--;
   }
 }
 
 /** Replies so many of all nodes, each as likely as the others. */
-function replySample(count: u32, wanted: u32): void {
+function replySample(graph: Graph, count: u32, wanted: u32): void {
   let left = wanted;
   for (let number: u32 = 0; left != 0; number++) {
     if (random32() % (count - number) >= left) continue;
-    replyName(nodeElement(nodeAt(number)));
+    replyName(nodeAt(graph, number).item);
     left--;
   }
 }

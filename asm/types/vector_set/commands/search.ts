@@ -8,18 +8,14 @@ import {
   replyDouble,
   replyProtocol,
 } from "../../../resp/reply";
+import { nodeAt } from "../../../structures/hnsw/layout";
 import {
-  nodeAt,
-  nodeElement,
-  setCount,
-  use,
-} from "../../../structures/hnsw/layout";
-import {
-  askedAttributes,
+  askedItem,
   descend,
   foundAt,
-  foundCount,
   foundDistance,
+  Search,
+  SEARCH_ASK,
   searchAccept,
   searchAll,
   searchAsking,
@@ -28,7 +24,8 @@ import {
   searchLayer,
   searchRun,
 } from "../../../structures/hnsw/search";
-import { queryGiven } from "../../../structures/hnsw/vector";
+import { givenEncoded } from "../given";
+import { ELEMENT_ATTRIBUTES, graphOf } from "../layout";
 import { replyAttributes, replyName, scoreOf } from "./reply";
 
 /** Nodes that a search keeps, unless the command says so. */
@@ -42,7 +39,8 @@ const MORE: f64 = 1.25;
 /**
  * Begins a search for `count` nodes at least, with an effort (`ef`, 0 for the usual
  * one), or among all nodes if `exact`. With `filterEf` the host is asked about nodes,
- * and the search looks from so many at most. False when out of memory.
+ * and the search looks from so many at most. Returns the search, which the other
+ * functions take, or 0 when out of memory.
  */
 export function vectorSearchBegin(
   entry: u32,
@@ -50,53 +48,64 @@ export function vectorSearchBegin(
   ef: f64,
   filterEf: f64,
   exact: bool,
-): bool {
-  const set = valuePtr(entry);
-  use(set);
+): u32 {
+  const graph = graphOf(valuePtr(entry));
   const asked = Math.max(count, ef == 0 ? <f64>EF : ef);
   const most = exact ? count : Math.ceil(asked * MORE);
-  const kept = <u32>Math.min(most, <f64>setCount(set));
-  if (!searchBegin(kept)) return false;
-  queryGiven();
-  if (exact) searchAll(filterEf != 0);
-  else if (filterEf == 0) searchLayer(0, descend(0));
-  else searchAsking(<u32>Math.min(filterEf, 0xffffffff), descend(0));
-  return true;
+  const kept = <u32>Math.min(most, <f64>graph.count);
+  const query = givenEncoded(graph);
+  const search = searchBegin(graph, query.data, query.range, kept);
+  if (!search) return 0;
+  if (exact) searchAll(search, filterEf != 0);
+  else if (filterEf == 0) searchLayer(search, 0, descend(search, 0));
+  else searchAsking(search, <u32>Math.min(filterEf, 0xffffffff), descend(search, 0));
+  return changetype<u32>(search);
+}
+
+/** The attributes of the element that a search asks about; 0 if it has none. */
+function askedAttributes(search: u32): u32 {
+  return load<u32>(askedItem(changetype<Search>(search)), ELEMENT_ATTRIBUTES);
 }
 
 /** Goes on: SEARCH_DONE, SEARCH_ASK, or SEARCH_OUT_OF_MEMORY. */
-export function vectorSearchRun(): u32 {
-  return searchRun();
+export function vectorSearchRun(search: u32): u32 {
+  let state: u32;
+  // An element without attributes meets no condition, so the host is not asked.
+  do state = searchRun(changetype<Search>(search));
+  while (state == SEARCH_ASK && askedAttributes(search) == 0);
+  return state;
 }
 
 /** The attributes that the host is asked about. */
-export function vectorSearchTextPtr(): u32 {
-  return askedAttributes() + 4;
+export function vectorSearchTextPtr(search: u32): u32 {
+  return askedAttributes(search) + 4;
 }
 
-export function vectorSearchTextLength(): u32 {
-  return load<u32>(askedAttributes());
+export function vectorSearchTextLength(search: u32): u32 {
+  return load<u32>(askedAttributes(search));
 }
 
 /** The node that the host was asked about meets the conditions. */
-export function vectorSearchAccept(): void {
-  searchAccept();
+export function vectorSearchAccept(search: u32): void {
+  searchAccept(changetype<Search>(search));
 }
 
 /** Replies the nearest `count` nodes found, as far as they are no farther than `epsilon`. */
 export function vectorSearchReply(
+  ptr: u32,
   count: f64,
   epsilon: f64,
   withScores: bool,
   withAttributes: bool,
 ): void {
+  const search = changetype<Search>(ptr);
   const isMap = replyProtocol() == 3 && (withScores || withAttributes);
   const handle = replyDeferred();
   let replied: u32 = 0;
-  for (; replied < foundCount && <f64>replied < count; replied++) {
-    const distance = foundDistance(replied);
+  for (; replied < search.foundCount && <f64>replied < count; replied++) {
+    const distance = foundDistance(search, replied);
     if (distance / 2 > <f32>epsilon) break;
-    const element = nodeElement(nodeAt(foundAt(replied)));
+    const element = nodeAt(search.graph, foundAt(search, replied)).item;
     replyName(element);
     if (isMap && withScores && withAttributes) replyArray(2);
     if (withScores) replyDouble(scoreOf(distance));
@@ -110,6 +119,6 @@ export function vectorSearchReply(
 }
 
 /** Gives back what the search took. */
-export function vectorSearchEnd(): void {
-  searchEnd();
+export function vectorSearchEnd(search: u32): void {
+  searchEnd(changetype<Search>(search));
 }

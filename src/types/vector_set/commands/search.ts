@@ -193,25 +193,26 @@ function search(call: Call, entry: number, options: SearchOptions): void {
   const { asked, candidates, count, filter } = options;
   const askedMax = filter === undefined ? 0 : asked || count * ASKED_FOR_EACH;
   const isExact = options.isExact ? 1 : 0;
-  keyspace.need(
+  const handle = keyspace.need(
     x.vectorSearchBegin(entry, count, candidates, askedMax, isExact),
   );
   try {
     for (;;) {
-      const state = x.vectorSearchRun();
+      const state = x.vectorSearchRun(handle);
       if (state === SEARCH_OUT_OF_MEMORY) throw new OutOfMemory();
       if (state !== SEARCH_ASK || filter === undefined) break;
-      const start = x.vectorSearchTextPtr() >>> 0;
-      const length = x.vectorSearchTextLength() >>> 0;
-      if (filter.wants(core.u8, start, length)) x.vectorSearchAccept();
+      const start = x.vectorSearchTextPtr(handle) >>> 0;
+      const length = x.vectorSearchTextLength(handle) >>> 0;
+      if (filter.wants(core.u8, start, length)) x.vectorSearchAccept(handle);
     }
     x.vectorSearchReply(
+      handle,
       count,
       options.distance,
       options.withScores ? 1 : 0,
       options.withAttributes ? 1 : 0,
     );
   } finally {
-    x.vectorSearchEnd();
+    x.vectorSearchEnd(handle);
   }
 }

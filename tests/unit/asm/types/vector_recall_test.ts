@@ -56,10 +56,11 @@ class Vectors {
     const { call } = this.space;
     this.space.arguments(["VALUES", String(DIMENSION), ...vector]);
     call.vectorParse(0);
-    assert.equal(call.vectorSearchBegin(this.entry, COUNT, 0, 0, exact), 1);
-    assert.equal(call.vectorSearchRun(), 0);
-    call.vectorSearchReply(COUNT, 2, 0, 0);
-    call.vectorSearchEnd();
+    const search = call.vectorSearchBegin(this.entry, COUNT, 0, 0, exact);
+    assert.notEqual(search, 0);
+    assert.equal(call.vectorSearchRun(search), 0);
+    call.vectorSearchReply(search, COUNT, 2, 0, 0);
+    call.vectorSearchEnd(search);
     return bulks(this.space.reply());
   }
 
