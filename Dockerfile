@@ -54,7 +54,8 @@ ENV PATH=/app/bin:$PATH \
     DENO_DIR=/deno-dir \
     AIKV_ALLOW_WRITE=/data,/run,/tmp
 # The server's user cannot write Deno's cache, so the sources are transpiled here.
-RUN deno cache --no-lock --node-modules-dir=manual src/*.ts && aikv-server --version
+RUN deno cache --no-lock --node-modules-dir=manual src/main.ts src/bin/*.ts \
+  && aikv-server --version
 VOLUME /data
 WORKDIR /data
 EXPOSE 6379

@@ -121,6 +121,15 @@ export {
   LOAD_RECOUNTED,
 } from "./rdb/load";
 export {
+  EXTRACT_BAD,
+  EXTRACT_END,
+  EXTRACT_MORE,
+  EXTRACT_PAYLOAD,
+  EXTRACT_PIECE,
+  EXTRACT_SKIPPED,
+} from "./rdb/extract";
+export { EXTRACT_MARGIN_BYTES } from "./rdb/extract_payload";
+export {
   PROBLEM_KEY_META,
   PROBLEM_MEMORY,
   PROBLEM_MODULE_VALUE,

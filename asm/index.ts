@@ -634,6 +634,11 @@ export {
   rdbText,
   rdbTextLength,
 } from "./rdb/load";
+export {
+  extractConsumed, extractData, extractDataLength, extractExpiryMs, extractFrequency,
+  extractIdleSeconds, extractIsBlessed, extractNext,
+} from "./rdb/extract";
+export { payloadIsDocument, payloadToString } from "./rdb/extract_payload";
 export { loadFromValkey } from "./rdb/dialect";
 export { loadCutSegment, loadIsWhole, loadWanted } from "./rdb/measure";
 export {

@@ -115,11 +115,15 @@ export const LOAD_FUNCTION_PARTS: u32 = 9;
 /** The stream at `loadName…` is loaded, but was not as the file said. */
 export const LOAD_RECOUNTED: u32 = 10;
 
+/** Results of `readRecord` alone: the name of a key follows, of `keyType` or blessed. */
+export const RECORD_KEY: u32 = 254;
+const RECORD_BLESSED: u32 = 255;
+
 /** A name longer than this is not kept room for. */
 const KEEP_BYTES: u32 = 65536;
 
 /** Bytes from here on are taken for opcodes, behind which there is no key to be named. */
-const OPCODE_MIN: u32 = 192;
+export const OPCODE_MIN: u32 = 192;
 
 let db: u32 = 0;
 /** The file's database 0. */
@@ -138,13 +142,15 @@ let name: u32 = 0;
 let nameLength: u32 = 0;
 
 /** Expiry, idle time and frequency, which stand before a type; -1 where they do not. */
-let whenMs: i64 = -1;
-let idle: i64 = -1;
-let counter: i32 = -1;
+export let whenMs: i64 = -1;
+export let idle: i64 = -1;
+export let counter: i32 = -1;
 /** The key is exempt from eviction. */
-let isBlessed: bool = false;
+export let isBlessed: bool = false;
 /** A class of the key's metadata that must not be dropped. */
-let requiredClass: i64 = NO_CLASS;
+export let requiredClass: i64 = NO_CLASS;
+/** The RDB type of RECORD_KEY. */
+export let keyType: u32 = 0;
 
 /**
  * Before the first step. `replace`: a key that is there already is replaced,
@@ -221,7 +227,7 @@ export function loadEnd(): void {
 }
 
 /** Reads a string and keeps it as the name; false if there is a problem. */
-function readName(): bool {
+export function readName(): bool {
   if (!readString()) return false;
   if (name == 0 || usableSize(name) < textLength) {
     free(name);
@@ -340,8 +346,15 @@ function readBlessed(): u32 {
   return LOAD_BAD;
 }
 
-/** Reads one record; LOAD_MORE if it is one that nobody needs to hear of. */
-function readRecord(): u32 {
+/** Reads one record and applies it; LOAD_MORE if nobody needs to hear of it. */
+function loadRecord(): u32 {
+  const result = readRecord(databasesCount());
+  if (result == RECORD_KEY) return readKey(keyType);
+  return result == RECORD_BLESSED ? readBlessed() : result;
+}
+
+/** Reads one record, up to its key if it has one. It changes no database. */
+export function readRecord(databases: u32): u32 {
   whenMs = -1;
   idle = -1;
   counter = -1;
@@ -369,7 +382,7 @@ function readRecord(): u32 {
         break;
       case OPCODE_SELECTDB: {
         const number = readLength();
-        if (problem == 0 && number >= <u64>databasesCount()) {
+        if (problem == 0 && number >= <u64>databases) {
           problemNote(PROBLEM_DATABASE);
         } else db = firstDb + <u32>number;
         return LOAD_MORE;
@@ -386,7 +399,7 @@ function readRecord(): u32 {
       case OPCODE_AUX:
         readName();
         if (problem == 0 && isBlessedField(name, nameLength)) {
-          return readBlessed();
+          return RECORD_BLESSED;
         }
         readString();
         return problem == 0 &&
@@ -418,7 +431,8 @@ function readRecord(): u32 {
       case OPCODE_EOF:
         return LOAD_END;
       default:
-        return problem == 0 ? readKey(opcode) : LOAD_BAD;
+        keyType = opcode;
+        return problem == 0 ? RECORD_KEY : LOAD_BAD;
     }
   }
   return LOAD_BAD;
@@ -452,7 +466,7 @@ export function loadStep(ptr: u32, length: u32, limit: u32, segments: u32): u32 
   // Compressed values may be any size, and the host may have to make room.
   const usedMax = usedBytes() + <u64>memoryBufferMax();
   for (; limit > 0 && usedBytes() <= usedMax; limit--) {
-    const result = readRecord();
+    const result = loadRecord();
     if (problem == PROBLEM_SHORT) return LOAD_MORE;
     if (problem != 0 && problem != PROBLEM_EMPTY) return LOAD_BAD;
     consumed = inputRead(ptr);

@@ -11,10 +11,11 @@
  *   # a length that says how often […]   O 0, or 1 and a length   E an array's element
  *   M what a module has written, up to its end
  *   T the ID of a hash template, whose number of fields says how often […]
+ *   N the inline field names of a hash, whose number says how often […]
  */
 import { SCORE_NAN } from "../types/zset/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
-import { templateFieldCount } from "../types/hash/rdb_templates";
+import { passInlineNames, templateFieldCount } from "../types/hash/rdb_templates";
 import {
   at,
   inputBegin,
@@ -45,8 +46,12 @@ import {
   RDB_HASH,
   RDB_HASH_LISTPACK,
   RDB_HASH_LISTPACK_EX,
+  RDB_HASH_LISTPACK_EX_OLD,
   RDB_HASH_METADATA,
+  RDB_HASH_METADATA_OLD,
+  RDB_HASH_TEMPLATE_ARRAY,
   RDB_HASH_TEMPLATE_ARRAY_REF,
+  RDB_HASH_TEMPLATE_LISTPACK,
   RDB_HASH_TEMPLATE_LISTPACK_REF,
   RDB_HASH_ZIPLIST,
   RDB_HASH_ZIPMAP,
@@ -135,6 +140,7 @@ function patternOf(opcode: u32): string {
     case RDB_HASH_ZIPMAP:
     case RDB_HASH_ZIPLIST:
     case RDB_HASH_LISTPACK:
+    case RDB_HASH_LISTPACK_EX_OLD:
     case RDB_HASH_TEMPLATE_LISTPACK_REF:
       return "SS";
     case RDB_LIST:
@@ -149,6 +155,8 @@ function patternOf(opcode: u32): string {
       return "S(S8)";
     case RDB_HASH:
       return "S(SS)";
+    case RDB_HASH_METADATA_OLD:
+      return "S(LSS)";
     case RDB_HASH_METADATA:
     case RDB_SET_METADATA:
       return "S8(LSS)";
@@ -159,6 +167,10 @@ function patternOf(opcode: u32): string {
       return "S8(LS)";
     case RDB_HASH_TEMPLATE_ARRAY_REF:
       return "ST[S]";
+    case RDB_HASH_TEMPLATE_ARRAY:
+      return "SN[S]";
+    case RDB_HASH_TEMPLATE_LISTPACK:
+      return "SNS";
     case RDB_BITMAP:
       return "SLS";
     case RDB_STREAM:
@@ -183,7 +195,12 @@ function patternOf(opcode: u32): string {
   return "";
 }
 
-/** The count that `#` or `T` has found. */
+/** Whether the records of an RDB type have a pattern. */
+export function canMeasure(type: u32): bool {
+  return patternOf(type).length > 0;
+}
+
+/** The count that `#`, `T` or `N` has found. */
 let repetitions: u64 = 0;
 
 /** Passes over a repetition that happens not once. */
@@ -250,6 +267,7 @@ function step(): void {
   else if (symbol == 0x44) passScoreText();
   else if (symbol == 0x23) repetitions = readLength();
   else if (symbol == 0x54) repetitions = templateFieldCount(readLength());
+  else if (symbol == 0x4e) repetitions = passInlineNames();
   else if (symbol == 0x4f) passOptional();
   else if (symbol == 0x45) passElement();
   else if (symbol == 0x4d) {
@@ -259,12 +277,8 @@ function step(): void {
   if (problem == 0) next++;
 }
 
-/**
- * Whether the record that `loadStep` has found incomplete is whole, now that the
- * window has so much from its beginning on. Also true if something is wrong with
- * it, or if its length cannot be told: reading it says so.
- */
-export function loadIsWhole(ptr: u32, length: u32): bool {
+/** Measures on in a window that begins with the record; its bytes, unless there is a problem. */
+export function measure(ptr: u32, length: u32): u32 {
   problemReset();
   inputBegin(ptr + measured, length - measured);
   while (next < pattern.length) {
@@ -273,6 +287,16 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
     measured = at - ptr;
     if (passedEnd == at) measuredStrings = measured;
   }
+  return measured;
+}
+
+/**
+ * Whether the record that `loadStep` has found incomplete is whole, now that the
+ * window has so much from its beginning on. Also true if something is wrong with
+ * it, or if its length cannot be told: reading it says so.
+ */
+export function loadIsWhole(ptr: u32, length: u32): bool {
+  measure(ptr, length);
   const isShort = problem == PROBLEM_SHORT;
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();

@@ -45,6 +45,7 @@ export { fileSource, RdbError, RdbLoad } from "./rdb/load.ts";
 export { noData } from "./rdb/no_data.ts";
 export type { RdbLoadOptions, RdbSource } from "./rdb/load.ts";
 export { lastProblemText, PROBLEM_MEMORY } from "./rdb/problems.ts";
+export { MAGIC_BYTES, parseMagic } from "./rdb/signature.ts";
 export { BackgroundSave, writeNow } from "./rdb/save.ts";
 export type { SaveParts, SnapshotFile, SnapshotOutput } from "./rdb/save.ts";
 export {

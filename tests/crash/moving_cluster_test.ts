@@ -22,6 +22,7 @@ import {
   testSeed,
   toPlain,
 } from "../_support/mod.ts";
+import { startCodec } from "../_support/rdb_codec.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { clusterCommand } from "./_cluster_commands.ts";
 import { FaultyStream } from "./_faulty_stream.ts";
@@ -144,6 +145,7 @@ for (const isBack of [false, true]) {
       let isOver = false;
       const copy = await ClusterCopy.start({
         clock: new SystemClock(),
+        codec: await startCodec(),
         from,
         to,
         isAikv: false,

@@ -4,7 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SnapshotReader } from "../../src/tools/follow/cluster/snapshot/snapshot_reader.ts";
+import type { SnapshotReader } from "../../src/tools/follow/cluster/snapshot/snapshot_reader.ts";
 import {
   type Argument,
   isErrorValue,
@@ -14,6 +14,7 @@ import {
   SeededRandom,
   testSeed,
 } from "../_support/mod.ts";
+import { startCodec } from "../_support/rdb_codec.ts";
 import { dataDigest } from "./_digest.ts";
 import { startPair } from "./_pair.ts";
 import { KINDS, valueCommands } from "./_values.ts";
@@ -23,14 +24,12 @@ const KEYS_A_KIND = 12;
 /** Commands for all keys of a snapshot that comes in pieces. */
 function commandsOf(
   snapshot: Uint8Array,
-  wholeBytesMax: number,
+  reader: SnapshotReader,
   pieceBytes: () => number,
 ): Argument[][] {
-  const reader = new SnapshotReader(wholeBytesMax);
   const commands: Argument[][] = [];
   for (let at = 0; !reader.isOver;) {
     const piece = snapshot.subarray(at, at + pieceBytes());
-    if (piece.length === 0) reader.finish();
     reader.add(piece);
     at += piece.length;
     for (let key = reader.next(); key !== undefined; key = reader.next()) {
@@ -68,6 +67,7 @@ redisTest(
     await using pair = await startPair();
     using redis = await pair.reference.connect();
     using aikv = await pair.subject.connect();
+    const codec = await startCodec();
     const seed = testSeed();
     const random = new SeededRandom(seed);
     for (const db of [0, 7]) {
@@ -94,7 +94,7 @@ redisTest(
       const what = `seed ${seed}, ${wholeBytesMax}, ${pieceBytesMax}`;
       const commands = commandsOf(
         snapshot,
-        wholeBytesMax,
+        await codec.openSnapshot(wholeBytesMax),
         () => random.integer(1, pieceBytesMax),
       );
       const arePieces = commands.some(([name]) => name === "HSET");

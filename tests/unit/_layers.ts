@@ -85,7 +85,14 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
   ],
   "tools/check": [...DATA, "types", "persistence"],
   "tools/local_cluster": ["base", "config", ...CLUSTER],
-  "tools/follow": ["base", ...COMMANDS, "replication/protocol", ...CLUSTER],
+  "tools/follow": [
+    "base",
+    "core",
+    "persistence",
+    ...COMMANDS,
+    "replication/protocol",
+    ...CLUSTER,
+  ],
   ...Object.fromEntries(
     Object.entries(SERVER_PARTS)
       .map(([part, others]) => [part, [...SUBSYSTEMS, ...others]]),

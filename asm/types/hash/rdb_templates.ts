@@ -29,6 +29,7 @@ import {
   lpPtr,
 } from "../../structures/listpack";
 import {
+  at,
   readCount,
   readLength,
   readString,
@@ -42,6 +43,7 @@ import {
   RDB_HASH_TEMPLATE_LISTPACK,
   RDB_HASH_TEMPLATE_LISTPACK_REF,
 } from "../../rdb/layout";
+import { putByte, putLength, putRaw } from "../../rdb/out";
 import { refuse, takeListpack } from "../../rdb/packs";
 import {
   problem,
@@ -152,6 +154,14 @@ function readInlineNames(): u32 {
   return takeListpack(PROBLEM_TEMPLATE);
 }
 
+/** Skips inline names; returns their number. */
+export function passInlineNames(): u32 {
+  const passed = readInlineNames();
+  const count = passed == 0 ? 0 : lpCount(passed);
+  free(passed);
+  return count;
+}
+
 /** Reads a listpack of values; returns the ID in front of them. */
 function readValues(): u64 {
   readString();
@@ -201,4 +211,25 @@ export function templateEnd(): void {
   free(values);
   inlineNames = 0;
   values = 0;
+}
+
+/**
+ * Reads a hash that refers to a template, and writes the type and the names of its inline
+ * form. Returns the address of its values, which are the same in both forms.
+ */
+export function putInlineNames(type: u32): u32 {
+  const start = at;
+  const count = templateBegin(type);
+  const isPacked = type == RDB_HASH_TEMPLATE_LISTPACK_REF;
+  putByte(isPacked ? RDB_HASH_TEMPLATE_LISTPACK : RDB_HASH_TEMPLATE_ARRAY);
+  putLength(NAMES_AS_STRINGS);
+  putLength(count);
+  for (let left = count; left > 0; left--) {
+    viewElement(nextName, digits);
+    putLength(textLength);
+    putRaw(textPtr, textLength);
+    nextName = lpNext(names, nextName);
+  }
+  templateEnd();
+  return isPacked ? start : at;
 }

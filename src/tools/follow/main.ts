@@ -89,6 +89,7 @@ export async function runFollow(
       open,
       connect: async (endpoint) =>
         new RespClient(await open(endpoint), SILENCE_MS_MAX, REPLY_BYTES_MAX),
+      readCore: () => platform.readProgramFile("wasm/aikv.wasm"),
       clock,
       screen: new Screen({ columns: terminalColumns, write }, clock),
       sleep: (durationMs) =>

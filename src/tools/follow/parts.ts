@@ -20,6 +20,8 @@ export interface MovingParts {
   readonly connect: Connect;
   /** Rejects with `ConnectError`. */
   open(endpoint: Endpoint): Promise<Stream>;
+  /** The contents of `wasm/aikv.wasm`, which reads the snapshots of a cluster. */
+  readCore(): Uint8Array<ArrayBuffer>;
   readonly clock: Clock;
   readonly screen: Screen;
   sleep(durationMs: number): Promise<void>;

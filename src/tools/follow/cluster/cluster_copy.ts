@@ -15,6 +15,7 @@ import { copyLibraries, librariesOf } from "./functions.ts";
 import type { Order } from "./orders.ts";
 import { Shards } from "./shards.ts";
 import { Signal } from "./links/signal.ts";
+import type { RdbCodec } from "./snapshot/codec.ts";
 import { Target } from "./target/target.ts";
 
 /** Both clusters are looked at so often, and when something is strange. */
@@ -24,6 +25,7 @@ const PERIOD_MS_MIN = 100;
 /** Dependencies of {@linkcode ClusterCopy}. */
 export interface CopyParts {
   readonly clock: Clock;
+  readonly codec: RdbCodec;
   readonly from: Cluster;
   readonly to: Cluster;
   readonly isAikv: boolean;
@@ -76,6 +78,7 @@ export class ClusterCopy {
         targetMs: () => clock.nowMs(),
       },
       target: this.target,
+      codec: parts.codec,
       isAikv: parts.isAikv,
       form: parts.form,
       hasDatabases: parts.hasDatabases,

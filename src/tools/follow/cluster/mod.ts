@@ -27,6 +27,7 @@ import {
 import { unfence, unfenced } from "./fence.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
 import { ClusterProgress, type ShardFigures } from "./progress.ts";
+import { RdbCodec } from "./snapshot/codec.ts";
 import { switchClusters } from "./switch.ts";
 
 const POLL_MS = 500;
@@ -148,6 +149,7 @@ class ClusterMove {
     const { clock, open, screen } = this.#parts;
     const copy = await ClusterCopy.start({
       clock,
+      codec: await RdbCodec.start(this.#parts.readCore()),
       open,
       from: this.#from,
       to: this.#to,

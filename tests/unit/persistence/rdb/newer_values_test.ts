@@ -5,8 +5,8 @@
 
 import { strict as assert } from "node:assert";
 import { fromBytes } from "../../../../src/base/byte_string.ts";
-import { SnapshotReader } from "../../../../src/tools/follow/cluster/snapshot/snapshot_reader.ts";
 import { RdbError, RdbLoad } from "../../../../src/persistence/mod.ts";
+import { startCodec } from "../../../_support/rdb_codec.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 import {
   type Bytes,
@@ -223,12 +223,13 @@ async function start() {
   return { test, reply, restore };
 }
 
-function readKeys(bytes: Uint8Array) {
-  const reader = new SnapshotReader();
+const codec = await startCodec();
+
+async function readKeys(bytes: Uint8Array) {
+  const reader = await codec.openSnapshot();
   const keys = [];
   for (let at = 0; !reader.isOver; at += 7) {
-    if (at < bytes.length) reader.add(bytes.subarray(at, at + 7));
-    else reader.finish();
+    reader.add(bytes.subarray(at, at + 7));
     for (let key = reader.next(); key !== undefined; key = reader.next()) {
       keys.push({ ...key, payload: key.payload!.slice() });
     }
@@ -254,7 +255,7 @@ for (const [name, value] of Object.entries(READ)) {
       load(test, fileOf(value), pieceBytes);
       await check(`of a file in pieces of ${pieceBytes}`);
     }
-    const [key] = readKeys(fileOf(value));
+    const [key] = await readKeys(fileOf(value));
     assert.equal(await restore(key.payload), "+OK\r\n");
     await check("of the snapshot reader's payload");
     const restored = await restore(payload(17, [value.type], value.bytes));
@@ -300,7 +301,7 @@ Deno.test("Valkey's type 22 is its own in version 81", async () => {
     const put of [
       () => load(test, bytes),
       () => restore(payload(81, [22], value)),
-      () => restore(readKeys(bytes)[0].payload),
+      async () => restore((await readKeys(bytes))[0].payload),
     ]
   ) {
     await put();
@@ -329,7 +330,7 @@ Deno.test("a key that Redis exempts from eviction is blessed", async () => {
   load(test, bytes, 1);
   assert.match(await reply("BLESS SCAN 0 NO-EVICT"), /^\*2 0 \*2 (k j|j k)$/);
   assert.equal(await reply("PEXPIRETIME k"), `:${T}`);
-  const flags = readKeys(bytes).map(({ isBlessed }) => isBlessed);
+  const flags = (await readKeys(bytes)).map(({ isBlessed }) => isBlessed);
   assert.deepEqual(flags, [true, false, true, true]);
 });
 
@@ -353,7 +354,7 @@ Deno.test("data that modules keep beside values is skipped", async () => {
   assert.equal(await reply("GETDEL k"), "v");
   for (
     const one of [
-      readKeys(bytes)[0].payload,
+      (await readKeys(bytes))[0].payload,
       payload(14, metadata, [0], string("v")),
     ]
   ) {
@@ -392,10 +393,10 @@ for (const [version, head, value, text] of UNSUPPORTED) {
     assert(test.log.some(isNamed), test.log.join("\n"));
     // The snapshot reader leaves it to the target to refuse what it can pass on.
     if (head[0] === 7 || head[0] === 33) {
-      assert.equal(readKeys(bytes).length, 1);
+      assert.equal((await readKeys(bytes)).length, 1);
     } else {
-      assert.throws(
-        () => readKeys(bytes),
+      await assert.rejects(
+        readKeys(bytes),
         (error: Error) => isNamed(error.message),
       );
     }
@@ -407,7 +408,7 @@ Deno.test("hints of Redis Enterprise are skipped", async () => {
   const bytes = file("REDIS0012", [121, 9, 107, ...length(999)], STRING);
   load(test, bytes, 1);
   assert.equal(await reply("GET k"), "v");
-  assert.equal(readKeys(bytes).length, 1);
+  assert.equal((await readKeys(bytes)).length, 1);
 });
 
 Deno.test("an unknown type is named even if no key follows", async () => {
@@ -425,7 +426,7 @@ Deno.test("an unknown opcode is named, and no key with it", async () => {
     ] as const
   ) {
     assert.throws(() => load(test, bytes), { message: text, key: undefined });
-    assert.throws(() => readKeys(bytes), text);
+    await assert.rejects(readKeys(bytes), text);
   }
 });
 

@@ -20,6 +20,7 @@ function program(columns?: number) {
         connect: ({ port }) =>
           Promise.resolve(port === from.port ? from.connect() : to.connect()),
         open: () => Promise.reject(new Error("no cluster is there")),
+        readCore: () => assert.fail("no cluster is there"),
         clock,
         screen,
         sleep: clock.sleep,

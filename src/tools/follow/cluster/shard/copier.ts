@@ -9,7 +9,7 @@ import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
 import { dueAfter, SOON_MS, type Times } from "./dispatcher.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
 import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";
-import { withoutDocument } from "../snapshot/payload.ts";
+import type { RdbCodec } from "../snapshot/codec.ts";
 import { bulkOf, lineOf } from "../links/reply.ts";
 import type { SourceReader } from "../source/source_reader.ts";
 import type { TargetNode } from "../target/target_node.ts";
@@ -35,6 +35,7 @@ export interface CopierParts {
   readonly doubts: Doubts;
   readonly writes: Writes;
   readonly times: Times;
+  readonly codec: RdbCodec;
   /** Databases that may have keys; those that turn out to have some are added. */
   readonly databases: Set<number>;
   /** The target reads what AiKv alone has. */
@@ -130,7 +131,7 @@ export class Copier {
     keys: readonly DoubtfulKey[],
     isFinal: boolean,
   ): Promise<void> {
-    const { writes, times, doubts, isAikv, onRefusal } = this.#parts;
+    const { writes, times, doubts, codec, isAikv, onRefusal } = this.#parts;
     const commands = keys.flatMap(({ id }) => {
       const name = nameOf(id);
       return [["DUMP", name], ["PEXPIRETIME", name]];
@@ -153,7 +154,9 @@ export class Copier {
             const isGone = payload === undefined || expiryMs === NO_KEY_MS;
             if (isGone) writes.copy(key, offset, undefined, 0);
             else if (leftMs > SOON_MS || isFinal) {
-              const readable = isAikv ? payload : withoutDocument(payload);
+              const readable = isAikv
+                ? payload
+                : codec.withoutDocument(payload);
               writes.copy(key, offset, readable, Math.max(0, expiryMs));
             } else doubts.addKey(key.slot, key.id, dueAfter(times, leftMs));
           });

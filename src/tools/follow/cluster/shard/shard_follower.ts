@@ -19,7 +19,9 @@ import { Dispatcher, dueAfter, type Times } from "./dispatcher.ts";
 import { Doubts } from "./doubts.ts";
 import { bulkOf } from "../links/reply.ts";
 import { Signal } from "../links/signal.ts";
+import type { RdbCodec } from "../snapshot/codec.ts";
 import { SnapshotLoader } from "../snapshot/snapshot_loader.ts";
+import type { SnapshotReader } from "../snapshot/snapshot_reader.ts";
 import { SourceReader } from "../source/source_reader.ts";
 import { SourceStream } from "../source/source_stream.ts";
 import { CommandSplitter, StreamError } from "../source/stream_command.ts";
@@ -40,6 +42,7 @@ export interface FollowerParts {
   readonly kinds: CommandKinds;
   readonly times: Times;
   readonly target: Target;
+  readonly codec: RdbCodec;
   /** Whether source and target read what AiKv alone has. */
   readonly isAikv: boolean;
   /** The form in which an AiKv is asked for data that go to another kind of server. */
@@ -125,6 +128,7 @@ export class ShardFollower {
       doubts,
       writes,
       times,
+      codec: parts.codec,
       databases: parts.databases,
       isAikv: parts.isAikv,
       reader: () => this.#openReader(),
@@ -195,6 +199,8 @@ export class ShardFollower {
     const self = { user, password, isAikv, form };
     if (takesSnapshot) this.problem = "waiting for a snapshot";
     const beginning = await stream.begin(self, wanted);
+    // Between the restart below and loading, the shard would seem to be copied.
+    const reader = beginning.snapshot && await this.#parts.codec.openSnapshot();
     this.problem = undefined;
     const { position, isContinued, snapshot } = beginning;
     this.#dispatcher.reconnect(isContinued);
@@ -203,23 +209,22 @@ export class ShardFollower {
       this.#writes.restart(position.offset);
     } else if (position.id !== this.#position.id) await this.#retract();
     this.#position = position;
-    if (snapshot === undefined) return;
+    if (snapshot === undefined || reader === undefined) return;
     // If it comes to nothing, keys are copied one by one.
     this.#takesSnapshot = false;
-    await this.#load(stream, snapshot, position.offset);
+    await this.#load(stream, snapshot, reader, position.offset);
   }
 
   /** Sends the target all keys of a snapshot, which is of an offset. */
   async #load(
     stream: SourceStream,
     snapshot: Transfer,
+    reader: SnapshotReader,
     offset: number,
   ): Promise<void> {
-    const loader = new SnapshotLoader({
-      doubts: this.doubts,
-      writes: this.#writes,
-      times: this.#parts.times,
-    }, offset);
+    const { times } = this.#parts;
+    const parts = { doubts: this.doubts, writes: this.#writes, times };
+    const loader = new SnapshotLoader(parts, reader, offset);
     this.#loader = loader;
     try {
       for (;;) {

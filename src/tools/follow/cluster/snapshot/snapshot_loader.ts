@@ -5,8 +5,11 @@ import { dueAfter, SOON_MS, type Times } from "../shard/dispatcher.ts";
 import type { Doubts } from "../shard/doubts.ts";
 import { keyIdOf } from "../shard/key_id.ts";
 import type { Writes } from "../shard/writes.ts";
-import { RdbProblem } from "./rdb_input.ts";
-import { type SnapshotKey, SnapshotReader } from "./snapshot_reader.ts";
+import {
+  RdbProblem,
+  type SnapshotKey,
+  type SnapshotReader,
+} from "./snapshot_reader.ts";
 
 /** Dependencies of {@linkcode SnapshotLoader}. */
 export interface LoaderParts {
@@ -20,11 +23,12 @@ export class SnapshotLoader {
   readonly #parts: LoaderParts;
   /** Place in the master's stream that the snapshot is of. */
   readonly #offset: number;
-  readonly #reader = new SnapshotReader();
+  readonly #reader: SnapshotReader;
   keys = 0;
   bytes = 0;
 
-  constructor(parts: LoaderParts, offset: number) {
+  constructor(parts: LoaderParts, reader: SnapshotReader, offset: number) {
+    this.#reader = reader;
     this.#parts = parts;
     this.#offset = offset;
   }
@@ -32,24 +36,18 @@ export class SnapshotLoader {
   /** Takes the next piece of the snapshot. Throws `RdbProblem`. */
   take(chunk: Uint8Array): void {
     this.bytes += chunk.length;
-    this.#reader.add(chunk);
-    this.#sendAll();
+    const reader = this.#reader;
+    reader.add(chunk);
+    for (let key = reader.next(); key !== undefined; key = reader.next()) {
+      this.#send(key);
+      if (key.isLast) this.keys++;
+    }
   }
 
   /** The snapshot has come to its end. Throws `RdbProblem` if it is not whole. */
   finish(): void {
-    this.#reader.finish();
-    this.#sendAll();
     if (!this.#reader.isOver) {
       throw new RdbProblem("the snapshot is incomplete");
-    }
-  }
-
-  #sendAll(): void {
-    const reader = this.#reader;
-    for (let key = reader.next(); key !== undefined; key = reader.next()) {
-      this.#send(key);
-      if (key.isLast) this.keys++;
     }
   }
 

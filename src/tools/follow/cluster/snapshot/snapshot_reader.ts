@@ -1,49 +1,40 @@
 /**
- * The keys of a snapshot as a master sends it, in whatever pieces it comes: each with
- * the payload by which RESTORE makes it, or as several commands if it is large.
+ * Feeds a master's snapshot to the core's RDB reader (asm/rdb/extract.ts), which knows
+ * the format and its types.
  */
 
+import { strict as assert } from "node:assert";
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import {
-  keyMetadataText,
-  OPCODE_MIN,
-  unknownTypeText,
-} from "../../../../base/rdb_names.ts";
-import { HashTemplates } from "./hash_templates.ts";
-import { finishPayload, FOOTER_BYTES } from "./payload.ts";
-import { RdbInput, RdbProblem, Short } from "./rdb_input.ts";
-import { skipModuleParts, skipValue } from "./rdb_values.ts";
-import { ValuePieces } from "./value_pieces.ts";
+  type Core,
+  EXTRACT_BAD,
+  EXTRACT_END,
+  EXTRACT_MARGIN_BYTES,
+  EXTRACT_MORE,
+  EXTRACT_PAYLOAD,
+  EXTRACT_PIECE,
+  EXTRACT_SKIPPED,
+} from "../../../../core/mod.ts";
+import {
+  lastProblemText,
+  MAGIC_BYTES,
+  parseMagic,
+} from "../../../../persistence/mod.ts";
 
-const MAGIC = /^(REDIS\d{4}|VALKEY\d{3})$/;
-const MAGIC_BYTES = 9;
-const CHECKSUM_BYTES = 8;
-const BUFFER_BYTES = 4 * 1024 * 1024;
+const WINDOW_BYTES_MIN = 1024 * 1024;
+/** The window must fit into the core's heap of 4 GiB. */
+const WINDOW_BYTES_MAX = 3.5 * 1024 ** 3;
+const WINDOW_GROWTH = 1.25;
 const WHOLE_BYTES_MAX = 16 * 1024 * 1024;
+/** Each argument of a command follows its length, a u64. */
+const LENGTH_BYTES = 8;
 
-/** Flag of a class of key metadata: a server without the module may drop it. */
-const CLASS_IS_OPTIONAL = 1;
+/** The snapshot is corrupt, or holds something that cannot be passed on. */
+export class RdbProblem extends Error {
+  override readonly name = "RdbProblem";
+}
 
-/** Hints of Redis Enterprise. */
-const RAM_LRU = 107;
-const SLOT_NUMBER = 121;
-/** These three are Redis's; Valkey has other opcodes of the same numbers. */
-const NO_EVICT = 241;
-const HASH_TEMPLATE = 242;
-const KEY_METADATA = 243;
-const SLOT_INFO = 244;
-const FUNCTION = 245;
-const MODULE_AUX = 247;
-const IDLE = 248;
-const FREQUENCY = 249;
-const AUX = 250;
-const SIZES = 251;
-const EXPIRY_MS = 252;
-const EXPIRY_SECONDS = 253;
-const DATABASE = 254;
-const END = 255;
-
-/** A key of the snapshot. Bytes are valid until the reader is asked for more. */
+/** A key of the snapshot. Its bytes are valid until the reader is called again. */
 export interface SnapshotKey {
   readonly db: number;
   readonly name: Uint8Array;
@@ -56,257 +47,158 @@ export interface SnapshotKey {
   /** Its value, or the next command that adds to it. */
   readonly payload: Uint8Array | undefined;
   readonly command: readonly (string | Uint8Array)[] | undefined;
-  /** Whether more of it has come before, and will. */
+  /** Whether this is the first piece of the value, and the last. */
   readonly isFirst: boolean;
   readonly isLast: boolean;
 }
 
-/** Facts about a key that stand before its value. */
-type KeyHead = Pick<
-  SnapshotKey,
-  "db" | "name" | "expiryMs" | "usage" | "isBlessed"
->;
-
-/** See the top of the file. Throws `RdbProblem`. */
+/**
+ * Reads a snapshot that arrives in chunks of any size. It yields each key with its
+ * payload for RESTORE, or as several commands if it is large. Methods throw `RdbProblem`.
+ */
 export class SnapshotReader {
-  readonly #input = new RdbInput();
-  #buffer = new Uint8Array(BUFFER_BYTES);
-  /** Less than that is not worth another look at an unfinished record. */
-  #needed = MAGIC_BYTES;
-  #hasBegun = false;
-  #isValkey = false;
-  #db = 0;
-  readonly #templates = new HashTemplates();
-  #payload = new Uint8Array(1024);
-  /** The large value that is being read, and its key. */
-  #pieces: ValuePieces | undefined = undefined;
-  #head: KeyHead | undefined = undefined;
-  #isFirst = true;
+  readonly #core: Core;
   readonly #wholeBytesMax: number;
+  /** A block in the core: a margin, consumed bytes, unread bytes, and free space. */
+  #window = 0;
+  #windowBytes = 0;
+  /** The offsets of the unread bytes in the window. */
+  #start = EXTRACT_MARGIN_BYTES;
+  #end = EXTRACT_MARGIN_BYTES;
+  #hasMagic = false;
+  #isWithinValue = false;
+  /** Whether the end of the snapshot has been read. */
   isOver = false;
 
-  /** @param wholeBytesMax a value that is not there whole after so many bytes is taken in pieces, if it can be */
-  constructor(wholeBytesMax = WHOLE_BYTES_MAX) {
+  /**
+   * @param core a core that is used for this snapshot and nothing else
+   * @param wholeBytesMax a longer value is read in pieces, if its type allows
+   */
+  constructor(core: Core, wholeBytesMax = WHOLE_BYTES_MAX) {
+    this.#core = core;
     this.#wholeBytesMax = wholeBytesMax;
   }
 
-  /** Adds what has come. */
+  /** Appends the next bytes of the snapshot. */
   add(chunk: Uint8Array): void {
-    const input = this.#input;
-    const { left } = input;
-    if (input.end + chunk.length > this.#buffer.length) {
-      const needed = left + chunk.length;
-      const buffer = needed > this.#buffer.length
-        ? new Uint8Array(2 * needed)
-        : this.#buffer;
-      buffer.set(this.#buffer.subarray(input.at, input.end));
-      this.#buffer = buffer;
-      input.bytes = buffer;
-      input.at = 0;
-      input.end = left;
+    if (this.#end + chunk.length > this.#windowBytes) {
+      this.#makeRoom(chunk.length);
     }
-    this.#buffer.set(chunk, input.end);
-    input.end += chunk.length;
+    this.#core.u8.set(chunk, this.#window + this.#end);
+    this.#end += chunk.length;
   }
 
-  /** Nothing more comes: `next` gives the rest, and then all must have been read. */
-  finish(): void {
-    this.#needed = 1;
-  }
-
-  /** The next key, or part of one; undefined if more has to come first. */
+  /** The next key, or piece of one; undefined if more bytes are needed, or at the end. */
   next(): SnapshotKey | undefined {
-    const input = this.#input;
-    input.bytes = this.#buffer;
-    while (!this.isOver && input.left >= this.#needed) {
-      if (this.#pieces !== undefined) {
-        const piece = this.#nextPiece(this.#pieces);
-        if (piece === undefined) this.#needed = 2 * input.left + 1;
-        return piece;
-      }
-      const start = input.at;
-      try {
-        const key = this.#hasBegun ? this.#record() : this.#begin();
-        this.#needed = 1;
-        if (key !== undefined) return key;
-      } catch (error) {
-        if (!(error instanceof Short)) throw error;
-        if (this.#pieces === undefined) {
-          input.at = start;
-          this.#needed = 2 * input.left + 1;
-        }
-      }
+    if (!this.#hasMagic && !this.#readMagic()) return undefined;
+    const { x } = this.#core;
+    while (!this.isOver) {
+      const result = x.extractNext(
+        this.#window + this.#start,
+        this.#end - this.#start,
+        this.#wholeBytesMax,
+      );
+      if (result === EXTRACT_MORE) break;
+      if (result === EXTRACT_BAD) throw this.#problem();
+      this.#start += x.extractConsumed() >>> 0;
+      assert(this.#start <= this.#end);
+      if (result === EXTRACT_END) this.isOver = true;
+      else if (result !== EXTRACT_SKIPPED) return this.#key(result);
     }
     return undefined;
   }
 
-  #begin(): undefined {
-    const input = this.#input;
-    const start = input.skip(MAGIC_BYTES);
-    const magic = String.fromCharCode(
-      ...this.#buffer.subarray(start, start + MAGIC_BYTES),
+  /** Moves the unread bytes to the front of the window, and grows it if necessary. */
+  #makeRoom(chunkBytes: number): void {
+    const core = this.#core;
+    const window = this.#window;
+    core.u8.copyWithin(
+      window + EXTRACT_MARGIN_BYTES,
+      window + this.#start,
+      window + this.#end,
     );
-    if (!MAGIC.test(magic)) throw new RdbProblem("not an RDB snapshot");
-    this.#hasBegun = true;
-    this.#isValkey = magic.startsWith("VALKEY");
-  }
-
-  /** Reads a record; undefined if it is not a key. */
-  #record(): SnapshotKey | undefined {
-    const input = this.#input;
-    let expiryMs: number | undefined = undefined;
-    let usage: readonly string[] = [];
-    let isBlessed = false;
-    let refusal: string | undefined = undefined;
-    for (;;) {
-      const type = input.byte();
-      if (this.#isValkey && type >= OPCODE_MIN && type < SLOT_INFO) {
-        throw new RdbProblem(unknownTypeText(type, true));
-      }
-      switch (type) {
-        case RAM_LRU:
-        case SLOT_NUMBER:
-          input.length();
-          break;
-        case NO_EVICT:
-          isBlessed = true;
-          break;
-        case KEY_METADATA:
-          refusal = skipKeyMetadata(input);
-          break;
-        case HASH_TEMPLATE:
-          this.#templates.add(input);
-          return undefined;
-        case MODULE_AUX:
-          input.length();
-          skipModuleParts(input);
-          return undefined;
-        case EXPIRY_MS:
-          expiryMs = input.number(8);
-          break;
-        case EXPIRY_SECONDS:
-          expiryMs = 1000 * input.number(4);
-          break;
-        case IDLE:
-          usage = ["IDLETIME", String(input.length())];
-          break;
-        case FREQUENCY:
-          usage = ["FREQ", String(input.byte())];
-          break;
-        case DATABASE:
-          this.#db = input.length();
-          return undefined;
-        case SIZES:
-          input.length();
-          input.length();
-          return undefined;
-        case SLOT_INFO:
-          for (let i = 0; i < 3; i++) input.length();
-          return undefined;
-        case AUX:
-          input.skipString();
-          input.skipString();
-          return undefined;
-        case FUNCTION:
-          input.skipString();
-          return undefined;
-        case END:
-          input.skip(CHECKSUM_BYTES);
-          this.isOver = true;
-          return undefined;
-        default: {
-          if (type >= OPCODE_MIN) {
-            throw new RdbProblem(unknownTypeText(type, false));
-          }
-          const name = input.string();
-          if (refusal !== undefined) throw keyProblem(refusal, name);
-          const head = { db: this.#db, name, expiryMs, usage, isBlessed };
-          return this.#key(type, head);
-        }
-      }
+    this.#end -= this.#start - EXTRACT_MARGIN_BYTES;
+    this.#start = EXTRACT_MARGIN_BYTES;
+    const neededBytes = this.#end + chunkBytes;
+    if (neededBytes <= this.#windowBytes) return;
+    const bytes = Math.ceil(neededBytes * WINDOW_GROWTH) + WINDOW_BYTES_MIN;
+    this.#windowBytes = Math.min(bytes, WINDOW_BYTES_MAX);
+    this.#window = core.x.resize(window, this.#windowBytes) >>> 0;
+    if (this.#window === 0 || neededBytes > this.#windowBytes) {
+      throw new RdbProblem("a value of the snapshot is too large to be read");
     }
   }
 
-  #key(type: number, head: KeyHead): SnapshotKey | undefined {
-    const input = this.#input;
-    const { name } = head;
-    const start = input.at;
-    try {
-      if (!this.#isValkey && HashTemplates.has(type)) {
-        const inline = this.#templates.read(input, type);
-        return this.#whole(head, inline.type, inline.bytes);
-      }
-      skipValue(input, type, this.#isValkey);
-    } catch (error) {
-      if (error instanceof RdbProblem) throw keyProblem(error.message, name);
-      const isLarge = input.end - start > this.#wholeBytesMax;
-      if (!(error instanceof Short && isLarge && ValuePieces.has(type))) {
-        throw error;
-      }
-      input.at = start;
-      this.#pieces = new ValuePieces(input, type);
-      // The place where it stands will be written over.
-      this.#head = { ...head, name: name.slice() };
-      this.#isFirst = true;
-      return undefined;
+  /** False if the magic has not arrived yet. */
+  #readMagic(): boolean {
+    if (this.#end - this.#start < MAGIC_BYTES) return false;
+    const core = this.#core;
+    const text = core.text(this.#window + this.#start, MAGIC_BYTES);
+    const magic = parseMagic(text);
+    // Any version is accepted, because an unknown type is refused where it occurs.
+    if (magic === undefined || !/^\d+$/.test(magic.version)) {
+      throw new RdbProblem("not an RDB snapshot");
     }
-    return this.#whole(head, type, this.#buffer.subarray(start, input.at));
+    core.x.loadFromValkey(magic.isValkey ? 1 : 0);
+    this.#start += MAGIC_BYTES;
+    this.#hasMagic = true;
+    return true;
   }
 
-  #whole(head: KeyHead, type: number, value: Uint8Array): SnapshotKey {
+  #key(result: number): SnapshotKey {
+    const core = this.#core;
+    const { x } = core;
+    const name = this.#name();
+    const data = core.view(x.extractData(), x.extractDataLength());
+    const expiryMs = x.extractExpiryMs();
+    const isWhole = result === EXTRACT_PAYLOAD;
+    const isFirst = !this.#isWithinValue;
+    this.#isWithinValue = result === EXTRACT_PIECE;
     return {
-      ...head,
-      payload: this.#payloadOf(type, value),
-      command: undefined,
-      isFirst: true,
-      isLast: true,
-    };
-  }
-
-  #payloadOf(type: number, value: Uint8Array): Uint8Array {
-    const length = 1 + value.length + FOOTER_BYTES;
-    if (length > this.#payload.length) {
-      this.#payload = new Uint8Array(2 * length);
-    }
-    const payload = this.#payload.subarray(0, length);
-    payload[0] = type;
-    payload.set(value, 1);
-    finishPayload(payload, this.#isValkey);
-    return payload;
-  }
-
-  #nextPiece(pieces: ValuePieces): SnapshotKey | undefined {
-    const head = this.#head!;
-    const command = pieces.next(this.#input, head.name);
-    if (command === undefined) return undefined;
-    const isFirst = this.#isFirst;
-    this.#isFirst = false;
-    this.#needed = 1;
-    if (pieces.isOver) this.#pieces = undefined;
-    return {
-      ...head,
-      payload: undefined,
-      command,
+      db: x.loadDatabase(),
+      name,
+      expiryMs: expiryMs < 0 ? undefined : expiryMs,
+      usage: usageOf(x.extractIdleSeconds(), x.extractFrequency()),
+      isBlessed: x.extractIsBlessed() !== 0,
+      payload: isWhole ? data : undefined,
+      command: isWhole ? undefined : commandOf(data, name),
       isFirst,
-      isLast: pieces.isOver,
+      isLast: !this.#isWithinValue,
     };
   }
-}
 
-/** A problem with the value of a key. */
-function keyProblem(text: string, name: Uint8Array): RdbProblem {
-  return new RdbProblem(`${text} (key '${toText(fromBytes(name))}')`);
-}
-
-/** Skips what modules have attached to a key; returns why that must not be, if so. */
-function skipKeyMetadata(input: RdbInput): string | undefined {
-  let refusal: string | undefined = undefined;
-  for (let left = input.length(); left > 0; left--) {
-    const keyClass = input.number(4);
-    if ((keyClass & CLASS_IS_OPTIONAL) === 0) {
-      refusal = keyMetadataText(BigInt(keyClass));
-    }
-    skipModuleParts(input);
+  #name(): Uint8Array {
+    const core = this.#core;
+    return core.view(core.x.loadName(), core.x.loadNameLength());
   }
-  return refusal;
+
+  #problem(): RdbProblem {
+    const text = lastProblemText(this.#core);
+    const name = toText(fromBytes(this.#name()));
+    return new RdbProblem(name === "" ? text : `${text} (key '${name}')`);
+  }
+}
+
+/** The options of RESTORE for an idle time or a frequency; a negative one is absent. */
+function usageOf(idleSeconds: number, frequency: number): readonly string[] {
+  if (frequency >= 0) return ["FREQ", String(frequency)];
+  return idleSeconds >= 0 ? ["IDLETIME", String(idleSeconds)] : [];
+}
+
+/** Splits a command that the core has written, and inserts the key after its name. */
+function commandOf(
+  data: Uint8Array,
+  key: Uint8Array,
+): readonly (string | Uint8Array)[] {
+  const { buffer, byteOffset, length } = data;
+  const lengths = new DataView(buffer, byteOffset, length);
+  const command: (string | Uint8Array)[] = [];
+  for (let at = 0; at < length;) {
+    const bytes = lengths.getUint32(at, true);
+    const part = new Uint8Array(buffer, byteOffset + at + LENGTH_BYTES, bytes);
+    if (at === 0) command.push(fromBytes(part), key);
+    else command.push(part);
+    at += LENGTH_BYTES + bytes;
+  }
+  return command;
 }

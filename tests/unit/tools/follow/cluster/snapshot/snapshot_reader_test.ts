@@ -1,11 +1,11 @@
 /** Values of every kind that AiKv has, on their way from one cluster to another. */
 
 import { strict as assert } from "node:assert";
-import { SnapshotReader } from "../../../../../../src/tools/follow/cluster/snapshot/snapshot_reader.ts";
 import {
   BackgroundSave,
   RdbStream,
 } from "../../../../../../src/persistence/mod.ts";
+import { startCodec } from "../../../../../_support/rdb_codec.ts";
 import { TestServer } from "../../../../commands/server_harness.ts";
 import { HeldSink } from "../../../../persistence/rdb/_sinks.ts";
 
@@ -34,6 +34,8 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   "array with a cursor": ["ARINSERT k 1 2"],
   document: ['JSON.SET k $ {"a":[1]}'],
 };
+
+const codec = await startCodec();
 
 async function start(): Promise<TestServer> {
   return await TestServer.start({ "enable-debug-command": "yes" });
@@ -67,9 +69,8 @@ for (const [kind, commands] of Object.entries(VALUES)) {
     const from = await start();
     const source = from.connect();
     await source.send(...commands);
-    const reader = new SnapshotReader();
+    const reader = await codec.openSnapshot();
     reader.add(await snapshotOf(from));
-    reader.finish();
     const key = reader.next();
     assert(key?.payload);
     const to = await start();

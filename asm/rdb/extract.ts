@@ -1,0 +1,154 @@
+/**
+ * Extracts the keys of an RDB file without loading them, so that the host can send them
+ * to another server. A value is framed (measure.ts) and not decoded: the values of
+ * unknown modules pass through, and the receiver validates them.
+ *
+ * The host moves a window over the file, as for load.ts. The core must be used for one
+ * file and nothing else.
+ */
+import { makePayload } from "./extract_payload";
+import { piecesBegin, piecesHave, piecesLeft, piecesNext } from "./extract_pieces";
+import { at, inputBegin, readRaw, wantedEnd } from "./input";
+import {
+  counter,
+  idle,
+  isBlessed,
+  keyType,
+  LOAD_END,
+  OPCODE_MIN,
+  readName,
+  readRecord,
+  RECORD_KEY,
+  requiredClass,
+  whenMs,
+} from "./load";
+import { canMeasure, measure, measureReset } from "./measure";
+import { NO_CLASS } from "./module_data";
+import { rdbOutData, rdbOutLength } from "./out";
+import {
+  problem,
+  PROBLEM_KEY_META,
+  PROBLEM_SHORT,
+  PROBLEM_TYPE,
+  problemNote,
+  problemNoteAbout,
+  problemReset,
+} from "./problem";
+
+// Results of `extractNext`. A key is at `loadName…`, in `loadDatabase`.
+
+/** The window ends within the next record. */
+export const EXTRACT_MORE: u32 = 0;
+/** Bytes were consumed that hold nothing for the host. */
+export const EXTRACT_SKIPPED: u32 = 1;
+/** The payload for RESTORE is at `extractData…`. */
+export const EXTRACT_PAYLOAD: u32 = 2;
+/** A command that adds to a large value is at `extractData…` (extract_pieces.ts). */
+export const EXTRACT_PIECE: u32 = 3;
+export const EXTRACT_LAST_PIECE: u32 = 4;
+export const EXTRACT_END: u32 = 5;
+/** The data have a problem (problem.ts). */
+export const EXTRACT_BAD: u32 = 6;
+
+const CHECKSUM_BYTES: u32 = 8;
+
+let consumed: u32 = 0;
+/** The window must have so many bytes before another attempt can succeed. */
+let wantedBytes: u64 = 0;
+let data: u32 = 0;
+let dataLength: u32 = 0;
+
+/** Bytes of the window that the last call has consumed. */
+export function extractConsumed(): u32 {
+  return consumed;
+}
+
+export function extractData(): u32 {
+  return data;
+}
+
+export function extractDataLength(): u32 {
+  return dataLength;
+}
+
+/** The Unix time at which the key expires; negative if it does not. */
+export function extractExpiryMs(): f64 {
+  return <f64>whenMs;
+}
+
+/** The idle time of the key; negative if the file has none. */
+export function extractIdleSeconds(): f64 {
+  return <f64>idle;
+}
+
+/** The LFU counter of the key; negative if the file has none. */
+export function extractFrequency(): i32 {
+  return counter;
+}
+
+/** Whether the key is exempt from eviction. */
+export function extractIsBlessed(): bool {
+  return isBlessed;
+}
+
+/** Reads the name of a key, and checks that its value can be extracted. */
+function readKeyName(): bool {
+  // The error for an unknown type waits for the name.
+  if ((keyType & 255) < OPCODE_MIN && !readName()) return false;
+  if (!canMeasure(keyType)) problemNoteAbout(PROBLEM_TYPE, keyType);
+  else if (requiredClass != NO_CLASS) problemNoteAbout(PROBLEM_KEY_META, requiredClass);
+  return problem == 0;
+}
+
+function extractRecord(ptr: u32, length: u32, wholeBytesMax: u32): u32 {
+  const recordBytes = measure(ptr, length);
+  const framing = problem;
+  if (framing == PROBLEM_SHORT && length <= wholeBytesMax) return EXTRACT_MORE;
+  problemReset();
+  inputBegin(ptr, length);
+  const record = readRecord(i32.MAX_VALUE);
+  if (record == LOAD_END) readRaw(CHECKSUM_BYTES);
+  if (record == RECORD_KEY && readKeyName() && framing == PROBLEM_SHORT) {
+    if (piecesHave(keyType) && piecesBegin(keyType)) {
+      consumed = at - ptr;
+      return EXTRACT_SKIPPED;
+    }
+  }
+  problemNote(framing);
+  if (problem != 0) return EXTRACT_BAD;
+  // Short records have no pattern, and are consumed as far as they were read.
+  consumed = max<u32>(recordBytes, at - ptr);
+  if (record != RECORD_KEY) return record == LOAD_END ? EXTRACT_END : EXTRACT_SKIPPED;
+  const payload = makePayload(keyType, at, ptr + recordBytes - at);
+  data = <u32>payload;
+  dataLength = <u32>(payload >> 32);
+  return EXTRACT_PAYLOAD;
+}
+
+function extractPiece(ptr: u32, length: u32): u32 {
+  problemReset();
+  consumed = piecesNext(ptr, length);
+  data = rdbOutData();
+  dataLength = rdbOutLength();
+  return piecesLeft == 0 ? EXTRACT_LAST_PIECE : EXTRACT_PIECE;
+}
+
+/**
+ * Reads the next record, or piece of one, from a window of the file; returns EXTRACT_*.
+ * Consumed bytes, and EXTRACT_MARGIN_BYTES before the window, may be overwritten. A
+ * value that is incomplete after `wholeBytesMax` is extracted in pieces if its type allows.
+ */
+export function extractNext(ptr: u32, length: u32, wholeBytesMax: u32): u32 {
+  consumed = 0;
+  if (<u64>length < wantedBytes) return EXTRACT_MORE;
+  const result = piecesLeft > 0
+    ? extractPiece(ptr, length)
+    : extractRecord(ptr, length, wholeBytesMax);
+  if (problem == PROBLEM_SHORT) {
+    wantedBytes = wantedEnd - <u64>ptr;
+    return EXTRACT_MORE;
+  }
+  wantedBytes = 0;
+  measureReset();
+  return problem == 0 ? result : EXTRACT_BAD;
+}

@@ -1,0 +1,58 @@
+/** Makes payloads of RESTORE (payload.ts) from values that are RDB already. */
+import { crc64 } from "../base/crc64";
+import { isTemplateReference, putInlineNames } from "../types/hash/rdb_templates";
+import { versionOfType } from "./dialect";
+import { inputBegin } from "./input";
+import { RDB_JSON, RDB_STRING } from "./layout";
+import { outFailed, putRaw, rdbOutData, rdbOutLength, rdbOutReset } from "./out";
+import { problem, PROBLEM_MEMORY, problemNote } from "./problem";
+
+const CHECKSUM_BYTES: u32 = 8;
+const FOOTER_BYTES: u32 = 2 + CHECKSUM_BYTES;
+/** A payload is made in place, and begins so many bytes before its value. */
+export const EXTRACT_MARGIN_BYTES: u32 = 1 + FOOTER_BYTES;
+
+const EMPTY_FOOTER: u32 = <u32>memory.data(FOOTER_BYTES);
+
+/** Writes the type and the footer of a payload; returns its length << 32 | its address. */
+function seal(type: u32, ptr: u32, length: u32): u64 {
+  const footer = ptr + length - FOOTER_BYTES;
+  store<u8>(ptr, <u8>type);
+  store<u16>(footer, <u16>versionOfType(type));
+  store<u64>(footer, crc64(0, ptr, length - CHECKSUM_BYTES), 2);
+  return <u64>length << 32 | <u64>ptr;
+}
+
+/** A payload has no templates to refer to, so it gets the field names inline. */
+function makeInlinePayload(type: u32, value: u32, length: u32): u64 {
+  rdbOutReset();
+  inputBegin(value, length);
+  const values = putInlineNames(type);
+  if (problem != 0) return 0;
+  putRaw(values, value + length - values);
+  putRaw(EMPTY_FOOTER, FOOTER_BYTES);
+  if (!outFailed()) return seal(load<u8>(rdbOutData()), rdbOutData(), rdbOutLength());
+  problemNote(PROBLEM_MEMORY);
+  return 0;
+}
+
+/**
+ * Makes the payload of a value, which it overwrites together with the margin before it.
+ * Returns the payload's length << 32 | its address, unless there is a problem.
+ */
+export function makePayload(type: u32, value: u32, length: u32): u64 {
+  if (isTemplateReference(type)) return makeInlinePayload(type, value, length);
+  const payload = value - EXTRACT_MARGIN_BYTES;
+  memory.copy(payload + 1, value, length);
+  return seal(type, payload, length + EXTRACT_MARGIN_BYTES);
+}
+
+/** Whether a payload that begins with this byte holds a document in AiKv's own form. */
+export function payloadIsDocument(firstByte: u32): bool {
+  return firstByte == RDB_JSON;
+}
+
+/** Turns the payload of a document into that of a string with its text, in place. */
+export function payloadToString(ptr: u32, length: u32): void {
+  if (length > FOOTER_BYTES) seal(RDB_STRING, ptr, length);
+}
