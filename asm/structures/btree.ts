@@ -1,13 +1,14 @@
 /**
- * The order of a large sorted set: a B+ tree over its elements, by score, then
- * member. Its entries know how many elements are below them, so that the rank of
- * an element, the element of a rank, and how many lie in a range cost O(log n).
+ * An order-statistic B+ tree over elements, in the order of their scores, then of
+ * their keys (members). Its entries know how many elements are below them, so
+ * that the rank of an element, the element of a rank, and how many lie in a range
+ * cost O(log n).
  *
  *   leaf, 256 bytes
  *   +0  u16  count
  *   +2  u16  level, 0
  *   +4  u32  leaf before   +8 u32 leaf after; 0 = none
- *   +12 u32  element       at most LEAF_MAX (element.ts, KIND_SCORED)
+ *   +12 u32  element       at most LEAF_MAX (dict/element.ts, KIND_SCORED)
  *
  *   inner node, 1024 bytes
  *   +0  u16  count
@@ -488,8 +489,8 @@ function makeRoom(node: u32, level: u32, index: u32): u32 {
 /**
  * Puts an element that is not there into the tree whose root stands at
  * `rootAddress`; `undoReserve(TREE_RECORDS)` must have succeeded. False when out
- * of memory: nothing changed, unless a log is open. Elements of vector sets are in
- * order `BY_MEMBER`, and have something else in the place of a score.
+ * of memory: nothing changed, unless a log is open. In a tree ordered `BY_MEMBER`,
+ * the 8 bytes of an element's score may hold anything.
  */
 export function treeInsert(
   rootAddress: u32,

@@ -1,6 +1,5 @@
 /**
- * Things in the order of their 128-bit IDs: a B+ tree of pointers. It serves
- * the listpacks of a stream and the pending entries of groups and consumers.
+ * Things in the order of their 128-bit IDs: a B+ tree of pointers.
  *
  *   a thing  +0 u64 milliseconds  +8 u64 sequence  …; these stay as they are
  *            while it is in a tree

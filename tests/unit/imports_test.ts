@@ -63,6 +63,32 @@ Deno.test("only src/core and the entry points import the WASM build output", () 
   assertNone(problems, "Import of wasm/ outside src/core");
 });
 
+const structures = [...sources.values()]
+  .filter(({ path }) => path.startsWith("asm/structures/"));
+
+Deno.test("shared structures import no data type, command or file format", () => {
+  const shared = /^asm\/(?:structures\/|base\/|keyspace\/undo\.ts$)/;
+  // The dict also holds the entries of the key space, and samples them.
+  const ofDict = /^asm\/keyspace\/(?:entry|random)\.ts$/;
+  const problems = structures.flatMap(({ path, imports }) =>
+    imports
+      .filter((target) => !shared.test(target))
+      .filter((target) =>
+        !(path.startsWith("asm/structures/dict/") && ofDict.test(target))
+      )
+      .map((target) => `${path} imports ${target}`)
+  );
+  assertNone(problems, "Import from outside asm/structures");
+});
+
+Deno.test("shared structures do not name the data types that use them", () => {
+  const names = /\btypes\/\w+|\b(?:(?:sorted|vector)[ _]set|zset|stream)s?\b/gi;
+  const problems = structures.flatMap(({ path, text }) =>
+    [...text.matchAll(names)].map(([name]) => `${path}: ${name}`)
+  );
+  assertNone(problems, "Data type in asm/structures");
+});
+
 Deno.test("imports of src and of asm exist and form no cycle", () => {
   const problems: string[] = [];
   const finished = new Set<string>();

@@ -2,9 +2,9 @@
  * Elements of dicts: entries of the key space, and members of collections.
  * All have a key; where it stands depends on the kind.
  *
- *   KIND_MEMBER (set)           key header, bytes
- *   KIND_SCORED (sorted set)    f64 score, key header, bytes
- *   KIND_FIELD  (hash)          see types/hash
+ *   KIND_MEMBER   key header, bytes
+ *   KIND_SCORED   f64 score, key header, bytes
+ *   KIND_FIELD    a key with a value, see field.ts
  *
  *   key header: u8 length, or 0xff and a u32 length if that is 255 or more
  */

@@ -1,13 +1,13 @@
 /**
- * A field of a large hash, in one block of its own:
+ * A dict element with a value (KIND_FIELD), in one block of its own:
  *
  *   +0  u8   flags   FIELD_VOLATILE: the field has an expiry
- *       u32  place   in the hash's heap of expiries; only when FIELD_VOLATILE
- *       key header, field            (structures/dict/element.ts)
+ *       u32  place   in its table's heap of expiries; only when FIELD_VOLATILE
+ *       key header, field            (element.ts)
  *       the same for the value
  *
  * A field of 12 bytes with a value of 10 takes a block of 32 bytes. Owner: the
- * dict of its hash.
+ * dict that it is in.
  */
 import { undoAlloc } from "../../keyspace/undo";
 import {

@@ -1,5 +1,5 @@
 /**
- * The heap of expiries of a large hash: a 4-ary min-heap over its fields that
+ * The heap of expiries of a field table: a 4-ary min-heap over its fields that
  * have one, so that the next to expire is at hand. It is part of the table
  * (table.ts):
  *

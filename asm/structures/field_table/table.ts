@@ -1,12 +1,12 @@
 /**
- * Large hashes: a dict of fields, and a heap of the expiries of those that have
- * one.
+ * Field tables: a dict of fields with values, and a heap of the expiries of those
+ * that have one.
  *
  *   table, 24 bytes
- *   +0  u32  dict             of fields (field.ts)
+ *   +0  u32  dict             of fields (dict/field.ts)
  *   +4  ...  heap             see expiries.ts
  *
- * Owner: the entry of its key. What changes a table goes through the undo log:
+ * Every change of a table goes through the undo log:
  * `undoReserve(TABLE_RECORDS)` must have succeeded.
  */
 import { alloc, blockBytes, free, usableSize } from "../../base/memory";
@@ -34,7 +34,6 @@ import {
   memberKeyLength,
   memberWrite,
 } from "../dict/element";
-import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
 import { undoFree, undoOpen, undoResume, undoSuspend } from "../../keyspace/undo";
 import {
   HEAP_RECORDS,
@@ -63,7 +62,7 @@ export const TABLE_RECORDS: u32 = HEAP_RECORDS + 16;
 
 const TABLE_BYTES: u32 = 24;
 
-/** Fields measured to know the size of a very large hash. */
+/** Fields measured to know the size of a very large table. */
 const USAGE_SAMPLES: u32 = 1024;
 
 /** Results of changes: what was put is new, or replaced something. */
@@ -83,13 +82,6 @@ export function tableNew(): u32 {
   }
   store<u32>(table, dict);
   return table;
-}
-
-/** Whether values of this encoding are tables: large hashes, and sets of which members expire. */
-// @ts-ignore: decorator
-@inline
-export function isTable(encoding: u32): bool {
-  return encoding == ENCODING_HASHTABLE || encoding == ENCODING_TABLE;
 }
 
 // @ts-ignore: decorator

@@ -25,7 +25,8 @@ import { heapCount, heapField, heapWhen } from "../../structures/field_table/exp
 import { fieldIsVolatile, fieldPlace } from "../../structures/dict/field";
 import { hashNextExpiry } from "./mod";
 import { EXPIRY_STEP, packNext, packWhen, PLAIN_STEP } from "./pack";
-import { isTable, tableDict } from "../../structures/field_table/table";
+import { tableDict } from "../../structures/field_table/table";
+import { isTable } from "./limits";
 
 /** The dict, the heap's order, and fields that know their places. */
 function checkTable(table: u32): i32 {

@@ -5,7 +5,7 @@ import { lpFirst } from "../../structures/listpack";
 import { heapField } from "../../structures/field_table/expiries";
 import { hashDropField } from "./hash";
 import { nameLength, nameText, viewName } from "./each";
-import { isTable } from "../../structures/field_table/table";
+import { isTable } from "./limits";
 
 /** Whether the hash, or set, has a field past its time; its name is under view then. */
 export function hashDueField(entry: u32): bool {

@@ -20,7 +20,8 @@ import {
   packWhen,
   PLAIN_STEP,
 } from "./pack";
-import { isTable, tableDict, tableWhen } from "../../structures/field_table/table";
+import { tableDict, tableWhen } from "../../structures/field_table/table";
+import { isTable } from "./limits";
 
 let encoding: u32 = 0;
 let value: u32 = 0;

@@ -1,6 +1,6 @@
 /**
  * Hashes, whatever their encoding: a listpack (pack.ts) while they are small, a
- * table (table.ts) from then on, for good. A hash of which a field has had an
+ * table (structures/field_table) from then on, for good. A hash of which a field has had an
  * expiry is listed in its database's index of them (field_expires.ts).
  *
  * Policy is not here: a field past its time is found, and the caller is told so
@@ -38,7 +38,7 @@ import {
 import { undoRollback } from "../../keyspace/undo_apply";
 import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { fieldValue } from "../../structures/dict/field";
-import { hashEntriesMax, hashValueBytesMax } from "./limits";
+import { hashEntriesMax, hashValueBytesMax, isTable } from "./limits";
 import {
   EXPIRY_STEP,
   PACK_RECORDS,
@@ -57,7 +57,6 @@ import {
   PUT_OUT_OF_MEMORY,
   PUT_UPDATED,
   TABLE_RECORDS,
-  isTable,
   tableExpireFound,
   tableFind,
   tableFree,

@@ -1,4 +1,5 @@
 /** Which hashes are kept small. */
+import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
 
 /** `hash-max-listpack-entries` and `hash-max-listpack-value`. */
 export let hashEntriesMax: u32 = 512;
@@ -12,4 +13,11 @@ export function hashLimits(entries: u32, valueBytes: u32): void {
 /** Whether a hash of so many fields, none of its texts longer, is kept small. */
 export function hashBelongsSmall(fields: u32, longest: u32): bool {
   return fields <= hashEntriesMax && longest <= hashValueBytesMax;
+}
+
+/** Whether values of this encoding are tables: large hashes, and sets of which members expire. */
+// @ts-ignore: decorator
+@inline
+export function isTable(encoding: u32): bool {
+  return encoding == ENCODING_HASHTABLE || encoding == ENCODING_TABLE;
 }

@@ -1,4 +1,4 @@
-/** Elements of a vector set by name: in a tree that keeps sorted sets in order, too. */
+/** Elements of a vector set by name: in a B+ tree. */
 import {
   ELEMENT_ATTRIBUTES,
   ELEMENT_NAME,

@@ -1,7 +1,7 @@
 /** How much of what is nearest a search of vectors finds without looking at all of them. */
 import assert from "node:assert/strict";
-import { SeededRandom } from "../../../_support/mod.ts";
-import { bulks, FrameSpace } from "../_frames.ts";
+import { SeededRandom } from "../../../../_support/mod.ts";
+import { bulks, FrameSpace } from "../../_frames.ts";
 
 const DIMENSION = 64;
 /** Directions that the vectors are made of, as those of texts and pictures are. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { KeySpace } from "../_keyspace.ts";
+import { KeySpace } from "../../_keyspace.ts";
 
 const GROW_AT = 10;
 
