@@ -140,8 +140,16 @@ async function compile(job: Job): Promise<void> {
   if (!invariants) await writeDeclarations(module);
 }
 
+/** The `constants.ts` of each type's folder. */
+function typeConstantFiles(): string[] {
+  return [...Deno.readDirSync("asm/types")]
+    .filter((entry) => entry.isDirectory)
+    .map((entry) => `asm/types/${entry.name}/${CONSTANTS}`)
+    .sort();
+}
+
 /**
- * Writes the numbers that `asm/constants.ts` exports as TypeScript. They are
+ * Writes the numbers that the files `constants.ts` export as TypeScript. They are
  * exported globals of a module that is thrown away then, so the compiler itself
  * works them out.
  */
@@ -150,6 +158,7 @@ async function writeConstants(): Promise<void> {
   const options = ["--runtime", "stub", "--enable", "simd,bulk-memory"];
   await runCompiler([
     "asm/constants.ts",
+    ...typeConstantFiles(),
     ...options,
     "--use",
     "INVARIANTS=0",

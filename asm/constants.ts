@@ -1,6 +1,6 @@
 /**
- * Numbers of the core that TypeScript needs. asm/build.ts compiles this file by
- * itself, asks the result for the values, and writes them into
+ * Numbers of the core that TypeScript needs. asm/build.ts compiles this file and each
+ * `types/<type>/constants.ts`, asks the result for the values, and writes them into
  * `wasm/constants.ts`, beside the declarations of the exports: so none is
  * written down twice. The modules that the server runs do not hold this file.
  *
@@ -46,15 +46,6 @@ export { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT } from "./commands/keys";
 export {
   ENCODING_INT,
   ENCODING_TABLE,
-  TYPE_ARRAY,
-  TYPE_HASH,
-  TYPE_JSON,
-  TYPE_LIST,
-  TYPE_SET,
-  TYPE_STREAM,
-  TYPE_STRING,
-  TYPE_VECTOR_SET,
-  TYPE_ZSET,
 } from "./keyspace/entry";
 export { ACCESS_LFU, ACCESS_LRM, ACCESS_LRU } from "./keyspace/clock";
 export { EXPIRED, LOOKUP_STATS, LOOKUP_TOUCH } from "./keyspace/keyspace";
@@ -71,6 +62,7 @@ export {
   SPACE_OF_TIMES,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
+  VALUE_START_BYTES,
 } from "./keyspace/cold_value";
 export { NODE_BYTES as EXPIRY_NODE_BYTES } from "./keyspace/expires";
 export {
@@ -99,9 +91,6 @@ export {
   OPCODE_FUNCTION_2,
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
-  RDB_ARRAY,
-  RDB_MODULE_2,
-  RDB_SET_METADATA,
   RDB_VERSION,
   RDB_VERSION_MAX,
   RDB_VERSION_VALKEY,
@@ -138,101 +127,15 @@ export {
 
 // Options and results of commands' operations.
 export {
-  ADD_NOT_AN_INTEGER as STRING_ADD_NOT_AN_INTEGER,
-  ADD_OVERFLOW as STRING_ADD_OVERFLOW,
-} from "./types/string/string";
-export { BIT_CHANGED } from "./types/string/bitmap";
-export {
-  BITFIELD_CHANGED,
-  BITFIELD_FAILED,
-  BITFIELD_OUT_OF_MEMORY,
-} from "./types/string/bitfield";
-export {
   DENSE as HLL_DENSE,
   HEADER_BYTES as HLL_HEADER_BYTES,
 } from "./structures/hyperloglog";
-export { EDIT_CORRUPT as HLL_CORRUPT } from "./types/string/hyperloglog_edit";
-export {
-  ADD_NOT_AN_INTEGER as HASH_ADD_NOT_AN_INTEGER,
-  ADD_OVERFLOW as HASH_ADD_OVERFLOW,
-  EXPIRE_DELETED,
-  EXPIRE_DONE,
-  EXPIRE_IF_ANY,
-  EXPIRE_IF_LATER,
-  EXPIRE_IF_NONE,
-  EXPIRE_IF_SOONER,
-  EXPIRE_OUT_OF_MEMORY,
-  FIELD_ABSENT,
-  FIELD_EXPIRED,
-  FIELD_FOUND,
-} from "./types/hash/hash";
-export { REPLY_FIELDS, REPLY_VALUES } from "./types/hash/commands/hashes";
-export {
-  ADD_ADDED as ZSET_ADDED,
-  ADD_GT as ZSET_GT,
-  ADD_INCR as ZSET_INCR,
-  ADD_LT as ZSET_LT,
-  ADD_NX as ZSET_NX,
-  ADD_UPDATED as ZSET_UPDATED,
-  ADD_XX as ZSET_XX,
-} from "./types/zset/edit";
-export {
-  AGGREGATE_SUM,
-  COMBINE_DIFF,
-  COMBINE_INTER,
-  COMBINE_UNION,
-} from "./types/zset/combine";
-export {
-  RANGE_BARE,
-  RANGE_FLAT,
-  RANGE_PAIRS,
-  RANGE_REVERSE,
-  RANGE_SCORES,
-  RUN_NAN,
-} from "./types/zset/commands/zsets";
 export {
   SORT_ALPHA,
   SORT_BINARY,
   SORT_BY,
   SORT_DESCENDING,
 } from "./commands/sort";
-export {
-  ADD_EXHAUSTED as STREAM_ADD_EXHAUSTED,
-  ADD_NOT_ABOVE as STREAM_ADD_NOT_ABOVE,
-  ADD_TOO_LARGE as STREAM_ADD_TOO_LARGE,
-  ID_AUTOMATIC,
-  ID_GIVEN,
-  ID_OPEN_SEQUENCE,
-  SET_BELOW_DELETED as STREAM_SET_BELOW_DELETED,
-  SET_BELOW_TOP as STREAM_SET_BELOW_TOP,
-  SET_FEWER_THAN_LENGTH as STREAM_SET_FEWER_THAN_LENGTH,
-} from "./types/stream/commands/write";
-export {
-  REFERENCES_DELETE,
-  REFERENCES_KEEP,
-  REFERENCES_NONE,
-} from "./types/stream/references";
-export {
-  GREP_ALL,
-  GREP_ASK,
-  GREP_CONTAINS,
-  GREP_EXACT,
-  GREP_GLOB,
-  GREP_IGNORE_CASE,
-  GREP_OUT_OF_MEMORY,
-  GREP_REGEX,
-  GREP_VALUES,
-} from "./types/array/commands/grep";
-export {
-  OP_AND as ARRAY_AND,
-  OP_ASK as ARRAY_OP_ASK,
-  OP_MAX as ARRAY_MAX,
-  OP_MIN as ARRAY_MIN,
-  OP_NOTHING as ARRAY_OP_NOTHING,
-  OP_OR as ARRAY_OR,
-  OP_SUM as ARRAY_SUM,
-  OP_XOR as ARRAY_XOR,
-} from "./types/array/commands/op";
 export {
   SEARCH_ASK,
   SEARCH_OUT_OF_MEMORY,
@@ -244,8 +147,6 @@ export {
   VECTOR_F32,
   VECTOR_Q8,
 } from "./structures/hnsw/layout";
-export { IDLE_OUT_OF_MEMORY } from "./types/stream/commands/groups";
-export { READ_UNKNOWN as STREAM_READ_UNKNOWN } from "./types/stream/layout";
 
 // The LSM store.
 export {

@@ -1,5 +1,6 @@
 /**
- * The ABI: every export of the core, flat. Numbers only; only a host callback throws.
+ * The ABI: every export of the core, flat; those of a type are in its folder.
+ * Numbers only; only a host callback throws.
  */
 import { laneSlotsInit } from "./commands/lane_slots";
 import { databasesInit } from "./keyspace/database";
@@ -66,7 +67,7 @@ export {
   writeU64,
 } from "./base/number";
 export { parsedF64, parseF64 } from "./base/float_parse";
-export { writeF64, writeF64Shortest } from "./base/float_print";
+export { writeF64 } from "./base/float_print";
 export {
   lcsAEnd, lcsAStart, lcsBEnd, lcsBStart, lcsFree, lcsLength, lcsNextRange,
   lcsRun, lcsWrite,
@@ -189,7 +190,7 @@ export {
 export { dictResizing } from "./structures/dict/dict";
 export { emittedAt, emittedTotal, emittedWasLost } from "./structures/dict/dict_scan";
 export {
-  entryEncoding,
+  entryAnyEncoding as entryEncoding,
   entryFlags,
   entryKey,
   entryKeyLength,
@@ -226,7 +227,7 @@ export {
   expirySampleStale,
 } from "./keyspace/expiry_sample";
 export { localExpiries, noteExpiries } from "./keyspace/local_expiries";
-export { databasesCheck } from "./keyspace/check";
+export { databasesCheck, valuesCheck } from "./keyspace/check";
 export {
   evictDb,
   evictMetBlessed,
@@ -286,18 +287,6 @@ export {
   effectsReset,
   effectsTruncate,
 } from "./keyspace/effects_log";
-export {
-  stringAdd,
-  stringInt,
-  stringLength,
-  stringSet,
-  stringSetExpiring,
-  stringSetDigits,
-  stringView,
-  stringViewLength,
-  stringViewPtr,
-} from "./types/string/string";
-export { stringAppend, stringSetPadded, stringSetRange } from "./types/string/string_edit";
 export { nameAdd, nameContainer, nameFind } from "./commands/names";
 export {
   laneAbort,
@@ -328,7 +317,7 @@ export {
   coldRoom,
   coldWants,
 } from "./keyspace/cold_fetch";
-export { coldSeed } from "./keyspace/cold_value";
+export { coldSeed, storedType } from "./keyspace/cold_value";
 export { coldReload } from "./keyspace/cold_reload";
 export { storedIsCold, storedMatches } from "./commands/stored_keys";
 export {
@@ -346,9 +335,10 @@ export {
   entryIsStill, slotStates, slotStatesChanged,
 } from "./keyspace/slot_states";
 export { epochsRenew } from "./keyspace/epochs";
-export { stringReply, stringSumReply } from "./types/string/commands/strings";
-export { stringDigest, stringIs } from "./types/string/string_compare";
-export { valueLength } from "./types/value";
+export * from "./types/registry";
+export { typeSetForms } from "./types/table";
+export { valueDigest } from "./types/digest";
+export { typeKernelCount, typeKernelName, typeKernelNameLength } from "./commands/type_kernels";
 export { valuePtr } from "./keyspace/entry";
 export { undoReserve } from "./keyspace/undo";
 export {
@@ -375,35 +365,13 @@ export {
   lpViewPtr,
 } from "./structures/listpack";
 export {
-  setAddArguments, setAddSome, setCard, setHas, setRemove, setRemoveArguments,
-} from "./types/set/set";
-export { setLimits } from "./types/set/member";
-export {
-  setEachBegin, setEachNext, setMemberLength, setMemberPtr,
-} from "./types/set/each";
-export {
-  setPopReply, setRandom, setRandomDistinctReply, setRandomReply,
-} from "./types/set/random";
-export {
-  setDiffReply, setDiffStore, setInterCount, setInterReply, setInterStore,
-  setOperand, setOperandsReset, setUnionReply, setUnionStore,
-} from "./types/set/algebra";
-export {
-  setDiffCount, setUnionCount, setUnionEstimate,
-} from "./types/set/count";
-export {
-  setHasReply,
-  setMembersReply,
-  setScanReply,
-  setScanRun,
-} from "./types/set/commands/sets";
-export {
   sortCount,
   sortEnd,
   sortKeep,
   sortKey,
   sortKeyLength,
   sortLength,
+  sortLoad,
   sortPtr,
   sortRun,
   sortScore,
@@ -412,192 +380,14 @@ export {
   sortWeighFailed,
   sortWeight,
 } from "./commands/sort";
-export { sortLoad } from "./commands/sort_elements";
-export {
-  bitmapCount,
-  bitmapFind,
-  bitmapSet,
-} from "./types/string/bitmap";
-export { bitmapOp } from "./types/string/bitop";
-export {
-  bitfieldAdd,
-  bitfieldGet,
-  bitfieldResult,
-  bitfieldRoom,
-  bitfieldSet,
-} from "./types/string/bitfield";
-export { stringRoom } from "./types/string/string_edit";
-export {
-  hllAdd,
-  hllCheck,
-  hllCount,
-  hllCountReply,
-  hllRegistersReply,
-  hllToDense,
-  hllUnionAdd,
-  hllUnionBegin,
-  hllUnionReply,
-  hllUnionStore,
-} from "./types/string/commands/hyperloglog";
-export { hllSelfTest, hllSelfTestDetail } from "./types/string/commands/hyperloglog_selftest";
 export { lzfCompress, lzfDecompress } from "./base/lzf";
-export {
-  listCreate,
-  listDrop,
-  listExpect,
-  listHeld,
-  listHeldLength,
-  listHold,
-  listInsert,
-  listLengthOf,
-  listPush,
-  listRelease,
-  listRemove,
-  listSet,
-  listStore,
-  listTrim,
-} from "./types/list/list";
-export {
-  listDataBytes,
-  listDepthOf,
-  listFillOf,
-  listNodesOf,
-  listSavedBytes,
-  listWalk,
-  listWalkLength,
-  listWalkNext,
-  listWalkPtr,
-} from "./types/list/figures";
-export { listCarried, listCarry, listLeave } from "./types/list/carry";
-export { listCheck } from "./types/list/check";
-export { listConfigure, listSetLarge } from "./types/list/limits";
-export { listPositionsReply, listReply } from "./types/list/commands/lists";
-export {
-  hashAdd, hashAllowExpiry, hashCount, hashDropField, hashExpireField,
-  hashFieldExpiry, hashFind, hashFoundView, hashPersistField, hashSet, hashTake,
-  hashValueLength, hashValuePtr,
-} from "./types/hash/hash";
-export { hashLimits } from "./types/hash/limits";
-export { hashDropDue, hashDueField } from "./types/hash/due";
-export {
-  hashNameLength, hashNamePtr, hashEachName, hashEachNext, hashEachBegin,
-  hashEachValue, hashEachWhen,
-} from "./types/hash/each";
-export {
-  hashAllReply, hashDeleteArguments, hashGetArguments, hashGetReply,
-  hashRandomDistinct, hashRandomMany, hashRandomReply, hashScanReply,
-  hashScanRun, hashSetArguments, hashSetMayFail, hashSetPairs, hashSumReply,
-} from "./types/hash/commands/hashes";
-export { setAllowExpiry } from "./types/set/timed";
-export { hashGetDelete } from "./types/hash/commands/take";
 export {
   fieldExpiresAny,
   memberExpiresAny,
   fieldExpiresCount,
   fieldExpiresNext,
 } from "./keyspace/field_expires";
-export * from "./types/stream/exports";
-export * from "./types/array/exports";
 export { featureWasUsed } from "./keyspace/features";
-export { arrayTotal } from "./types/array/array";
-export { vectorSetTotal } from "./types/vector_set/vector_set";
-export * from "./types/vector_set/exports";
-export { fieldExpiresCheck, hashCheck } from "./types/hash/check";
-export {
-  zsetAdd,
-  zsetExpect,
-  zsetAddedEntry,
-  zsetCount,
-  zsetFind,
-  zsetFoundScore,
-  zsetRemove,
-  zsetRemoveRange,
-} from "./types/zset/edit";
-export { zsetLimits } from "./types/zset/limits";
-export {
-  lexParse,
-  zsetBefore,
-  zsetLexRange,
-  zsetRangeCount,
-  zsetRangeStart,
-  zsetRank,
-} from "./types/zset/range";
-export { boundIsExclusive, boundParse, boundScore } from "./types/zset/score";
-export {
-  combineAdd,
-  combineCommon,
-  combineFree,
-  combineLength,
-  combineReset,
-  combineRun,
-  combineStore,
-} from "./types/zset/combine";
-export { zsetCheck } from "./types/zset/check";
-export { inputAccepts } from "./types/zset/input";
-export { zsetStoreRange } from "./types/zset/store";
-export {
-  walkElementScore,
-  walkFrom,
-  walkMemberLength,
-  walkMemberPtr,
-  walkNext,
-} from "./types/zset/walk";
-export {
-  combineReply,
-  zaddAdded,
-  zaddProcessed,
-  zaddRun,
-  zaddScore,
-  zaddScores,
-  zaddUpdated,
-  zrangeReply,
-  zremRun,
-  zscanReply,
-  zscanRun,
-  zscoreReply,
-} from "./types/zset/commands/zsets";
-export {
-  zmoveChanged,
-  zmoveLength,
-  zmoveMembers,
-  zmoveNext,
-  zmovePtr,
-  zmoveRange,
-  zmoveReply,
-  zmoveScore,
-} from "./types/zset/commands/move";
-export {
-  geoDecode,
-  geoDistance,
-  geoEncode,
-  geoIsValid,
-  geoLatitude,
-  geoLongitude,
-  geoStandardDigit,
-} from "./types/zset/geo/hash";
-export {
-  geoResultCount,
-  geoResultDistance,
-  geoResultReply,
-  geoResultScore,
-  geoSearch,
-  geoSearchPolygon,
-  geoStoreAdd,
-  geoStoreBegin,
-  geoStoreEnd,
-} from "./types/zset/geo/search";
-export { streamCheck } from "./types/stream/check";
-export {
-  jsonBytes,
-  jsonHandle,
-  jsonOffer,
-  jsonRecorded,
-  jsonRetired,
-  jsonTotalBytes,
-  jsonUndone,
-  jsonWithdraw,
-} from "./types/json/json";
-export { jsonEdited, jsonPending, jsonStore } from "./types/json/json_edit";
 export {
   dump,
   dumpData,
@@ -614,7 +404,6 @@ export {
 } from "./rdb/payload";
 export { rdbCompress } from "./rdb/out";
 export { rdbExportModuleDocuments } from "./rdb/record";
-export { decodedIsCbor } from "./rdb/decode";
 export { documentRefuse, rdbProblem, rdbProblemSubject } from "./rdb/problem";
 export { rdbOutData, rdbOutLength, rdbOutReset } from "./rdb/out";
 export {

@@ -56,7 +56,7 @@ export const KERNEL_ZPOPMIN: u32 = 46;
 export const KERNEL_ZPOPMAX: u32 = 47;
 export const KERNEL_XADD: u32 = 48;
 export const KERNEL_XTRIM: u32 = 49;
-/** Numbers of kernels are below this. */
+/** Numbers of these kernels are below this; those that types add follow (type_kernels.ts). */
 export const KERNEL_COUNT: u32 = 50;
 
 /** Whether a kernel leaves all data as they are. */

@@ -27,7 +27,6 @@ import {
 import {
   hasSeveralKeys,
   isReading,
-  KERNEL_COUNT,
   KERNEL_DECR,
   KERNEL_DEL,
   KERNEL_ECHO,
@@ -134,6 +133,12 @@ import {
   laneZscore,
 } from "../types/zset/lane";
 import { foundKernel, nameFind } from "./names";
+import {
+  isReadingTypeKernel,
+  KERNELS_MAX,
+  kernelsEnd,
+  runTypeKernel,
+} from "./type_kernels";
 
 export const LANE_READS: u32 = 1;
 export const LANE_WRITES: u32 = 2;
@@ -167,7 +172,7 @@ let replyMax: u32 = 0xffffffff;
 let replyBytes: u32 = 0;
 
 /** Calls of each kernel since `laneReset`, u32 each. */
-const calls: u32 = <u32>memory.data(256, 4);
+const calls: u32 = <u32>memory.data(KERNELS_MAX * 4, 4);
 /** All of them. */
 let laneCalls: u32 = 0;
 /** Kernel that ran last. */
@@ -263,7 +268,7 @@ export function laneCallsOf(kernel: u32): u32 {
 
 export function laneReset(): void {
   laneCalls = 0;
-  memory.fill(calls, 0, KERNEL_COUNT << 2);
+  memory.fill(calls, 0, kernelsEnd << 2);
   store<u32>(report, 0);
 }
 
@@ -330,7 +335,7 @@ function runReading(kernel: u32): bool {
     case KERNEL_MGET:
       return laneMget();
   }
-  return false;
+  return runTypeKernel(kernel);
 }
 
 /** ECHO, and PING with a message. */
@@ -400,19 +405,20 @@ function runWriting(kernel: u32): bool {
     case KERNEL_XTRIM:
       return laneXtrim();
   }
-  return false;
+  return runTypeKernel(kernel);
 }
 
 /** Runs a kernel; false when the handler must run instead. `laneHashForget` must follow. */
 export function laneRun(kernel: u32): bool {
-  const needed = isReading(kernel) ? LANE_READS : LANE_WRITES;
+  const reads = isReading(kernel) || isReadingTypeKernel(kernel);
+  const needed = reads ? LANE_READS : LANE_WRITES;
   // Servers outside a cluster pass here without a look at slots.
   if ((mode & needed) == 0) {
     if ((mode & needed << LANE_SLOTS_SHIFT) == 0 || !areSlotsServed(kernel)) {
       return false;
     }
   }
-  if (isReading(kernel)) return !hasFetchedTooMuch() && runReading(kernel);
+  if (reads) return !hasFetchedTooMuch() && runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
   const hasRun = runWriting(kernel);

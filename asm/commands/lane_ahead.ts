@@ -24,19 +24,12 @@ import { siphash } from "../base/siphash";
 import { databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
 import { bucketOf, bucketPeek, dictCount } from "../structures/dict/dict";
-import {
-  ENCODING_HASHTABLE,
-  ENCODING_SKIPLIST,
-  entryEncoding,
-  entryType,
-  TYPE_HASH,
-  TYPE_SET,
-  valuePtr,
-} from "../keyspace/entry";
+import { entryEncoding, valuePtr } from "../keyspace/entry";
 import { hasSlots, keyHash } from "../keyspace/key_hash";
 import { slotBucket } from "../keyspace/slot_keys";
 import { argLength, argPtr, frameArgc, frameBase, frameSetCount } from "../resp/frame";
 import { laneDb, laneHashSet } from "./lane_common";
+import { entryOperations } from "../types/table";
 
 /** So many commands are looked at together: about what a processor waits for at once. */
 const COMMANDS_MAX: u32 = 16;
@@ -143,21 +136,17 @@ export function lookAhead(input: u32, left: u32): void {
 /** The dict of a large collection's members; 0 where there is none. */
 function membersOf(entry: u32): u32 {
   if (entry == 0) return 0;
-  const encoding = entryEncoding(entry);
-  const isDict = encoding == ENCODING_HASHTABLE && entryType(entry) == TYPE_SET;
-  // The values of others begin with the address of theirs.
-  const hasDict = encoding == ENCODING_HASHTABLE || encoding == ENCODING_SKIPLIST;
-  if (!hasDict) return 0;
-  const dict = isDict ? valuePtr(entry) : load<u32>(valuePtr(entry));
-  return dictCount(dict) < KEYS_MIN ? 0 : dict;
+  const memberDict = entryOperations(entry).memberDict;
+  const dict = memberDict ? memberDict(entryEncoding(entry), valuePtr(entry)) : 0;
+  return dict == 0 || dictCount(dict) < KEYS_MIN ? 0 : dict;
 }
 
 /** Hash of the member that a parsed command is about: the last argument but for a hash's value. */
 // @ts-ignore: decorator
 @inline
-function memberHash(slot: u32, isHash: bool): u64 {
+function memberHash(slot: u32, isMemberFirst: bool): u64 {
   const argc = load<u32>(slot);
-  const member = slot + 16 + ((isHash || argc < 4 ? 2 : 3) << 3);
+  const member = slot + 16 + ((isMemberFirst || argc < 4 ? 2 : 3) << 3);
   return argc < 3 ? 0 : siphash(load<u32>(member), load<u32>(member, 4));
 }
 
@@ -235,7 +224,7 @@ function parseAhead(at: u32, end: u32): u32 {
   let lastLength = argLength(1);
   let hash: u64 = 0;
   let members: u32 = 0;
-  let isHash = false;
+  let isMemberFirst = false;
   let isOneKey = false;
   let slot = commands;
   while (
@@ -254,7 +243,7 @@ function parseAhead(at: u32, end: u32): u32 {
       if (isSame && slot == commands) {
         const entry = keysFind(keys, key, length, hash);
         members = membersOf(entry);
-        isHash = members != 0 && entryType(entry) == TYPE_HASH;
+        isMemberFirst = members != 0 && entryOperations(entry).isMemberFirst;
         isOneKey = true;
       }
       // Three commands for one key that is no large collection: all is near.
@@ -262,7 +251,7 @@ function parseAhead(at: u32, end: u32): u32 {
       if (isThird && members == 0) return 0;
     }
     store<u64>(slot, hash, 8);
-    store<u64>(slot, members != 0 ? memberHash(slot, isHash) : hash, 88);
+    store<u64>(slot, members != 0 ? memberHash(slot, isMemberFirst) : hash, 88);
     at = load<u32>(slot, 4);
     slot += COMMAND_BYTES;
   }

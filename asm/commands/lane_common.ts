@@ -10,7 +10,7 @@ import { isExpired } from "../keyspace/expiry";
 import { touch } from "../keyspace/clock";
 import { coldOn, coldVolatileKeys } from "../keyspace/cold";
 import { databaseVolatileKeys } from "../keyspace/database";
-import { entryType } from "../keyspace/entry";
+import { entryIs } from "../keyspace/entry";
 import { fieldIsDue } from "../keyspace/field_expires";
 import {
   effectArgument,
@@ -115,7 +115,7 @@ export function find(index: u32): u32 {
 export function peekOf(type: u32): u32 {
   const entry = find(1);
   if (entry == 0) return KEY_ABSENT;
-  return entryType(entry) != type || isExpired(entry) ? KEY_OTHER : entry;
+  return !entryIs(entry, type) || isExpired(entry) ? KEY_OTHER : entry;
 }
 
 /** `peekOf` that is the handler's also if a field or member is past its time. */

@@ -12,7 +12,7 @@ import { arenaCopy, arenaFree, arenaPtr } from "../base/arena";
 import { bytesCompare, bytesIndexOf } from "../base/bytes";
 import { F64_ALLOW_SPACE, parsedF64, parseF64 } from "../base/float_parse";
 import { alloc, free, resize } from "../base/memory";
-import { entryType, TYPE_STRING } from "../keyspace/entry";
+import { entryIsString } from "../keyspace/entry";
 import {
   EXPIRED,
   lookup,
@@ -20,6 +20,7 @@ import {
   LOOKUP_TOUCH,
 } from "../keyspace/keyspace";
 import { stringView, viewLength, viewPtr } from "../types/string/string";
+import { entryOperations } from "../types/table";
 
 const RECORD_BYTES: u32 = 24;
 const CAPACITY_MIN: u32 = 64;
@@ -195,7 +196,7 @@ export function sortWeigh(
     if (name == 0) return i;
     const entry = lookup(db, name, keyLength, LOOKUP_STATS | LOOKUP_TOUCH);
     if (entry == EXPIRED) return i;
-    if (entry == 0 || entryType(entry) != TYPE_STRING) continue;
+    if (entry == 0 || !entryIsString(entry)) continue;
     stringView(entry);
     if (isText) {
       if (!sortWeight(i, viewPtr, viewLength)) return i;
@@ -317,4 +318,10 @@ export function sortRun(flags: u32): bool {
   }
   free(spare);
   return true;
+}
+
+/** Loads all elements of an entry's value, in their order where it has one. False when out of memory. */
+export function sortLoad(entry: u32): bool {
+  const loadElements = entryOperations(entry).sortLoad;
+  return loadElements ? loadElements(entry) : true;
 }

@@ -5,14 +5,17 @@
 import { globMatch } from "../base/glob";
 import { expiryMs } from "../keyspace/clock";
 import { isBuried } from "../keyspace/cold";
-import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
+import {
+  storedType,
+  VALUE_EXPIRES,
+  VALUE_HEAD_BYTES,
+} from "../keyspace/cold_value";
 import { databaseCold, databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
 import { entryType } from "../keyspace/entry";
 import { isExpired } from "../keyspace/expiry";
 import { keyHash, slotOfHash } from "../keyspace/key_hash";
 import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";
-import { typeOf } from "../rdb/decode";
 
 /** Whether the key is in the store only; neither fetches it nor counts. */
 export function storedIsCold(db: u32, key: u32, length: u32): bool {
@@ -48,7 +51,7 @@ export function storedMatches(
       (type < 0 || entryType(entry) == <u32>type);
   }
   if (isBuried(databaseCold(db), key, length, hash)) return false;
-  if (type >= 0 && typeOf(load<u8>(value)) != type) return false;
+  if (type >= 0 && storedType(value) != type) return false;
   return (load<u8>(value, 1) & VALUE_EXPIRES) == 0 ||
     load<i64>(value, VALUE_HEAD_BYTES) >= expiryMs;
 }

@@ -5,7 +5,7 @@
  */
 import { SLOT_COUNT } from "../base/crc16";
 import { databaseDict, databaseExpires, databasesCount } from "./database";
-import { keysBucket } from "./database_keys";
+import { keysBucket, keysScan } from "./database_keys";
 import {
   bits,
   bucketOf,
@@ -30,6 +30,12 @@ import {
 import { expiresAt, expiresCount, expiresWhenAt } from "./expires";
 import { hasSlots, keyHash, slotOfHash } from "./key_hash";
 import { slotCount, slotDict, slotWithKeys } from "./slot_keys";
+import {
+  emittedAt,
+  emittedCount,
+  emittedReset,
+} from "../structures/dict/dict_scan";
+import { entryOperations } from "../types/table";
 
 /** Elements met, those of them with an expiry, and child buckets. */
 let elements: u32 = 0;
@@ -112,6 +118,29 @@ export function databasesCheck(): i32 {
     if (expiring != expiresCount(databaseExpires(db))) return 64;
   }
   return 0;
+}
+
+/** The invariants of an entry's value: 0, or the code of its type's failed check. */
+function valueCheck(db: u32, entry: u32): u32 {
+  return entryOperations(entry).check(db, entry);
+}
+
+/** `valueCheck` of all keys in memory; O(elements), so it is not part of `databasesCheck`. */
+export function valuesCheck(): u32 {
+  if (!INVARIANTS) return 0;
+  let code: u32 = 0;
+  for (let db: u32 = 0; db < databasesCount(); db++) {
+    let cursor: u64 = 0;
+    do {
+      emittedReset();
+      cursor = keysScan(databaseDict(db), cursor);
+      for (let i: u32 = 0; i < emittedCount && code == 0; i++) {
+        code = valueCheck(db, emittedAt(i));
+      }
+    } while (cursor != 0 && code == 0);
+  }
+  emittedReset();
+  return code;
 }
 
 /** The table of a database's keys. */

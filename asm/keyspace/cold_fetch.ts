@@ -40,7 +40,7 @@ import {
   entrySetWhen,
   entryWhen,
   INLINE_VALUE_BYTES_MAX,
-  TYPE_STRING,
+  STRING_TAG,
   valuePtr,
 } from "./entry";
 import { fieldExpiresWhen } from "./field_expires";
@@ -231,7 +231,7 @@ function textEntry(
   const entry = entryNew(
     key,
     length,
-    TYPE_STRING | encoding << 4,
+    STRING_TAG | encoding << 4,
     (isInline ? ENTRY_INLINE : 0) | (expires ? ENTRY_EXPIRES : 0),
     isInline ? valueLength : 8,
   );
@@ -321,7 +321,7 @@ export function coldDelete(
 export function coldDiscard(db: u32, key: u32, length: u32): bool {
   if (undoOpen) {
     if (!undoReserve(1)) return false;
-    const name = entryNew(key, length, TYPE_STRING, ENTRY_INLINE, 0);
+    const name = entryNew(key, length, STRING_TAG, ENTRY_INLINE, 0);
     if (name == 0) return false;
     undoRecord(UNDO_DISCARDED, db, name, 0, 0);
   }

@@ -21,9 +21,9 @@
  */
 import { keySlot } from "../base/crc16";
 import { xxh64 } from "../base/xxh64";
-import { encodeValue, rdbTypeOf } from "../rdb/encode";
+import { encodeAs, rdbTypeOf } from "../rdb/encode";
 import { encodeActiveTimes } from "../types/stream/rdb_encode";
-import { RDB_JSON, RDB_STREAM_2 } from "../rdb/layout";
+import { RDB_JSON, RDB_MODULE_2, RDB_STREAM_2 } from "../rdb/layout";
 import {
   outFailed,
   putRaw,
@@ -40,15 +40,15 @@ import {
   entryExpires,
   entryFlags,
   entryInlineLength,
+  entryIsString,
   entryKey,
   entryKeyLength,
   entryLru,
-  entryType,
   entryWhen,
-  TYPE_STRING,
   valuePtr,
 } from "./entry";
 import { fieldExpiresWhen } from "./field_expires";
+import { typeOfModuleName, typeOfRdbType } from "../types/table";
 
 /** Bytes of a table key before the name. */
 export const KEY_HEAD_BYTES: u32 = 10;
@@ -73,6 +73,19 @@ export function keyHead(to: u32, space: u32, name: u32, length: u32): void {
   store<u32>(to, bswap<u32>(space));
   store<u16>(to, bswap<u16>(<u16>keySlot(name, length)), 4);
   store<u32>(to, bswap<u32>(<u32>(xxh64(name, length, seed) >> 32)), 6);
+}
+
+/** Bytes at the start of a value that tell its expiry and its type, with a module's ID. */
+export const VALUE_START_BYTES: u32 = VALUE_HEAD_BYTES + 8 + 9;
+
+/** The tag of a value as the store has it, or NO_TYPE. */
+export function storedType(stored: u32): i32 {
+  const rdbType = <u32>load<u8>(stored);
+  if (rdbType != RDB_MODULE_2) return typeOfRdbType(rdbType);
+  const expires = (load<u8>(stored, 1) & VALUE_EXPIRES) != 0;
+  const id = stored + VALUE_HEAD_BYTES + (expires ? 8 : 0);
+  // The ID is a length of 64 bits: one byte that says so, then the number, big-endian.
+  return typeOfModuleName(bswap<u64>(load<u64>(id, 1)));
 }
 
 /** Begins a record: its lengths are written by `recordEnd`. */
@@ -134,23 +147,23 @@ function putBytes(entry: u32): void {
 export function coldWrite(space: u32, entry: u32): void {
   const name = entryKey(entry);
   const length = entryKeyLength(entry);
-  const type = entryType(entry);
+  const isString = entryIsString(entry);
   const whenMs = entryExpires(entry) ? entryWhen(entry) : 0;
   const start = recordBegin();
   putKey(space, name, length);
   const form = rdbTypeOf(entry);
   const hasTimes = form == RDB_STREAM_2;
-  const flags = type == TYPE_STRING
+  const flags = isString
     ? entryEncoding(entry) << 4
     : hasTimes
     ? VALUE_TIMES
     : 0;
   putValueHead(form, flags, entryLru(entry), whenMs);
-  if (type == TYPE_STRING) putBytes(entry);
+  if (isString) putBytes(entry);
   else {
     const compresses = rdbCompresses();
     rdbCompress(false);
-    encodeValue(entry);
+    encodeAs(entry, form);
     rdbCompress(compresses);
     if (hasTimes) encodeActiveTimes(valuePtr(entry));
   }

@@ -16,36 +16,26 @@
  *              u32 pointer, u32 length       a longer string
  *              u32 pointer, u32 of the type's own    any other type
  *
+ * A type's tag is 0 to 14, and strings have 0. Type bits of 15 are an escape: the whole
+ * low byte is the tag (0x0f, 0x1f, … 0xff), of a type that has one encoding. So
+ * `tag | encoding << 4` is the low byte in both cases.
+ *
  * Owner: the dict of its database, or the undo log while one is open. A
  * 16-byte key with a 32-byte value takes 56 bytes.
  */
 import { alloc } from "../base/memory";
 
-export const TYPE_STRING: u32 = 0;
-export const TYPE_LIST: u32 = 1;
-export const TYPE_SET: u32 = 2;
-export const TYPE_ZSET: u32 = 3;
-export const TYPE_HASH: u32 = 4;
-/** Redis's OBJ_MODULE: there JSON is a module's type. */
-export const TYPE_JSON: u32 = 5;
-export const TYPE_STREAM: u32 = 6;
-export const TYPE_ARRAY: u32 = 7;
-/** A module's type in Redis, too, but one that is always there. */
-export const TYPE_VECTOR_SET: u32 = 8;
+/** The type bits of an entry whose encoding bits are part of its tag. */
+const TAG_ESCAPE: u32 = 15;
 
+/** Encodings that several types use. The other numbers are in the types' `tag.ts`. */
 export const ENCODING_RAW: u32 = 0;
 export const ENCODING_INT: u32 = 1;
 export const ENCODING_EMBSTR: u32 = 2;
 export const ENCODING_LISTPACK: u32 = 3;
-export const ENCODING_INTSET: u32 = 4;
 export const ENCODING_HASHTABLE: u32 = 5;
-export const ENCODING_SKIPLIST: u32 = 6;
-export const ENCODING_QUICKLIST: u32 = 7;
-export const ENCODING_STREAM: u32 = 8;
-export const ENCODING_LISTPACK_EX: u32 = 9;
 /** A set of which a member has had an expiry: a hash's table, its values empty. */
 export const ENCODING_TABLE: u32 = 10;
-export const ENCODING_SLICED_ARRAY: u32 = 11;
 
 export const ENTRY_EXPIRES: u32 = 1;
 export const ENTRY_LONG_KEY: u32 = 2;
@@ -68,16 +58,49 @@ export const EMBSTR_BYTES_MAX: u32 = 44;
 const HEADER_BYTES: u32 = 8;
 const EXPIRY_BYTES: u32 = 12;
 
+/** Whether a tag takes the encoding bits, too. */
+// @ts-ignore: decorator
+@inline
+export function tagIsEscaped(tag: u32): bool {
+  return (tag & 15) == TAG_ESCAPE;
+}
+
+/** The tag of the entry's type. */
 // @ts-ignore: decorator
 @inline
 export function entryType(entry: u32): u32 {
-  return load<u32>(entry) & 15;
+  const low = <u32>load<u8>(entry);
+  return tagIsEscaped(low) ? low : low & 15;
 }
 
+/** Whether the entry has this tag: one mask and one comparison if the tag is a constant. */
+// @ts-ignore: decorator
+@inline
+export function entryIs(entry: u32, tag: u32): bool {
+  return (load<u32>(entry) & (tagIsEscaped(tag) ? 255 : 15)) == tag;
+}
+
+/** The tag of strings, whose values are part of the layout above. */
+export const STRING_TAG: u32 = 0;
+
+// @ts-ignore: decorator
+@inline
+export function entryIsString(entry: u32): bool {
+  return entryIs(entry, STRING_TAG);
+}
+
+/** The encoding bits, which mean nothing as an encoding if the tag is escaped. */
 // @ts-ignore: decorator
 @inline
 export function entryEncoding(entry: u32): u32 {
   return load<u32>(entry) >> 4 & 15;
+}
+
+/** The encoding of an entry of any type: ENCODING_RAW if the tag is escaped. */
+// @ts-ignore: decorator
+@inline
+export function entryAnyEncoding(entry: u32): u32 {
+  return tagIsEscaped(load<u32>(entry)) ? ENCODING_RAW : entryEncoding(entry);
 }
 
 // @ts-ignore: decorator

@@ -2,31 +2,44 @@
  * Values of entries, whatever their type: freeing, measuring, copying, replacing. Apart
  * from entry.ts, as the types themselves build on the layout of an entry.
  */
-import { alloc, free, usableSize } from "../base/memory";
-import { valueCopy, valueDrop, valueUsage } from "../types/value";
+import { free, usableSize } from "../base/memory";
+import { valueDrop } from "../types/value";
 import {
   ENCODING_INT,
   ENTRY_INLINE,
   entryBody,
   entryEncoding,
   entryFlags,
+  entryIsString,
   entryType,
-  TYPE_STRING,
   valuePtr,
 } from "./entry";
 import { put32, put8, undoValueDefer, undoValueFresh } from "./undo";
+import { entryOperations } from "../types/table";
 
-/** Whether the value is a string in a block of its own. */
+/** Whether the value of a string is in a block of its own. */
 // @ts-ignore: decorator
 @inline
-function isLongString(entry: u32): bool {
+export function isLongString(entry: u32): bool {
   return entryEncoding(entry) != ENCODING_INT &&
     (entryFlags(entry) & ENTRY_INLINE) == 0;
 }
 
+/** The `value` that the operations of the entry's type take. */
+// @ts-ignore: decorator
+@inline
+function valueOf(entry: u32): u32 {
+  return entryIsString(entry) ? entry : valuePtr(entry);
+}
+
+/** Elements of the value, or bytes of a string. */
+export function entryLength(entry: u32): u32 {
+  return entryOperations(entry).length(entryEncoding(entry), valueOf(entry));
+}
+
 /** Frees what the entry owns outside its own block; a large collection later. */
 export function entryFreeValue(entry: u32): void {
-  if (entryType(entry) != TYPE_STRING) {
+  if (!entryIsString(entry)) {
     valueDrop(entryType(entry), entryEncoding(entry), valuePtr(entry));
   } else if (isLongString(entry)) free(load<u32>(entryBody(entry)));
 }
@@ -39,30 +52,16 @@ export function entryFree(entry: u32): void {
 
 /** Bytes of all blocks the entry holds. */
 export function entryUsage(entry: u32): f64 {
-  const bytes = <f64>usableSize(entry);
-  if (entryType(entry) != TYPE_STRING) {
-    return bytes +
-      valueUsage(entryType(entry), entryEncoding(entry), valuePtr(entry));
-  }
-  if (!isLongString(entry)) return bytes;
-  return bytes + <f64>usableSize(load<u32>(entryBody(entry)));
+  return <f64>usableSize(entry) +
+    entryOperations(entry).memory(entryEncoding(entry), valueOf(entry));
 }
 
 /** Gives `copy` a copy of all that the entry has outside its block; false when out of memory. */
 export function entryCopyValue(entry: u32, copy: u32): bool {
-  const type = entryType(entry);
-  if (type != TYPE_STRING) {
-    const value = valueCopy(type, entryEncoding(entry), valuePtr(entry));
-    if (value != 0) store<u32>(entryBody(copy), value);
-    return value != 0;
-  }
-  if (!isLongString(entry)) return true;
-  const length = load<u32>(entryBody(entry), 4);
-  const data = alloc(length);
-  if (data == 0) return false;
-  memory.copy(data, load<u32>(entryBody(entry)), length);
-  store<u32>(entryBody(copy), data);
-  return true;
+  if (entryIsString(entry) && !isLongString(entry)) return true;
+  const value = entryOperations(entry).copy(entryEncoding(entry), valueOf(entry));
+  if (value != 0) store<u32>(entryBody(copy), value);
+  return value != 0;
 }
 
 /** Where the value is now; `undoReserve` must have succeeded. */

@@ -17,13 +17,9 @@ import { hashNextExpiry } from "../types/hash/mod";
 import { expiryMs } from "./clock";
 import { databaseExpires } from "./database";
 import {
-  ENCODING_TABLE,
   entryEncoding,
   entryFieldPlace,
   entrySetFieldPlace,
-  entryType,
-  TYPE_HASH,
-  TYPE_SET,
   valuePtr,
 } from "./entry";
 import {
@@ -40,6 +36,8 @@ import {
 } from "./expires";
 import { FEATURE_MEMBER_EXPIRY, featureNote, featureWasUsed } from "./features";
 import { isStill, STILL_AT_ONCE, STILL_MS } from "./slot_states";
+import { entryIsHash, isHashTag } from "../types/hash/tag";
+import { entryIsSet, entryIsTimedSet, isTimedSetShape } from "../types/set/tag";
 
 // @ts-ignore: decorator
 @inline
@@ -64,17 +62,21 @@ export function fieldExpiresReserve(db: u32): bool {
 // @ts-ignore: decorator
 @inline
 function hasPlace(entry: u32): bool {
-  const type = entryType(entry);
-  return type == TYPE_HASH || type == TYPE_SET;
+  return entryIsHash(entry) || entryIsSet(entry);
 }
 
 /** When the next field or member of the entry expires; 0 for never, or if it has none that may. */
 // @ts-ignore: decorator
 @inline
 export function fieldExpiresWhen(entry: u32): i64 {
-  const encoding = entryEncoding(entry);
-  if (entryType(entry) != TYPE_HASH && encoding != ENCODING_TABLE) return 0;
-  return hashNextExpiry(encoding, valuePtr(entry));
+  if (!entryIsHash(entry) && !entryIsTimedSet(entry)) return 0;
+  return hashNextExpiry(entryEncoding(entry), valuePtr(entry));
+}
+
+/** `fieldExpiresWhen` of a value that is in no entry yet. */
+export function valueFieldExpiry(type: u32, encoding: u32, value: u32): i64 {
+  const mayExpire = isHashTag(type) || isTimedSetShape(type | encoding << 4);
+  return mayExpire ? hashNextExpiry(encoding, value) : 0;
 }
 
 /** Whether a field or member of the entry is past its time. */
@@ -96,7 +98,7 @@ export function fieldExpiresRoom(db: u32, entry: u32): bool {
 export function fieldExpiresSchedule(db: u32, entry: u32, whenMs: i64): void {
   const fields = index(db);
   const place = entryFieldPlace(entry);
-  if (entryType(entry) == TYPE_SET) featureNote(FEATURE_MEMBER_EXPIRY);
+  if (entryIsSet(entry)) featureNote(FEATURE_MEMBER_EXPIRY);
   if (place == 0) expiresAddAt(fields, entry, whenMs);
   else if (whenMs < expiresWhenAt(fields, place - 1)) {
     expiresUpdateAt(fields, place - 1, entry, whenMs);
@@ -143,7 +145,7 @@ export function memberExpiresAny(db: u32): u32 {
   const count = fieldExpiresCount(db);
   for (let i: u32 = 0; i < count; i++) {
     const entry = expiresAt(index(db), i);
-    if (entryType(entry) == TYPE_SET && fieldExpiresWhen(entry) != 0) return entry;
+    if (entryIsSet(entry) && fieldExpiresWhen(entry) != 0) return entry;
   }
   return 0;
 }

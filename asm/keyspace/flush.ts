@@ -3,11 +3,7 @@
  * time, once no snapshot needs it.
  */
 import { alloc, free } from "../base/memory";
-import {
-  retiredValuesCount,
-  retiredValuesFree,
-  valueDrop,
-} from "../types/value";
+import { retiredValuesCount, retiredValuesFree } from "../types/value";
 import { coldFree, coldKeys, coldNext, coldOn } from "./cold";
 import {
   databaseBlessed,
@@ -24,11 +20,11 @@ import {
 import { keysDrain, keysFree, keysNew } from "./database_keys";
 import { dictCount } from "../structures/dict/dict";
 import { emittedAt, emittedCount } from "../structures/dict/dict_scan";
-import { ENCODING_HASHTABLE, TYPE_SET } from "./entry";
 import { entryFree } from "./entry_value";
 import { expiresFree, expiresNew } from "./expires";
 import { snapshotHolds, snapshotLose } from "./snapshot";
 import { UNDO_FLUSHED, undoOpen, undoRecord, undoReserve } from "./undo";
+import { memberDictDrop } from "../types/set/mod";
 
 /** Detached dicts waiting to be freed: a list of 16-byte nodes. */
 let retired: u32 = 0;
@@ -51,7 +47,7 @@ export function databaseRetire(dict: u32, expires: u32): void {
 
 /** Frees the names of blessed keys that a database had, or 0. */
 export function blessedDrop(names: u32): void {
-  if (names != 0) valueDrop(TYPE_SET, ENCODING_HASHTABLE, names);
+  if (names != 0) memberDictDrop(names);
 }
 
 /** Retires what the spare databases hold, and the databases with it. */

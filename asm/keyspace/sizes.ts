@@ -3,51 +3,33 @@
  * elements of collections. Sizes are counted in classes, as powers of two, by a walk over
  * the keys, so that writes need not know of it.
  *
- *   counts, u32 by type (TYPE_STRING to TYPE_HASH), then by class
+ *   counts, u32 by tag, of the types that have size classes, then by class
  *   class 0 holds size 0; class n sizes from 2^(n-1) up to 2^n - 1
  *
  * As with SCAN, keys that are there from the beginning to the end are counted, others may
  * be; those that are on disk only are not.
  */
-import { digitCount } from "../base/number";
-import { valueLength } from "../types/value";
 import { databaseDict } from "./database";
 import { keysScan } from "./database_keys";
 import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
-import {
-  ENCODING_INT,
-  ENTRY_INLINE,
-  entryBody,
-  entryEncoding,
-  entryFlags,
-  entryInlineLength,
-  entryType,
-  TYPE_HASH,
-  TYPE_STRING,
-  valuePtr,
-} from "./entry";
+import { entryType } from "./entry";
+import { operationsOf } from "../types/table";
+import { entryLength } from "./entry_value";
 
 const CLASSES: u32 = 33;
-/** (TYPE_HASH + 1) * CLASSES * 4 */
-const COUNTS_BYTES: u32 = 660;
+/** Tags of the types that have size classes are below this. */
+const TYPES: u32 = 5;
+const COUNTS_BYTES: u32 = TYPES * CLASSES * 4;
 
-const counts: u32 = <u32>memory.data(660);
+const counts: u32 = <u32>memory.data(COUNTS_BYTES);
 /** Where the walk goes on; 0 at its beginning. */
 let cursor: u64 = 0;
 
-function stringLength(entry: u32): u32 {
-  if (entryFlags(entry) & ENTRY_INLINE) return entryInlineLength(entry);
-  if (entryEncoding(entry) != ENCODING_INT) return load<u32>(entryBody(entry), 4);
-  const value = load<i64>(entryBody(entry));
-  return value < 0 ? 1 + digitCount(0 - <u64>value) : digitCount(<u64>value);
-}
-
 function count(entry: u32): void {
   const type = entryType(entry);
-  if (type > TYPE_HASH) return;
-  const size = type == TYPE_STRING
-    ? stringLength(entry)
-    : valueLength(type, entryEncoding(entry), valuePtr(entry));
+  if (!operationsOf(type).hasSizeClasses) return;
+  if (type >= TYPES) unreachable();
+  const size = entryLength(entry);
   const at = counts + (type * CLASSES + 32 - clz(size) << 2);
   store<u32>(at, load<u32>(at) + 1);
 }

@@ -64,9 +64,7 @@ import {
   entryKeyLength,
   entryLru,
   entrySetEpoch,
-  entryType,
   newEpoch,
-  TYPE_JSON,
 } from "./entry";
 import { entryUsage } from "./entry_value";
 import { epochBegin, epochEnd, epochIsWhole } from "./epochs";
@@ -84,6 +82,7 @@ import {
   documentsWait,
   documentWhen,
 } from "./snapshot_documents";
+import { entryIsDocument } from "../types/json/tag";
 
 /** Formats in which keys are serialised. */
 export const FORMAT_RDB: u32 = 0;
@@ -215,7 +214,7 @@ function serialise(db: u32, entry: u32): void {
   entrySetEpoch(entry, newEpoch);
   done++;
   if (broken || format == FORMAT_STORE && !leaves(entry)) return;
-  if (entryType(entry) == TYPE_JSON) {
+  if (entryIsDocument(entry)) {
     const access = format == FORMAT_STORE
       ? entryLru(entry)
       : recordAccess(entry);
@@ -349,7 +348,7 @@ export function snapshotStep(positions: u32): i32 {
     for (let i: u32 = 0; i < emittedCount && large == 0 && !isFull; i++) {
       const entry = emittedAt(i);
       if (entryEpoch(entry) == newEpoch) continue;
-      if (format == FORMAT_COMMANDS && entryType(entry) != TYPE_JSON) {
+      if (format == FORMAT_COMMANDS && !entryIsDocument(entry)) {
         goOnAt(0, 0);
         writePiece(walkDb, entry);
       } else serialise(walkDb, entry);

@@ -3,140 +3,35 @@
  * byte whatever their source. What is not sound is a problem (problem.ts), and
  * leaves nothing behind.
  */
-import {
-  ENCODING_RAW,
-  ENCODING_SLICED_ARRAY,
-  ENCODING_STREAM,
-  ENTRY_EXPIRES,
-  entryBody,
-  entryNew,
-  TYPE_ARRAY,
-  TYPE_HASH,
-  TYPE_JSON,
-  TYPE_LIST,
-  TYPE_SET,
-  TYPE_STREAM,
-  TYPE_VECTOR_SET,
-  TYPE_ZSET,
-} from "../keyspace/entry";
+import { ENTRY_EXPIRES, entryBody, entryNew } from "../keyspace/entry";
 import { undoResume, undoSuspend } from "../keyspace/undo";
 import { valueFree } from "../types/value";
-import { decodeArray } from "../types/array/rdb_decode";
-import { decodeBitmap } from "../types/string/decode_bitmap";
-import { decodeModuleDocument, isModuleDocument } from "../types/json/rdb_decode";
-import { decodeHash, hashEncoding } from "../types/hash/rdb_decode";
-import { decodeList, listEncoding } from "../types/list/rdb_decode";
-import { decodeSet, setEncoding } from "../types/set/rdb_decode";
-import { decodeStream } from "../types/stream/rdb_decode";
-import { decodeVectorSet } from "../types/vector_set/rdb_decode";
-import { decodeScored, scoredEncoding } from "../types/zset/rdb_decode";
-import { VALKEY_HASH } from "./dialect";
-import { readLength, readString } from "./input";
-import {
-  MODULE_VECTOR_SET,
-  RDB_ARRAY,
-  RDB_BITMAP,
-  RDB_HASH,
-  RDB_HASH_LISTPACK,
-  RDB_HASH_LISTPACK_EX,
-  RDB_HASH_LISTPACK_EX_OLD,
-  RDB_HASH_METADATA,
-  RDB_HASH_METADATA_OLD,
-  RDB_HASH_TEMPLATE_ARRAY,
-  RDB_HASH_TEMPLATE_ARRAY_REF,
-  RDB_HASH_TEMPLATE_LISTPACK,
-  RDB_HASH_TEMPLATE_LISTPACK_REF,
-  RDB_HASH_ZIPLIST,
-  RDB_HASH_ZIPMAP,
-  RDB_JSON,
-  RDB_LIST,
-  RDB_LIST_QUICKLIST,
-  RDB_LIST_QUICKLIST_2,
-  RDB_LIST_ZIPLIST,
-  RDB_MODULE,
-  RDB_MODULE_2,
-  RDB_SET,
-  RDB_SET_INTSET,
-  RDB_SET_LISTPACK,
-  RDB_SET_LISTPACK_EX,
-  RDB_SET_METADATA,
-  RDB_SET_TABLE_EX,
-  RDB_STREAM,
-  RDB_STREAM_2,
-  RDB_STREAM_3,
-  RDB_STREAM_4,
-  RDB_STREAM_5,
-  RDB_STRING,
-  RDB_ZSET,
-  RDB_ZSET_2,
-  RDB_ZSET_LISTPACK,
-  RDB_ZSET_ZIPLIST,
-} from "./layout";
+import { readLength } from "./input";
+import { RDB_MODULE, RDB_MODULE_2 } from "./layout";
 import {
   problem,
   PROBLEM_MODULE_VALUE,
   PROBLEM_TYPE,
   problemNoteAbout,
 } from "./problem";
+import { isDocumentTag } from "../types/json/tag";
+import {
+  NO_TYPE,
+  operationsOf,
+  typeOfModuleName,
+  typeOfRdbType,
+} from "../types/table";
+import { moduleVersion } from "./module_id";
 
 /** The value last decoded, nobody's yet: a string, or a document's text, is the input's (`textPtr`). */
 export let decodedType: u32 = 0;
 export let decodedEncoding: u32 = 0;
 export let decodedPtr: u32 = 0;
-let isCbor: bool = false;
 
-/** The type of value that an RDB type is of; -1 for those we do not read. */
-export function typeOf(rdbType: u32): i32 {
-  switch (rdbType) {
-    case RDB_STRING:
-    case RDB_BITMAP:
-      return 0;
-    case RDB_LIST:
-    case RDB_LIST_ZIPLIST:
-    case RDB_LIST_QUICKLIST:
-    case RDB_LIST_QUICKLIST_2:
-      return TYPE_LIST;
-    case RDB_SET:
-    case RDB_SET_INTSET:
-    case RDB_SET_LISTPACK:
-    case RDB_SET_METADATA:
-    case RDB_SET_LISTPACK_EX:
-    case RDB_SET_TABLE_EX:
-      return TYPE_SET;
-    case RDB_ZSET:
-    case RDB_ZSET_2:
-    case RDB_ZSET_ZIPLIST:
-    case RDB_ZSET_LISTPACK:
-      return TYPE_ZSET;
-    case RDB_HASH:
-    case RDB_HASH_ZIPMAP:
-    case RDB_HASH_ZIPLIST:
-    case RDB_HASH_LISTPACK:
-    case RDB_HASH_LISTPACK_EX:
-    case RDB_HASH_LISTPACK_EX_OLD:
-    case RDB_HASH_METADATA:
-    case RDB_HASH_METADATA_OLD:
-    case RDB_HASH_TEMPLATE_LISTPACK:
-    case RDB_HASH_TEMPLATE_LISTPACK_REF:
-    case RDB_HASH_TEMPLATE_ARRAY:
-    case RDB_HASH_TEMPLATE_ARRAY_REF:
-    case VALKEY_HASH:
-      return TYPE_HASH;
-    case RDB_STREAM:
-    case RDB_STREAM_2:
-    case RDB_STREAM_3:
-    case RDB_STREAM_4:
-    case RDB_STREAM_5:
-      return TYPE_STREAM;
-    case RDB_ARRAY:
-      return TYPE_ARRAY;
-    case RDB_MODULE_2:
-      // Or a document, or refused: the ID of the module's type tells.
-      return TYPE_VECTOR_SET;
-    case RDB_JSON:
-      return TYPE_JSON;
-  }
-  return -1;
+/** Whether an RDB type is one that `decodeValue` reads, or refuses by the name of its module. */
+export function isValueType(rdbType: u32): bool {
+  return typeOfRdbType(rdbType) != NO_TYPE || rdbType == RDB_MODULE ||
+    rdbType == RDB_MODULE_2;
 }
 
 /**
@@ -145,74 +40,46 @@ export function typeOf(rdbType: u32): i32 {
  */
 export function decodeValue(rdbType: u32): bool {
   decodedPtr = 0;
-  isCbor = false;
-  if (rdbType == RDB_MODULE || rdbType == RDB_MODULE_2) {
-    const id = readLength();
-    if (rdbType == RDB_MODULE_2 && isModuleDocument(id)) {
-      decodedType = TYPE_JSON;
-      isCbor = decodeModuleDocument(id);
-      return problem == 0;
-    }
-    if (rdbType == RDB_MODULE || id != MODULE_VECTOR_SET) {
-      problemNoteAbout(PROBLEM_MODULE_VALUE, id);
-      return false;
-    }
+  const type = typeOfRdbType(rdbType);
+  if (type != NO_TYPE) return decodeAs(<u32>type, rdbType, 0);
+  if (isValueType(rdbType)) return decodeModuleValue(rdbType);
+  problemNoteAbout(PROBLEM_TYPE, rdbType);
+  return false;
+}
+
+function decodeModuleValue(rdbType: u32): bool {
+  const id = readLength();
+  const type = rdbType == RDB_MODULE_2 ? typeOfModuleName(id) : NO_TYPE;
+  const version = moduleVersion(id);
+  const versions = type == NO_TYPE ? 0 : operationsOf(<u32>type).moduleVersions;
+  if (version < 32 && (versions >> version & 1) != 0) {
+    return decodeAs(<u32>type, rdbType, version);
   }
-  const type = typeOf(rdbType);
-  if (type < 0) {
-    problemNoteAbout(PROBLEM_TYPE, rdbType);
-    return false;
-  }
-  decodedType = <u32>type;
-  if (rdbType == RDB_STRING || rdbType == RDB_JSON) return readString();
-  if (rdbType == RDB_BITMAP) return decodeBitmap();
+  problemNoteAbout(PROBLEM_MODULE_VALUE, id);
+  return false;
+}
+
+// @ts-ignore: decorator
+@inline
+function decodeAs(type: u32, rdbType: u32, version: u32): bool {
+  decodedType = type;
   const wasOpen = undoSuspend();
-  switch (type) {
-    case TYPE_LIST:
-      decodedPtr = decodeList(rdbType);
-      decodedEncoding = listEncoding;
-      break;
-    case TYPE_SET:
-      decodedPtr = decodeSet(rdbType);
-      decodedEncoding = setEncoding;
-      break;
-    case TYPE_ZSET:
-      decodedPtr = decodeScored(rdbType);
-      decodedEncoding = scoredEncoding;
-      break;
-    case TYPE_HASH:
-      decodedPtr = decodeHash(rdbType);
-      decodedEncoding = hashEncoding;
-      break;
-    case TYPE_STREAM:
-      decodedPtr = decodeStream(rdbType);
-      decodedEncoding = ENCODING_STREAM;
-      break;
-    case TYPE_ARRAY:
-      decodedPtr = decodeArray();
-      decodedEncoding = ENCODING_SLICED_ARRAY;
-      break;
-    case TYPE_VECTOR_SET:
-      decodedPtr = decodeVectorSet();
-      decodedEncoding = ENCODING_RAW;
-  }
+  const result = operationsOf(type).load(rdbType, version);
   undoResume(wasOpen);
+  decodedPtr = <u32>result;
+  decodedEncoding = <u32>(result >> 32);
   return problem == 0;
 }
 
-/** The stream last decoded, which is in no entry yet; 0 if it is something else. */
-export function decodedStream(): u32 {
-  return decodedType == TYPE_STREAM ? decodedPtr : 0;
+/** Gives the value last decoded what the AUX fields in front of its key have said. */
+export function decodedTakeAux(): void {
+  const loadAux = operationsOf(decodedType).loadAux;
+  if (loadAux) loadAux(decodedPtr);
 }
 
 /** Whether the value last decoded is the text of a document, which the host must store. */
 export function decodedIsDocument(): bool {
-  return decodedType == TYPE_JSON;
-}
-
-/** Whether the document last decoded is CBOR rather than JSON text. */
-export function decodedIsCbor(): bool {
-  return isCbor;
+  return isDocumentTag(decodedType);
 }
 
 /** Frees the value last decoded. */

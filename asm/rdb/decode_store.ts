@@ -1,12 +1,12 @@
 /** Puts values that have been read from RDB (decode.ts) under keys. */
 import { collectionStore } from "../keyspace/collection";
-import { ENCODING_TABLE, TYPE_HASH } from "../keyspace/entry";
+import { STRING_TAG } from "../keyspace/entry";
 import { setExpiry } from "../keyspace/expiry";
 import {
   fieldExpiresReserve,
   fieldExpiresSchedule,
+  valueFieldExpiry,
 } from "../keyspace/field_expires";
-import { hashNextExpiry } from "../types/hash/mod";
 import { stringSet, stringSetExpiring } from "../types/string/string";
 import {
   decodedDrop,
@@ -36,17 +36,13 @@ export function decodedStore(
 
 function storeValue(db: u32, key: u32, keyLength: u32, whenMs: i64): u32 {
   if (INVARIANTS) if (decodedIsDocument()) unreachable();
-  if (decodedType == 0) {
+  if (decodedType == STRING_TAG) {
     return whenMs == 0
       ? stringSet(db, key, keyLength, textPtr, textLength, false)
       : stringSetExpiring(db, key, keyLength, textPtr, textLength, whenMs);
   }
   const value = decodedPtr;
-  const mayExpire = decodedType == TYPE_HASH ||
-    decodedEncoding == ENCODING_TABLE;
-  const fieldMs = mayExpire
-    ? hashNextExpiry(decodedEncoding, value)
-    : 0;
+  const fieldMs = valueFieldExpiry(decodedType, decodedEncoding, value);
   if (fieldMs != 0 && !fieldExpiresReserve(db)) {
     decodedDrop();
     return 0;

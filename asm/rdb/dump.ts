@@ -1,6 +1,6 @@
 /** Writing payloads of DUMP (payload.ts has their form). */
 import { crc64 } from "../base/crc64";
-import { encodeValue, rdbTypeOf } from "./encode";
+import { encodeAs, rdbTypeOf } from "./encode";
 import { RDB_HASH_VALKEY, RDB_VERSION, RDB_VERSION_VALKEY } from "./layout";
 import {
   outFailed,
@@ -10,13 +10,7 @@ import {
   rdbOutData,
   rdbOutLength,
 } from "./out";
-import {
-  documentType,
-  encodeAs,
-  FORM_AIKV,
-  putDocument,
-  typeFor,
-} from "./record";
+import { documentType, FORM_AIKV, putDocument, typeFor } from "./record";
 
 /** Where the last `dump` wrote, to be forgotten with `dumpDone`. */
 let dumpStart: u32 = 0;
@@ -37,8 +31,9 @@ export function dump(entry: u32, form: u32): u32 {
 /** Writes the payload of an entry behind what is there. */
 export function dumpAppend(entry: u32): void {
   const start = rdbOutLength();
-  putByte(rdbTypeOf(entry));
-  encodeValue(entry);
+  const type = rdbTypeOf(entry);
+  putByte(type);
+  encodeAs(entry, type);
   putFooter(start);
 }
 

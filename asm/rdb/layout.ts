@@ -106,14 +106,3 @@ export const MODULE_UNSIGNED: u64 = 2;
 export const MODULE_FLOAT: u64 = 3;
 export const MODULE_DOUBLE: u64 = 4;
 export const MODULE_STRING: u64 = 5;
-
-/** ID of the type `vectorset`, by which its values begin: 9 letters of 6 bits, and version 0. */
-export const MODULE_VECTOR_SET: u64 = 0xbde72da2bb1eb400;
-/** IDs of RedisJSON's type `ReJSON-RL`, by version (decode_document.ts). */
-export const MODULE_JSON_TREE: u64 = 0x45e25238df912c00;
-export const MODULE_JSON_INDEXED: u64 = MODULE_JSON_TREE | 2;
-export const MODULE_JSON_TEXT: u64 = MODULE_JSON_TREE | 3;
-export const MODULE_JSON_CBOR: u64 = MODULE_JSON_TREE | 4;
-/** Flags of a vector set: parts that it has. */
-export const VECTORS_HAVE_MATRIX: u32 = 1;
-export const VECTORS_HAVE_ATTRIBUTES: u32 = 2;

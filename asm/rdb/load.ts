@@ -26,14 +26,13 @@ import { isBlessedField } from "./blessed";
 import {
   forgetConsumerTimes,
   keepConsumerTimes,
-  takeConsumerTimes,
 } from "../types/stream/rdb_consumer_times";
 import {
   decodedDrop,
   decodedIsDocument,
-  decodedStream,
+  decodedTakeAux,
   decodeValue,
-  typeOf,
+  isValueType,
 } from "./decode";
 import { decodedStore } from "./decode_store";
 import { takeRecounted } from "../types/stream/rdb_decode";
@@ -74,7 +73,6 @@ import {
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
   OPCODE_SLOT_NUMBER,
-  RDB_MODULE,
 } from "./layout";
 import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
 import {
@@ -297,7 +295,7 @@ function refuseType(type: u32): u32 {
 
 /** Puts the key into its database. */
 function readKey(type: u32): u32 {
-  if (typeOf(type) < 0 && type != RDB_MODULE) return refuseType(type);
+  if (!isValueType(type)) return refuseType(type);
   if (!readName()) return LOAD_BAD;
   if (requiredClass != NO_CLASS) {
     problemNoteAbout(PROBLEM_KEY_META, requiredClass);
@@ -312,7 +310,7 @@ function readKey(type: u32): u32 {
   if (!decodeValue(type)) {
     return problem == PROBLEM_EMPTY ? LOAD_EMPTY : LOAD_BAD;
   }
-  if (decodedStream() != 0) takeConsumerTimes(decodedStream());
+  decodedTakeAux();
   if (whenMs >= 0 && dropsExpired && whenMs < nowMs) {
     decodedDrop();
     tellExpired();

@@ -5,7 +5,6 @@ import {
   entryKey,
   entryKeyLength,
   entryWhen,
-  valuePtr,
 } from "../keyspace/entry";
 import {
   documentAccess,
@@ -14,30 +13,18 @@ import {
   documentKeyLength,
   documentWhen,
 } from "../keyspace/snapshot_documents";
-import { putConsumerTimes } from "../types/stream/rdb_consumer_times";
-import { encodeValue, rdbTypeOf } from "./encode";
-import { encodePairs } from "../types/hash/rdb_pairs";
-import { encodeStream } from "../types/stream/rdb_encode";
 import {
-  MODULE_END,
-  MODULE_JSON_TEXT,
-  MODULE_STRING,
   OPCODE_EXPIRETIME_MS,
   OPCODE_FREQ,
   OPCODE_IDLE,
   OPCODE_SELECTDB,
-  RDB_HASH,
-  RDB_HASH_LISTPACK_EX,
-  RDB_HASH_METADATA,
-  RDB_HASH_VALKEY,
   RDB_JSON,
   RDB_MODULE_2,
-  RDB_STREAM_2,
-  RDB_STREAM_3,
-  RDB_STREAM_5,
   RDB_STRING,
 } from "./layout";
 import { put64Bits, putByte, putLength, putString } from "./out";
+import { putModuleDocument } from "../types/json/rdb_encode";
+import { entryOperations, TypeOperations } from "../types/table";
 
 /** How records tell of accesses, as `maxmemory-policy` wants it. */
 export const ACCESS_NONE: u32 = 0;
@@ -132,42 +119,30 @@ export function documentType(form: u32): u32 {
 
 /** Writes the text of a document as the value of the type that `documentType` has given. */
 export function putDocument(text: u32, length: u32): void {
-  if (!exportsModuleDocuments) return putString(text, length);
-  putLength(MODULE_JSON_TEXT);
-  putLength(MODULE_STRING);
-  putString(text, length);
-  putLength(MODULE_END);
+  if (exportsModuleDocuments) putModuleDocument(text, length);
+  else putString(text, length);
 }
 
 /** The type that an entry is written as: an older one if the reader does not know its own. */
 export function typeFor(entry: u32, form: u32): u32 {
-  return typeInForm(rdbTypeOf(entry), form);
+  const operations = entryOperations(entry);
+  return typeInForm(operations, operations.rdbType(entry), form);
 }
 
 /** `typeFor` of a value that AiKv writes as this type. */
-export function typeInForm(type: u32, form: u32): u32 {
-  if (form == FORM_AIKV) return type;
-  if (type == RDB_STREAM_2 || type == RDB_STREAM_5) {
-    if (form == FORM_REDIS_7_0) return RDB_STREAM_2;
-    return form == FORM_REDIS_8_8 && type == RDB_STREAM_5 ? type : RDB_STREAM_3;
-  }
-  if (type != RDB_HASH_LISTPACK_EX && type != RDB_HASH_METADATA) return type;
-  if (form == FORM_REDIS_7_0) return RDB_HASH;
-  return form == FORM_VALKEY_9_0 ? RDB_HASH_VALKEY : type;
-}
-
-/** Writes an entry's value as the type that `typeFor` has given it. */
-export function encodeAs(entry: u32, type: u32): void {
-  if (type == rdbTypeOf(entry)) encodeValue(entry);
-  else if (type == RDB_HASH) encodePairs(entry, false);
-  else if (type == RDB_HASH_VALKEY) encodePairs(entry, true);
-  else encodeStream(valuePtr(entry), type);
+// @ts-ignore: decorator
+@inline
+export function typeInForm(operations: TypeOperations, type: u32, form: u32): u32 {
+  const older = operations.olderRdbType;
+  return form != FORM_AIKV && older ? older(type, form) : type;
 }
 
 /** Where the reader knows no fields that expire, there must be none (`fieldExpiresAny`). */
 export function recordWrite(db: u32, entry: u32): void {
-  const type = typeFor(entry, form);
-  if (type == RDB_STREAM_2) putConsumerTimes(valuePtr(entry));
+  const operations = entryOperations(entry);
+  const type = typeInForm(operations, operations.rdbType(entry), form);
+  const saveAux = operations.saveAux;
+  if (saveAux) saveAux(entry, type);
   recordHead(
     db,
     entryExpires(entry) ? entryWhen(entry) : 0,
@@ -176,7 +151,7 @@ export function recordWrite(db: u32, entry: u32): void {
     entryKey(entry),
     entryKeyLength(entry),
   );
-  encodeAs(entry, type);
+  operations.save(entry, type);
 }
 
 /** `recordWrite` of a document that waited for its text. */

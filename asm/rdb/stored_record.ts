@@ -1,6 +1,7 @@
 /** Keys of the LSM store as records of RDB, without making entries of them. */
 import { idleOf, lfuDecayed } from "../keyspace/clock";
 import {
+  storedType,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
   VALUE_TIMES,
@@ -8,16 +9,8 @@ import {
 import { entryOfStored } from "../keyspace/cold_fetch";
 import { ENCODING_INT } from "../keyspace/entry";
 import { entryFree } from "../keyspace/entry_value";
-import { NEVER } from "./encode";
-import {
-  RDB_ARRAY,
-  RDB_HASH_LISTPACK_EX,
-  RDB_HASH_METADATA,
-  RDB_JSON,
-  RDB_MODULE_2,
-  RDB_SET_METADATA,
-  RDB_STRING,
-} from "./layout";
+import { encodeAs } from "./encode";
+import { RDB_JSON, RDB_STRING } from "./layout";
 import {
   outFail,
   outFailed,
@@ -32,15 +25,13 @@ import {
   ACCESS_FREQUENCY,
   ACCESS_IDLE,
   documentType,
-  encodeAs,
   FORM_AIKV,
-  FORM_REDIS_7_0,
-  FORM_REDIS_8_8,
   keyHead,
   putDocument,
   typeFor,
   typeInForm,
 } from "./record";
+import { NO_TYPE, operationsOf, TypeOperations } from "../types/table";
 
 /** Where the records begin: behind what a snapshot under way has pending. */
 let start: u32 = 0;
@@ -49,10 +40,12 @@ export function storedRecordsBegin(): void {
   start = rdbOutLength();
 }
 
-/** Whether a reader that knows no fields that expire can be given the value. */
-function lasts(type: u32, value: u32): bool {
-  return type != RDB_HASH_METADATA &&
-    (type != RDB_HASH_LISTPACK_EX || load<i64>(value) == NEVER);
+/** Whether a reader can hold a value that is saved as this type. */
+function fits(operations: TypeOperations, type: u32, saved: u32, form: u32): bool {
+  if (form == FORM_AIKV) return true;
+  if (operations.refusedForms >> form & 1) return false;
+  const savedFits = operations.savedFits;
+  return savedFits ? savedFits(type, saved, form) : true;
 }
 
 /**
@@ -78,11 +71,11 @@ export function storedRecord(
     ? lfuDecayed(bits)
     : 0;
   const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
-  if (form == FORM_REDIS_7_0 && !lasts(type, value + head)) return false;
-  if (form != FORM_AIKV && type == RDB_SET_METADATA) return false;
-  const isOld = form != FORM_AIKV && form != FORM_REDIS_8_8;
-  if (isOld && (type == RDB_ARRAY || type == RDB_MODULE_2)) return false;
-  if (typeInForm(type, form) != type) {
+  const tag = storedType(value);
+  if (tag == NO_TYPE) return false;
+  const operations = operationsOf(<u32>tag);
+  if (!fits(operations, type, value + head, form)) return false;
+  if (typeInForm(operations, type, form) != type) {
     const entry = entryOfStored(key, keyLength, value, valueLength);
     if (entry == 0) outFail();
     else {

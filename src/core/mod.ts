@@ -9,6 +9,7 @@
 
 import { latin1FromBytes } from "../base/latin1.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
+import { kernelsOf } from "./kernels.ts";
 
 export type { Exports };
 // Results, flags and sizes of the core, as its sources have them.
@@ -66,6 +67,10 @@ export class Core {
 
   /** Whether keys are kept by slot: this is a node of a cluster. */
   readonly hasSlots: boolean;
+  /** The numbers of the fast lane's kernels, by the names of their commands. */
+  readonly kernels: ReadonlyMap<string, number>;
+  /** The numbers of kernels are below this. */
+  readonly kernelsEnd: number;
   readonly #memory: WebAssembly.Memory;
   #scratch = 0;
   #scratchBytes = SCRATCH_BYTES;
@@ -84,6 +89,8 @@ export class Core {
     this.u32 = new Uint32Array(buffer);
     this.f64 = new Float64Array(buffer);
     this.dataView = new DataView(buffer);
+    this.kernels = kernelsOf(x, buffer);
+    this.kernelsEnd = this.kernels.size + 1;
   }
 
   /**

@@ -239,6 +239,7 @@ for (const kind of [...KINDS, "array", "vectors", "json"]) {
     }
     assert(taken > 0 && taken < ROUNDS, `${taken} of ${ROUNDS} were taken`);
     assert.equal(x.databasesCheck(), 0);
+    assert.equal(x.valuesCheck(), 0);
     assert(x.memoryUsed() - usedBefore < KEPT_BYTES_MAX, `seed ${seed}`);
   });
 }

@@ -151,6 +151,7 @@ Deno.test("a script that fails leaves no trace, whatever it has done", async () 
     if (inDetail !== undefined) {
       assert.deepEqual(details(client), inDetail, what());
       assert.equal(x.databasesCheck(), 0, what());
+      assert.equal(x.valuesCheck(), 0, what());
     }
   }
   assert.ok(kept > SCRIPTS / 20, `only ${kept} scripts changed anything`);

@@ -1,6 +1,5 @@
 /** Reading and changing an array by index. */
 import { alloc, free } from "../../base/memory";
-import { TYPE_ARRAY } from "../../keyspace/entry";
 import {
   put32,
   undoFree,
@@ -48,6 +47,7 @@ import {
   slicePut,
 } from "./slice";
 import { wordDrop, wordNew } from "./word";
+import { TYPE_ARRAY } from "./tag";
 
 /** Arrays that there are, with those that are being freed. */
 let arrays: u32 = 0;

@@ -1,4 +1,4 @@
-/** All of the ABI that is about arrays (asm/index.ts). */
+/** All of the ABI that is about arrays (types/registry.ts). */
 export { arrayLimits } from "./layout";
 export { arrayCheck } from "./check";
 export {
@@ -30,7 +30,6 @@ export {
   arraySetFits,
   arraySetPairs,
 } from "./commands/write";
-export { arrayDigest } from "./commands/digest";
 export { arrayRing } from "./commands/ring";
 export {
   arrayCountEqual,
@@ -56,3 +55,4 @@ export {
   arrayGrepTextLength,
   arrayGrepTextPtr,
 } from "./commands/grep";
+export { arrayTotal } from "./array";

@@ -1,5 +1,5 @@
 /**
- * Values of type array: what values of every type have to offer (types/value.ts).
+ * Values of type array: what values of every type have to offer (types/table.ts).
  * A slice that was taken out of an array while an undo log was open is one, too.
  */
 import { alloc, free, usableSize } from "../../base/memory";

@@ -1,5 +1,4 @@
 /** Arrays from RDB: the form of Redis 8.8. */
-import { ENCODING_SLICED_ARRAY } from "../../keyspace/entry";
 import { arrayNew, arrayPutWord } from "./array";
 import { ARRAY_CURSOR, INDEX_MAX, NOWHERE } from "./layout";
 import { arrayFreeSome } from "./mod";
@@ -24,6 +23,7 @@ import {
   PROBLEM_MEMORY,
   problemNote,
 } from "../../rdb/problem";
+import { ENCODING_SLICED_ARRAY } from "./tag";
 
 /** The longest string that Redis keeps in a word. */
 const SHORT_BYTES_MAX: u32 = 7;

@@ -9,9 +9,6 @@ import {
   ENCODING_LISTPACK,
   entryEncoding,
   entryFieldPlace,
-  entryType,
-  TYPE_HASH,
-  TYPE_SET,
   valuePtr,
 } from "../../keyspace/entry";
 import {
@@ -27,6 +24,8 @@ import { hashNextExpiry } from "./mod";
 import { EXPIRY_STEP, packNext, packWhen, PLAIN_STEP } from "./pack";
 import { tableDict } from "../../structures/field_table/table";
 import { isTable } from "./limits";
+import { entryIsSet } from "../set/tag";
+import { entryIsHash } from "./tag";
 
 /** The dict, the heap's order, and fields that know their places. */
 function checkTable(table: u32): i32 {
@@ -78,7 +77,7 @@ export function fieldExpiresCheck(db: u32): i32 {
   if (fields == 0) return 0;
   for (let i: u32 = 0; i < expiresCount(fields); i++) {
     const entry = expiresAt(fields, i);
-    if (entryType(entry) != TYPE_HASH && entryType(entry) != TYPE_SET) return 80;
+    if (!entryIsHash(entry) && !entryIsSet(entry)) return 80;
     if (entryFieldPlace(entry) != i + 1) return 81;
     if (
       i > 0 && expiresWhenAt(fields, i - 1 >> 2) > expiresWhenAt(fields, i)

@@ -14,9 +14,7 @@ import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
-  ENCODING_LISTPACK_EX,
   entryEncoding,
-  TYPE_HASH,
   valuePtr,
 } from "../../keyspace/entry";
 import {
@@ -67,6 +65,7 @@ import {
   tableRemoveFound,
   tableWhen,
 } from "../../structures/field_table/table";
+import { ENCODING_LISTPACK_EX, TYPE_HASH } from "./tag";
 
 /** Undo records one change of one field may take. */
 const RECORDS: u32 = PACK_RECORDS + TABLE_RECORDS;

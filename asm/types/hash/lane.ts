@@ -4,11 +4,7 @@
  */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import {
-  ENCODING_HASHTABLE,
-  entryEncoding,
-  TYPE_HASH,
-} from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, entryEncoding } from "../../keyspace/entry";
 import { countLookup, dropEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import {
@@ -47,6 +43,7 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
+import { TYPE_HASH } from "./tag";
 
 /** `peekLive` for a command that reads: it is accessed, which counts as a hit or a miss. */
 // @ts-ignore: decorator

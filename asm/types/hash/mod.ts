@@ -1,10 +1,11 @@
-/** Values of type hash: what values of every type have to offer (types/value.ts). */
+/** Values of type hash: what values of every type have to offer (types/table.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
-import { ENCODING_HASHTABLE, ENCODING_LISTPACK, ENCODING_LISTPACK_EX } from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, ENCODING_LISTPACK } from "../../keyspace/entry";
 import { lpBytes, lpCount } from "../../structures/listpack";
 import { heapCount, heapWhen } from "../../structures/field_table/expiries";
 import { EXPIRY_STEP, packNextExpiry, PLAIN_STEP } from "./pack";
 import { tableCopy, tableFreeSome, tableLength, tableUsage } from "../../structures/field_table/table";
+import { ENCODING_LISTPACK_EX } from "./tag";
 
 export { fieldKey, fieldKeyLength } from "../../structures/dict/field";
 

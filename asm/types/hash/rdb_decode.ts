@@ -1,10 +1,6 @@
 /** Hashes from RDB, those of which fields expire included. */
 import { free } from "../../base/memory";
-import {
-  ENCODING_HASHTABLE,
-  ENCODING_LISTPACK,
-  ENCODING_LISTPACK_EX,
-} from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, ENCODING_LISTPACK } from "../../keyspace/entry";
 import { hashBelongsSmall } from "./limits";
 import {
   EXPIRY_STEP,
@@ -70,6 +66,7 @@ import {
   PROBLEM_ZIPMAP,
   problemNote,
 } from "../../rdb/problem";
+import { ENCODING_LISTPACK_EX } from "./tag";
 
 /** Times beyond 48 bits are none (Redis: EB_EXPIRE_TIME_MAX). */
 export const WHEN_MAX: u64 = 0xffffffffffff;

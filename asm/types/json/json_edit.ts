@@ -1,7 +1,7 @@
 /** JSON documents (json.ts) that the host stores under keys, and edits. */
 import { free } from "../../base/memory";
 import { collectionStore } from "../../keyspace/collection";
-import { ENCODING_RAW, TYPE_JSON, valuePtr } from "../../keyspace/entry";
+import { ENCODING_RAW, valuePtr } from "../../keyspace/entry";
 import { documentsWait } from "../../keyspace/snapshot_documents";
 import { touched } from "../../keyspace/touched";
 import { UNDO_JSON, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
@@ -12,6 +12,7 @@ import {
   retiredDocuments,
   undoneEdits,
 } from "./json";
+import { TYPE_JSON } from "./tag";
 
 /** The key holds a document, whatever it held before: its entry, or 0 when out of memory. */
 export function jsonStore(

@@ -16,7 +16,6 @@ import {
   bufferTake,
 } from "../../base/buffer";
 import {
-  read64,
   readLength,
   readString,
   textLength,
@@ -24,17 +23,24 @@ import {
   textReserve,
 } from "../../rdb/input";
 import {
-  MODULE_DOUBLE,
   MODULE_END,
-  MODULE_JSON_CBOR,
-  MODULE_JSON_INDEXED,
-  MODULE_JSON_TREE,
   MODULE_SIGNED,
-  MODULE_STRING,
   MODULE_UNSIGNED,
+  RDB_JSON,
 } from "../../rdb/layout";
 import { skipModulePart } from "../../rdb/module_data";
 import { problem, PROBLEM_JSON, PROBLEM_MEMORY, problemNote } from "../../rdb/problem";
+import {
+  readModuleDouble,
+  readModuleEnd,
+  readModuleString,
+  readModuleUnsigned,
+} from "../../rdb/module_value";
+import {
+  JSON_VERSION_CBOR,
+  JSON_VERSION_INDEXED,
+  JSON_VERSION_TREE,
+} from "./rdb_encode";
 
 /** Kinds of nodes in version 0. */
 const NODE_NULL: u64 = 1;
@@ -59,31 +65,29 @@ const CBOR_FALSE: u8 = 0xf4;
 const CBOR_TRUE: u8 = 0xf5;
 const CBOR_NULL: u8 = 0xf6;
 
-/** Whether a module's type is RedisJSON's, in a version that is read. */
-export function isModuleDocument(id: u64): bool {
-  return id == MODULE_JSON_TREE ||
-    id >= MODULE_JSON_INDEXED && id <= MODULE_JSON_CBOR;
+/** Whether the document last decoded is CBOR. */
+let isCbor: bool = false;
+
+/** Whether the document last decoded is CBOR rather than JSON text. */
+export function decodedIsCbor(): bool {
+  return isCbor;
 }
 
-/** Reads the value of a type that `isModuleDocument`; returns whether it is CBOR. */
-export function decodeModuleDocument(id: u64): bool {
-  if (id == MODULE_JSON_TREE) {
-    transcodeTree();
-    return true;
+/** Reads a document: AiKv's own type, or RedisJSON's in a version of its encoding. */
+export function decodeDocument(rdbType: u32, version: u32): void {
+  isCbor = rdbType != RDB_JSON &&
+    (version == JSON_VERSION_TREE || version == JSON_VERSION_CBOR);
+  if (rdbType == RDB_JSON) readString();
+  else if (version == JSON_VERSION_TREE) transcodeTree();
+  else {
+    readText();
+    if (version == JSON_VERSION_INDEXED) while (skipModulePart());
+    else readModuleEnd(PROBLEM_JSON);
   }
-  readText();
-  if (id == MODULE_JSON_INDEXED) while (skipModulePart());
-  else expect(MODULE_END);
-  return id == MODULE_JSON_CBOR;
-}
-
-function expect(opcode: u64): void {
-  if (readLength() != opcode) problemNote(PROBLEM_JSON);
 }
 
 function readText(): bool {
-  expect(MODULE_STRING);
-  return readString();
+  return readModuleString(PROBLEM_JSON);
 }
 
 /** The address of so many more bytes at the end of a buffer; 0 if there is a problem. */
@@ -117,8 +121,7 @@ function transcodeNode(cbor: u32, kind: u64): void {
     const isTrue = readText() && textLength > 0 && load<u8>(textPtr) == 0x31;
     putSimple(cbor, isTrue ? CBOR_TRUE : CBOR_FALSE);
   } else if (kind == NODE_DOUBLE) {
-    expect(MODULE_DOUBLE);
-    putHead(cbor, CBOR_DOUBLE, read64());
+    putHead(cbor, CBOR_DOUBLE, reinterpret<u64>(readModuleDouble(PROBLEM_JSON)));
   } else if (kind == NODE_INTEGER) {
     // Redis writes signed integers behind the opcode of unsigned ones.
     const opcode = readLength();
@@ -129,8 +132,8 @@ function transcodeNode(cbor: u32, kind: u64): void {
     if (<i64>value < 0) putHead(cbor, CBOR_NEGATIVE, ~value);
     else putHead(cbor, CBOR_UNSIGNED, value);
   } else if (kind == NODE_OBJECT || kind == NODE_ARRAY) {
-    expect(MODULE_UNSIGNED);
-    putHead(cbor, kind == NODE_OBJECT ? CBOR_MAP : CBOR_ARRAY, readLength());
+    const count = readModuleUnsigned(PROBLEM_JSON);
+    putHead(cbor, kind == NODE_OBJECT ? CBOR_MAP : CBOR_ARRAY, count);
   } else problemNote(PROBLEM_JSON);
 }
 

@@ -1,7 +1,7 @@
 /** Verifies lists, for tests: 0 if all is well, else what is not. */
 import { lzfDecompress } from "../../base/lzf";
 import { alloc, free, usableSize } from "../../base/memory";
-import { ENCODING_QUICKLIST, entryEncoding, valuePtr } from "../../keyspace/entry";
+import { entryEncoding, valuePtr } from "../../keyspace/entry";
 import { lpBytes, lpCount, lpValidate } from "../../structures/listpack";
 import {
   listCount,
@@ -18,6 +18,7 @@ import {
   nodeNext,
   nodePrev,
 } from "./node";
+import { ENCODING_QUICKLIST } from "./tag";
 
 /** Results of `listCheck` besides 0: sound. */
 const BAD_LISTPACK: u32 = 1;

@@ -9,7 +9,6 @@ import { alloc } from "../../base/memory";
 import { setEncoding, setValue } from "../../keyspace/entry_value";
 import {
   ENCODING_LISTPACK,
-  ENCODING_QUICKLIST,
   entryEncoding,
   valuePtr,
 } from "../../keyspace/entry";
@@ -40,6 +39,7 @@ import {
   viewReset,
   viewSetPacked,
 } from "./node";
+import { ENCODING_QUICKLIST } from "./tag";
 
 /** Undo records `listEnd` may take. */
 const END_RECORDS: u32 = 16;

@@ -2,7 +2,7 @@
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
 import { touch } from "../../keyspace/clock";
-import { entryType, TYPE_LIST } from "../../keyspace/entry";
+import { entryIs } from "../../keyspace/entry";
 import { isExpired } from "../../keyspace/expiry";
 import { countLookup, deleteKey, dropEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
@@ -43,6 +43,7 @@ import {
 } from "../../commands/lane_common";
 import { argWord, WORD_LEFT, WORD_RIGHT } from "../../commands/lane_words";
 import { listReply } from "./commands/lists";
+import { TYPE_LIST } from "./tag";
 
 /** LPUSH and RPUSH. */
 export function lanePush(atHead: bool): bool {
@@ -154,7 +155,7 @@ function move(fromHead: bool, toHead: bool): bool {
     return true;
   }
   const target = find(2);
-  if (target != 0 && (entryType(target) != TYPE_LIST || isExpired(target))) {
+  if (target != 0 && (!entryIs(target, TYPE_LIST) || isExpired(target))) {
     return false;
   }
   if (!listHold(source, fromHead)) return false;

@@ -4,9 +4,6 @@
  */
 import { alloc, free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
-import {
-  TYPE_LIST,
-} from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import {
   undoOpen,
@@ -62,6 +59,7 @@ import {
   seekOffset,
   STEP_RECORDS,
 } from "./quicklist";
+import { TYPE_LIST } from "./tag";
 
 /** Index of an argument that stands for the element held. */
 const HELD: u32 = 0;

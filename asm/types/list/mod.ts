@@ -1,6 +1,5 @@
-/** Values of type list: what values of every type have to offer (types/value.ts). */
+/** Values of type list: what values of every type have to offer (types/table.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
-import { ENCODING_QUICKLIST } from "../../keyspace/entry";
 import { lpBytes, lpCount } from "../../structures/listpack";
 import {
   LIST_BYTES,
@@ -15,6 +14,7 @@ import {
   nodeIsCompressed,
   nodeNext,
 } from "./node";
+import { ENCODING_QUICKLIST } from "./tag";
 
 /** Nodes looked at to measure a list. */
 const USAGE_SAMPLE_NODES: u32 = 256;

@@ -17,10 +17,8 @@ import {
 import { parseI64 } from "../../base/number";
 import { collectionStore } from "../../keyspace/collection";
 import {
-  ENCODING_INTSET,
   ENCODING_LISTPACK,
   entryEncoding,
-  TYPE_SET,
   valuePtr,
 } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
@@ -44,6 +42,7 @@ import {
   setFreeSome,
 } from "./member";
 import { replyView } from "./random";
+import { ENCODING_INTSET, TYPE_SET } from "./tag";
 
 /** Operands: entries, u32 each; and how many they are. */
 let operands: u32 = 0;

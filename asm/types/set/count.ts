@@ -3,7 +3,6 @@
  * names the sets as for algebra.ts. Counting ends at `limit`; 0 is none. Numbers
  * are -1 when out of memory.
  */
-import { ENCODING_INTSET } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import {
   cardinality,
@@ -39,6 +38,7 @@ import {
   workNew,
   workPtr,
 } from "./member";
+import { ENCODING_INTSET } from "./tag";
 
 const NO_MEMORY: f64 = -1;
 

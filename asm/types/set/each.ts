@@ -11,7 +11,6 @@ import {
 } from "../../structures/dict/dict";
 import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
-  ENCODING_INTSET,
   ENCODING_LISTPACK,
   ENCODING_TABLE,
   entryEncoding,
@@ -32,6 +31,7 @@ import {
   viewListpackAt,
   viewPtr,
 } from "./member";
+import { ENCODING_INTSET } from "./tag";
 
 let encoding: u32 = 0;
 let ptr: u32 = 0;

@@ -1,6 +1,5 @@
 /** Kernels of the fast lane for sets. */
 import { memoryNearLimit } from "../../base/memory";
-import { TYPE_SET } from "../../keyspace/entry";
 import { deleteEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyBulk, replyInteger, replyNull } from "../../resp/reply";
@@ -24,6 +23,7 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
+import { TYPE_SET } from "./tag";
 
 /** `peekLive` of a set, which marks the access. */
 function findToChange(): u32 {

@@ -34,10 +34,8 @@ import {
 } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
-  ENCODING_INTSET,
   ENCODING_LISTPACK,
   ENCODING_TABLE,
-  TYPE_SET,
 } from "../../keyspace/entry";
 import {
   undoAlloc,
@@ -79,6 +77,7 @@ import {
   intsetRemove,
   intsetSearch,
 } from "./intset";
+import { ENCODING_INTSET, TYPE_SET } from "./tag";
 
 /** Longest text of an integer. */
 export const INTEGER_BYTES_MAX: u32 = 20;

@@ -1,4 +1,4 @@
-/** Sets as values: what `types/value.ts` asks of every type. */
+/** Sets as values: what `types/table.ts` asks of every type. */
 import { alloc, free, usableSize } from "../../base/memory";
 import { siphash } from "../../base/siphash";
 import {
@@ -13,16 +13,14 @@ import {
   memberHeaderBytes,
   memberWrite,
 } from "../../structures/dict/element";
-import {
-  ENCODING_HASHTABLE,
-  ENCODING_INTSET,
-  ENCODING_TABLE,
-} from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
 import { tableCopy, tableUsage } from "../../structures/field_table/table";
 import { lpBytes } from "../../structures/listpack";
 import { eachBegin, eachNext } from "./each";
 import { intsetBytes } from "./intset";
 import { memberCount, viewLength, viewPtr } from "./member";
+import { valueDrop } from "../value";
+import { ENCODING_INTSET, TYPE_SET } from "./tag";
 
 /** Members of a large set whose bytes stand for all. */
 const SAMPLE: u32 = 1000;
@@ -74,4 +72,9 @@ export function setCopy(encoding: u32, ptr: u32): u32 {
     return 0;
   }
   return dict;
+}
+
+/** Frees a dict of members that is no key's value; a large one lazily. */
+export function memberDictDrop(dict: u32): void {
+  valueDrop(TYPE_SET, ENCODING_HASHTABLE, dict);
 }

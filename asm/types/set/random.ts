@@ -12,7 +12,6 @@ import {
 import { KIND_MEMBER } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
-  ENCODING_INTSET,
   ENCODING_LISTPACK,
   ENCODING_TABLE,
   entryEncoding,
@@ -50,6 +49,7 @@ import {
   workPtr,
 } from "./member";
 import { removeOne } from "./set";
+import { ENCODING_INTSET } from "./tag";
 
 /** Records of one change. */
 const RECORDS: u32 = 64;

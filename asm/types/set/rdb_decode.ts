@@ -2,7 +2,6 @@
 import { free } from "../../base/memory";
 import {
   ENCODING_HASHTABLE,
-  ENCODING_INTSET,
   ENCODING_LISTPACK,
   ENCODING_TABLE,
 } from "../../keyspace/entry";
@@ -46,6 +45,7 @@ import {
   PROBLEM_SET_LISTPACK,
   problemNote,
 } from "../../rdb/problem";
+import { ENCODING_INTSET } from "./tag";
 
 /** Encoding of the set that `decodeSet` made last. */
 export let setEncoding: u32 = 0;

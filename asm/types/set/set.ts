@@ -5,12 +5,7 @@
 import { alloc, free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
 import { setEncoding, setValue } from "../../keyspace/entry_value";
-import {
-  ENCODING_TABLE,
-  entryEncoding,
-  TYPE_SET,
-  valuePtr,
-} from "../../keyspace/entry";
+import { ENCODING_TABLE, entryEncoding, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import {
   undoOpen,
@@ -34,6 +29,7 @@ import {
   workPtr,
 } from "./member";
 import { timedAdd } from "./timed";
+import { TYPE_SET } from "./tag";
 
 /** Records of adding or removing one member. */
 const RECORDS: u32 = 64;

@@ -71,13 +71,10 @@ export {
   streamPendingSummary,
 } from "./commands/claim";
 export {
-  streamDigestLength,
-  streamDigestNext,
-  streamDigestPtr,
-  streamDigestStart,
   streamInfo,
   streamInfoConsumers,
   streamInfoFull,
   streamInfoGroups,
 } from "./commands/info";
 export { streamLimits, streamTrimLimit } from "./node";
+export { streamCheck } from "./check";

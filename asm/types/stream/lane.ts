@@ -1,7 +1,7 @@
 /** Kernels of the fast lane for streams. */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import { TYPE_STREAM, valuePtr } from "../../keyspace/entry";
+import { valuePtr } from "../../keyspace/entry";
 import {
   effectArgument,
   effectBegin,
@@ -29,6 +29,7 @@ import {
 import { argWord, isSign, WORD_MAXLEN } from "../../commands/lane_words";
 import { streamIdReply, streamIdText } from "./commands/ids";
 import { ID_AUTOMATIC, streamAdd } from "./commands/write";
+import { TYPE_STREAM } from "./tag";
 
 const ID_TEXT: u32 = <u32>memory.data(48);
 const EQUALS: u32 = <u32>memory.data<u8>([0x3d]);

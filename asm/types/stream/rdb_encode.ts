@@ -38,9 +38,10 @@ import {
 import { nodeListpack } from "./node";
 import { lpBytes } from "../../structures/listpack";
 import { producersOf } from "./producers";
-import { RDB_STREAM_2, RDB_STREAM_5 } from "../../rdb/layout";
+import { RDB_STREAM_2, RDB_STREAM_3, RDB_STREAM_5 } from "../../rdb/layout";
 import { put64Bits, putByte, putId, putLength, putString } from "../../rdb/out";
 import { encodeProducers } from "./rdb_producers";
+import { FORM_REDIS_7_0, FORM_REDIS_8_8 } from "../../rdb/record";
 
 /** Bytes of an ID as a string. */
 const ID_BYTES: u32 = 16;
@@ -58,6 +59,12 @@ export function streamForm(stream: u32): u32 {
     if (load<u32>(listAt(groups, i), GROUP_UNOWNED) != 0) return RDB_STREAM_5;
   }
   return RDB_STREAM_2;
+}
+
+/** The type to write instead for a reader other than AiKv. */
+export function olderStreamType(type: u32, form: u32): u32 {
+  if (form == FORM_REDIS_7_0) return RDB_STREAM_2;
+  return form == FORM_REDIS_8_8 && type == RDB_STREAM_5 ? type : RDB_STREAM_3;
 }
 
 /** Writes a stream as a type, RDB_STREAM_2, RDB_STREAM_3 or RDB_STREAM_5. */

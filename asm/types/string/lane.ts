@@ -4,8 +4,7 @@ import { touch } from "../../keyspace/clock";
 import {
   ENCODING_INT,
   entryEncoding,
-  entryType,
-  TYPE_STRING,
+  entryIsString,
 } from "../../keyspace/entry";
 import { countLookup } from "../../keyspace/keyspace";
 import {
@@ -50,6 +49,7 @@ import {
 } from "../../commands/lane_common";
 import { areLive, areLiveToWrite, timeAhead } from "../../commands/lane_keys";
 import { argWord, WORD_EX, WORD_NX, WORD_PX } from "../../commands/lane_words";
+import { TYPE_STRING } from "./tag";
 
 export function laneGet(): bool {
   if (frameArgc != 2) return false;
@@ -89,7 +89,7 @@ export function laneMget(): bool {
     const entry = find(i);
     touchFound(entry);
     countLookup(entry != 0);
-    if (entry != 0 && entryType(entry) == TYPE_STRING) {
+    if (entry != 0 && entryIsString(entry)) {
       stringView(entry);
       replyBulk(viewPtr, viewLength);
     } else replyNull();

@@ -29,7 +29,6 @@ import {
   entrySetWhen,
   entryWhen,
   INLINE_VALUE_BYTES_MAX,
-  TYPE_STRING,
 } from "../../keyspace/entry";
 import { entryFreeValue } from "../../keyspace/entry_value";
 import {
@@ -42,6 +41,7 @@ import { fieldExpiresLeave } from "../../keyspace/field_expires";
 import { expiryGiven } from "../../keyspace/local_expiries";
 import { touched } from "../../keyspace/touched";
 import { UNDO_INT, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
+import { TYPE_STRING } from "./tag";
 
 /** Where the last `stringView` found the bytes. */
 export let viewPtr: u32 = 0;

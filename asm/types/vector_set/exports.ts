@@ -1,4 +1,4 @@
-/** All of the ABI that is about vector sets (asm/index.ts). */
+/** All of the ABI that is about vector sets (types/registry.ts). */
 export { vectorSetCheck } from "./check";
 export {
   vectorDimension,
@@ -39,4 +39,4 @@ export {
   vectorSearchTextLength,
   vectorSearchTextPtr,
 } from "./commands/search";
-export { vectorSetDigest } from "./commands/digest";
+export { vectorSetTotal } from "./vector_set";

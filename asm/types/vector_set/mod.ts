@@ -1,4 +1,4 @@
-/** Values of type vectorset: what values of every type have to offer (types/value.ts). */
+/** Values of type vectorset: what values of every type have to offer (types/table.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import {

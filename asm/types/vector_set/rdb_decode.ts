@@ -37,19 +37,9 @@ import {
   inputPause,
   inputResume,
   left,
-  passString,
-  readLength,
-  readString,
   textLength,
   textPtr,
 } from "../../rdb/input";
-import {
-  MODULE_END,
-  MODULE_STRING,
-  MODULE_UNSIGNED,
-  VECTORS_HAVE_ATTRIBUTES,
-  VECTORS_HAVE_MATRIX,
-} from "../../rdb/layout";
 import {
   problem,
   PROBLEM_EMPTY,
@@ -57,6 +47,13 @@ import {
   PROBLEM_VECTORS,
   problemNote,
 } from "../../rdb/problem";
+import {
+  passModuleString,
+  readModuleEnd,
+  readModuleString,
+  readModuleUnsigned,
+} from "../../rdb/module_value";
+import { VECTORS_HAVE_ATTRIBUTES, VECTORS_HAVE_MATRIX } from "./rdb_encode";
 
 /** The M of sets in files that do not tell it. */
 const M_USUAL: u32 = 16;
@@ -66,18 +63,15 @@ const NODE_BYTES_MIN: u64 = 16;
 // ----------------------------------------------------------------- its pieces
 
 function readUnsigned(): u64 {
-  if (readLength() != MODULE_UNSIGNED) problemNote(PROBLEM_VECTORS);
-  return readLength();
+  return readModuleUnsigned(PROBLEM_VECTORS);
 }
 
 function readText(): bool {
-  if (readLength() != MODULE_STRING) problemNote(PROBLEM_VECTORS);
-  return readString();
+  return readModuleString(PROBLEM_VECTORS);
 }
 
 function passText(): void {
-  if (readLength() != MODULE_STRING) problemNote(PROBLEM_VECTORS);
-  passString();
+  passModuleString(PROBLEM_VECTORS);
 }
 
 /** A number that may not be greater than `most`. */
@@ -299,7 +293,8 @@ function readAll(set: u32): void {
   balance = 0;
   linksBegin(graph);
   for (let i: u32 = 0; i < expected && problem == 0; i++) readLinks(graph, i);
-  if (readLength() != MODULE_END || balance != 0) problemNote(PROBLEM_VECTORS);
+  readModuleEnd(PROBLEM_VECTORS);
+  if (balance != 0) problemNote(PROBLEM_VECTORS);
   if (problem != 0) return;
   if (!graphMend(graph)) problemNote(PROBLEM_MEMORY);
 }

@@ -22,32 +22,23 @@ import {
   setCount,
 } from "./layout";
 import { elementName, elementNameLength } from "./names";
+import { MODULE_STRING } from "../../rdb/layout";
+import { putLength, putRaw } from "../../rdb/out";
 import {
-  MODULE_END,
-  MODULE_STRING,
-  MODULE_UNSIGNED,
-  MODULE_VECTOR_SET,
-  VECTORS_HAVE_ATTRIBUTES,
-  VECTORS_HAVE_MATRIX,
-} from "../../rdb/layout";
-import { putLength, putRaw, putString } from "../../rdb/out";
+  putModuleBytes,
+  putModuleEnd,
+  putModuleId,
+  putModuleString,
+  putModuleUnsigned,
+} from "../../rdb/module_value";
 
-function putUnsigned(value: u64): void {
-  putLength(MODULE_UNSIGNED);
-  putLength(value);
-}
+/** The name of the module type, and the version of its encoding. */
+export const VECTOR_SET_MODULE: string = "vectorset";
+export const VECTOR_SET_VERSION: u32 = 0;
 
-/** Vectors are not worth compressing. */
-function putBytes(ptr: u32, length: u32): void {
-  putLength(MODULE_STRING);
-  putLength(length);
-  putRaw(ptr, length);
-}
-
-function putText(ptr: u32, length: u32): void {
-  putLength(MODULE_STRING);
-  putString(ptr, length);
-}
+/** Flags of a vector set: parts that it has. */
+export const VECTORS_HAVE_MATRIX: u32 = 1;
+export const VECTORS_HAVE_ATTRIBUTES: u32 = 2;
 
 const VALUE: u32 = <u32>memory.data(4, 4);
 
@@ -55,8 +46,8 @@ const VALUE: u32 = <u32>memory.data(4, 4);
 function putMatrix(set: u32, input: u32): void {
   const dimension = graphOf(set).dimension;
   const matrix = load<u32>(set, SET_MATRIX);
-  putUnsigned(input);
-  if (matrix != 0) return putBytes(matrix, input * dimension << 2);
+  putModuleUnsigned(input);
+  if (matrix != 0) return putModuleBytes(matrix, input * dimension << 2);
   putLength(MODULE_STRING);
   putLength(input * dimension << 2);
   for (let row: u32 = 0; row < dimension; row++) {
@@ -75,17 +66,17 @@ function putNode(graph: Graph, number: u32): void {
   for (let layer: u32 = 0; layer <= level; layer++) {
     count += load<u32>(linksOf(graph, number, layer));
   }
-  putUnsigned(count);
-  putUnsigned(number + 1);
-  putUnsigned(level);
+  putModuleUnsigned(count);
+  putModuleUnsigned(number + 1);
+  putModuleUnsigned(level);
   for (let layer: u32 = 0; layer <= level; layer++) {
     const links = linksOf(graph, number, layer);
     const linked = load<u32>(links);
-    putUnsigned(linked);
-    putUnsigned(linksRoom(graph, layer));
-    for (let i: u32 = 0; i < linked; i++) putUnsigned(linkAt(links, i) + 1);
+    putModuleUnsigned(linked);
+    putModuleUnsigned(linksRoom(graph, layer));
+    for (let i: u32 = 0; i < linked; i++) putModuleUnsigned(linkAt(links, i) + 1);
   }
-  putUnsigned(
+  putModuleUnsigned(
     <u64>reinterpret<u32>(node.range) << 32 | <u64>reinterpret<u32>(node.length),
   );
 }
@@ -95,11 +86,11 @@ export function encodeVectorSet(set: u32): void {
   const count = setCount(set);
   const input = load<u32>(set, SET_INPUT);
   const hasAttributes = load<u32>(set, SET_ATTRIBUTES) != 0;
-  putLength(MODULE_VECTOR_SET);
-  putUnsigned(graph.dimension);
-  putUnsigned(count);
-  putUnsigned(<u32>graph.quantisation | <u32>graph.m << 8);
-  putUnsigned(
+  putModuleId(VECTOR_SET_MODULE, VECTOR_SET_VERSION);
+  putModuleUnsigned(graph.dimension);
+  putModuleUnsigned(count);
+  putModuleUnsigned(<u32>graph.quantisation | <u32>graph.m << 8);
+  putModuleUnsigned(
     (input != 0 ? VECTORS_HAVE_MATRIX : 0) |
       (hasAttributes ? VECTORS_HAVE_ATTRIBUTES : 0),
   );
@@ -107,14 +98,14 @@ export function encodeVectorSet(set: u32): void {
   for (let i: u32 = 0; i < count; i++) {
     const node = nodeAt(graph, i);
     const element = node.item;
-    putText(elementName(element), elementNameLength(element));
+    putModuleString(elementName(element), elementNameLength(element));
     if (hasAttributes) {
       const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
-      if (attributes == 0) putText(0, 0);
-      else putText(attributes + 4, load<u32>(attributes));
+      if (attributes == 0) putModuleString(0, 0);
+      else putModuleString(attributes + 4, load<u32>(attributes));
     }
-    putBytes(vectorOf(graph, node), plainBytes(graph));
+    putModuleBytes(vectorOf(graph, node), plainBytes(graph));
     putNode(graph, i);
   }
-  putLength(MODULE_END);
+  putModuleEnd();
 }

@@ -20,7 +20,6 @@ import {
   emittedLost,
   emittedReset,
 } from "../../structures/dict/dict_scan";
-import { ENCODING_SKIPLIST, TYPE_ZSET } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { valueFree } from "../value";
 import {
@@ -42,6 +41,7 @@ import {
 } from "./large";
 import { storeLarge } from "./store";
 import { elementScore } from "../../structures/btree";
+import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 
 const INPUT_BYTES: u32 = 16;
 

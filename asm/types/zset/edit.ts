@@ -3,9 +3,7 @@ import { collectionNew } from "../../keyspace/collection";
 import { replaceValue, setValue } from "../../keyspace/entry_value";
 import {
   ENCODING_LISTPACK,
-  ENCODING_SKIPLIST,
   entryEncoding,
-  TYPE_ZSET,
   valuePtr,
 } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
@@ -37,6 +35,7 @@ import {
   smallSetScore,
 } from "./small";
 import { elementScore } from "../../structures/btree";
+import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 
 /** Options of `zsetAdd`. */
 export const ADD_NX: u32 = 1;

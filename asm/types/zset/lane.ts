@@ -1,7 +1,6 @@
 /** Kernels of the fast lane for sorted sets. */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import { TYPE_ZSET } from "../../keyspace/entry";
 import { countLookup, deleteEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyInteger } from "../../resp/reply";
@@ -38,6 +37,7 @@ import {
   zremRun,
   zscoreReply,
 } from "./commands/zsets";
+import { TYPE_ZSET } from "./tag";
 
 /** ZADD without options. */
 export function laneZadd(): bool {

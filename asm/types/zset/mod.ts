@@ -1,4 +1,4 @@
-/** Values of type zset: what values of every type have to offer (types/value.ts). */
+/** Values of type zset: what values of every type have to offer (types/table.ts). */
 import { free, usableSize } from "../../base/memory";
 import { ENCODING_LISTPACK } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";

@@ -1,7 +1,7 @@
 /** Sorted sets from RDB. */
 import { free } from "../../base/memory";
 import { F64_ALLOW_RANGE, parsedF64, parseF64 } from "../../base/float_parse";
-import { ENCODING_LISTPACK, ENCODING_SKIPLIST } from "../../keyspace/entry";
+import { ENCODING_LISTPACK } from "../../keyspace/entry";
 import {
   lpCount,
   lpFirst,
@@ -43,6 +43,7 @@ import {
   PROBLEM_ZSET_ZIPLIST,
   problemNote,
 } from "../../rdb/problem";
+import { ENCODING_SKIPLIST } from "./tag";
 
 /** Lengths of a score's text that stand for a score. */
 export const SCORE_NAN: u32 = 253;

@@ -2,9 +2,7 @@
 import { collectionStore } from "../../keyspace/collection";
 import {
   ENCODING_LISTPACK,
-  ENCODING_SKIPLIST,
   entryEncoding,
-  TYPE_ZSET,
   valuePtr,
 } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
@@ -13,6 +11,7 @@ import { belongsSmall, smallCount } from "./limits";
 import { largeAdd, largeLength, largeNew } from "./large";
 import { listpackOf } from "./mod";
 import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
+import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 
 /**
  * A large set of `count` elements from a rank on; 0 when out of memory. Of

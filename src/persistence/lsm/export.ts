@@ -7,9 +7,9 @@ import { toText } from "../../base/byte_string.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import {
   type Core,
-  RDB_ARRAY,
-  RDB_MODULE_2,
-  RDB_SET_METADATA,
+  TYPE_ARRAY,
+  TYPE_SET,
+  TYPE_VECTOR_SET,
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { selectBytes } from "../rdb/bytes.ts";
@@ -62,11 +62,11 @@ export interface ExportParts {
   keyDelayMicroseconds(): number;
 }
 
-/** Kinds of values that a reader may not know, by their types in RDB. */
+/** Kinds of values that a reader may not know, by their tags. */
 const KINDS: ReadonlyMap<number, UnfitKind> = new Map([
-  [RDB_SET_METADATA, "set"],
-  [RDB_ARRAY, "array"],
-  [RDB_MODULE_2, "vectorset"],
+  [TYPE_SET, "set"],
+  [TYPE_ARRAY, "array"],
+  [TYPE_VECTOR_SET, "vectorset"],
 ]);
 
 /**
@@ -80,10 +80,13 @@ function withRecords<T>(
   entries: readonly Entry[],
   write: (ptr: number, length: number) => T,
 ): T {
+  for (const type of [TYPE_ARRAY, TYPE_VECTOR_SET]) {
+    core.x.typeSetForms(type, 1 << FORMS.aikv | 1 << FORMS["redis-8.8"]);
+  }
   const add = (...place: Place) => {
     const isFit = core.x.storedRecord(ACCESS[access], FORMS[form], ...place);
     if (isFit !== 0) return;
-    const type = core.u8[place[2] >>> 0];
+    const type = core.x.storedType(place[2]);
     const kind = KINDS.get(type) ?? "hash";
     throw new UnfitKey(db, core.text(place[0], place[1]), kind);
   };

@@ -4,7 +4,12 @@
  * so that a walk can go on from a number.
  */
 
-import { type Core, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../../core/mod.ts";
+import {
+  type Core,
+  VALUE_EXPIRES,
+  VALUE_HEAD_BYTES,
+  VALUE_START_BYTES,
+} from "../../core/mod.ts";
 import type { ColdKey, ColdKeys } from "../../keyspace/mod.ts";
 import type { Entry, Scan } from "./scan.ts";
 import {
@@ -20,7 +25,6 @@ import type { LsmStore } from "./store.ts";
 /** Places are below this: 14 bits of slot, 32 of hash. */
 const PLACES = 2 ** 46;
 
-const VALUE_BYTES = VALUE_HEAD_BYTES + 8;
 /** Most keys that are passed over to make a random choice even. */
 const RANDOM_PASSED_MAX = 16;
 /** Most keys that are looked at for one that is in the store only. */
@@ -105,7 +109,7 @@ export class StoredKeys {
     filter: KeyFilter,
   ): FoundKeys {
     const names: Uint8Array[] = [];
-    using scan = this.#store.scan(VALUE_BYTES);
+    using scan = this.#store.scan(VALUE_START_BYTES);
     const { from, to } = this.#range(db, place, filter.slot);
     scan.seek(from, to);
     let last = -1;
@@ -142,7 +146,7 @@ export class StoredKeys {
       isPartial = true;
     };
     if (!this.has(db)) return { keys, next: undefined };
-    using scan = this.#store.scan(VALUE_BYTES);
+    using scan = this.#store.scan(VALUE_START_BYTES);
     const { from, to } = this.#range(db, place, slot);
     scan.seek(from, to);
     let last = -1;
@@ -172,7 +176,7 @@ export class StoredKeys {
     isWhole = false,
   ): void {
     if (!this.has(db)) return;
-    using scan = this.#store.scan(isWhole ? undefined : VALUE_BYTES);
+    using scan = this.#store.scan(isWhole ? undefined : VALUE_START_BYTES);
     const { from, to } = this.#range(db, 0, filter?.slot ?? -1);
     scan.seek(from, to);
     for (;;) {
@@ -223,7 +227,7 @@ export class StoredKeys {
     db: number,
     fraction: () => number,
   ): Uint8Array<ArrayBuffer> | undefined {
-    using scan = this.#store.scan(VALUE_BYTES);
+    using scan = this.#store.scan(VALUE_START_BYTES);
     const space = this.#space(db);
     const anywhere = Math.floor(fraction() * PLACES);
     const first = this.#firstPlace(scan, placeRange(space, anywhere)) ??
@@ -265,7 +269,7 @@ export class StoredKeys {
    * is passed over.
    */
   averageTtlMs(db: number, nowMs: number, fraction: () => number): number {
-    using scan = this.#store.scan(VALUE_BYTES);
+    using scan = this.#store.scan(VALUE_START_BYTES);
     const space = this.#space(db);
     let sumMs = 0;
     let count = 0;

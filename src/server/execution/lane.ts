@@ -9,9 +9,7 @@ import type { CommandTable } from "../../commands/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import {
   type Core,
-  KERNEL_COUNT,
   KERNEL_PING,
-  KERNELS,
   LANE_READS as READS,
   LANE_SLOTS_SHIFT as SLOTS_SHIFT,
   LANE_WRITES as WRITES,
@@ -56,7 +54,7 @@ export class Lane {
   isEnabled = true;
   readonly #core: Core;
   /** Command ids by kernel. */
-  readonly #ids = new Int32Array(KERNEL_COUNT).fill(-1);
+  readonly #ids: Int32Array;
   readonly #parts: LaneParts;
   #mode = 0;
   /** The mode for clients that a replica sends to its master. */
@@ -75,8 +73,9 @@ export class Lane {
     this.#parts = parts;
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
+    this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
     for (const entry of table.entries) {
-      const kernel = KERNELS.get(entry.fullName);
+      const kernel = core.kernels.get(entry.fullName);
       if (kernel !== undefined) this.#ids[kernel] = entry.id;
     }
   }
@@ -174,7 +173,7 @@ export class Lane {
     if (i32[this.#report + 2] !== 0) {
       stats.record(this.#ids[i32[this.#report + 1]], total, microseconds);
     } else {
-      for (let kernel = 1; kernel < KERNEL_COUNT; kernel++) {
+      for (let kernel = 1; kernel < this.#ids.length; kernel++) {
         const calls = x.laneCallsOf(kernel);
         if (calls === 0) continue;
         stats.record(this.#ids[kernel], calls, microseconds * calls / total);

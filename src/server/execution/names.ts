@@ -8,7 +8,6 @@ import {
 import {
   type Core,
   KERNEL_NONE,
-  KERNELS,
   NAME_CONTAINER as CONTAINER,
   NAME_SUBCOMMAND as SUBCOMMAND,
   PLACE_ANY,
@@ -32,7 +31,7 @@ export function registerNames(core: Core, table: CommandTable): void {
       core,
       name,
       entry,
-      KERNELS.get(entry.fullName) ?? KERNEL_NONE,
+      core.kernels.get(entry.fullName) ?? KERNEL_NONE,
       isContainer ? CONTAINER : 0,
     );
     // Subcommands hang on the container's own name, whatever it is called by.

@@ -6,12 +6,7 @@ import {
   type CommandTable,
   FLAG_BITS,
 } from "../../commands/entries.ts";
-import {
-  type Core,
-  KERNEL_COUNT,
-  LANE_READS,
-  LANE_SLOTS_SHIFT,
-} from "../../core/mod.ts";
+import { type Core, LANE_READS, LANE_SLOTS_SHIFT } from "../../core/mod.ts";
 import type { Audience, Effects } from "../../effects/mod.ts";
 import type {
   CommandStats,
@@ -74,8 +69,8 @@ export class ScriptCaller implements ScriptHost {
   #isTrial = false;
   #mode = 0;
   /** By kernel: calls of the script that runs, and of those before that are not settled. */
-  readonly #kernelCalls = new Int32Array(KERNEL_COUNT);
-  readonly #unsettled = new Float64Array(KERNEL_COUNT);
+  readonly #kernelCalls: Int32Array;
+  readonly #unsettled: Float64Array;
   /** 1 for the kernels of commands that write; known when a script begins. */
   #isWriting: Uint8Array | undefined = undefined;
   #hasKernelCalls = false;
@@ -85,6 +80,8 @@ export class ScriptCaller implements ScriptHost {
     this.#parts = parts;
     this.#trial = new ScriptTrial(parts);
     this.core = parts.core;
+    this.#kernelCalls = new Int32Array(parts.core.kernelsEnd);
+    this.#unsettled = new Float64Array(parts.core.kernelsEnd);
     this.output = parts.core.x.outputNew();
     if (this.output === 0) throw new Error("out of memory for scripts");
     this.client = new Client(0, "?:0", "?:0", false, 0, NO_PORT);
@@ -194,7 +191,7 @@ export class ScriptCaller implements ScriptHost {
   #keepCalls(): void {
     const calls = this.#kernelCalls;
     this.#hasKernelCalls = false;
-    for (let kernel = 1; kernel < KERNEL_COUNT; kernel++) {
+    for (let kernel = 1; kernel < calls.length; kernel++) {
       this.#unsettled[kernel] += calls[kernel];
       this.client.commandsProcessed += calls[kernel];
       calls[kernel] = 0;
@@ -209,7 +206,7 @@ export class ScriptCaller implements ScriptHost {
     // Figures may be taken back to those from before the script.
     if (this.#isTrial) return;
     const { lane, commandStats, stats } = this.#parts;
-    for (let kernel = 1; kernel < KERNEL_COUNT; kernel++) {
+    for (let kernel = 1; kernel < this.#unsettled.length; kernel++) {
       const count = this.#unsettled[kernel];
       if (count === 0) continue;
       this.#unsettled[kernel] = 0;
@@ -285,9 +282,9 @@ export class ScriptCaller implements ScriptHost {
 }
 
 /** By number: 1 if the kernel's command writes. */
-function writingKernels({ lane, table }: ScriptCallerParts): Uint8Array {
+function writingKernels({ core, lane, table }: ScriptCallerParts): Uint8Array {
   const { entries } = table;
-  return Uint8Array.from({ length: KERNEL_COUNT }, (_, kernel) => {
+  return Uint8Array.from({ length: core.kernelsEnd }, (_, kernel) => {
     const entry = entries[lane.idOf(kernel)];
     return entry !== undefined && (entry.flagBits & WRITE) !== 0 ? 1 : 0;
   });

@@ -36,7 +36,7 @@ Deno.test("TypeScript calls every export of the core, or tests do and the core i
   const inServer = countWords(wordsOf(["src"], /^$/));
   const inTests = countWords(wordsOf(["tests", "bench"], /exports_test\.ts$/));
   const inCore = countWords(
-    wordsOf(["asm"], /\/(?:index|constants|build)\.ts$/),
+    wordsOf(["asm"], /\/(?:index|constants|build|exports)\.ts$/),
   );
   const unused = ["exports.d.ts", "lsm_exports.d.ts"]
     .flatMap((file) => generatedNames(file, /^ {2}(\w+)\(/gm))

@@ -3,10 +3,7 @@
  * than the array has, its values are laid out anew, the oldest first, so that the
  * next ones follow them.
  */
-import {
-  ENCODING_SLICED_ARRAY,
-  valuePtr,
-} from "../../../keyspace/entry";
+import { valuePtr } from "../../../keyspace/entry";
 import { replaceValue } from "../../../keyspace/entry_value";
 import { touched } from "../../../keyspace/touched";
 import {
@@ -26,6 +23,7 @@ import {
 import { ARRAY_CURSOR, NOWHERE } from "../layout";
 import { arrayFreeSome } from "../mod";
 import { wordCopy } from "../word";
+import { ENCODING_SLICED_ARRAY } from "../tag";
 
 const RECORDS: u32 = 8;
 

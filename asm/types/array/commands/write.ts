@@ -4,11 +4,7 @@
  * only delete need none.
  */
 import { collectionNew } from "../../../keyspace/collection";
-import {
-  ENCODING_SLICED_ARRAY,
-  TYPE_ARRAY,
-  valuePtr,
-} from "../../../keyspace/entry";
+import { valuePtr } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
 import { put64, undoReserve } from "../../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
@@ -21,6 +17,7 @@ import {
 import { ARRAY_CURSOR, INDEX_MAX, NOWHERE } from "../layout";
 import { arrayFreeSome } from "../mod";
 import { indexAt } from "./indexes";
+import { ENCODING_SLICED_ARRAY, TYPE_ARRAY } from "../tag";
 
 /** The key, which is not there, holds an array of nothing; 0 when out of memory. */
 export function arrayCreate(db: u32, key: u32, keyLength: u32): u32 {

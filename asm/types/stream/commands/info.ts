@@ -1,6 +1,5 @@
-/** XINFO, and the digest of a stream. */
+/** XINFO. */
 import { nowMs } from "../../../keyspace/clock";
-import { writeU64 } from "../../../base/number";
 import {
   replyArray,
   replyBulk,
@@ -11,18 +10,7 @@ import {
   replyNull,
   replyText,
 } from "../../../resp/reply";
-import { lpLength, lpPtr, lpView } from "../../../structures/listpack";
-import {
-  cursorNext,
-  cursorStart,
-  entryFields,
-  entryMs,
-  entrySeq,
-  fieldName,
-  fieldNext,
-  fieldsStart,
-  fieldValue,
-} from "../cursor";
+import { cursorNext, cursorStart } from "../cursor";
 import {
   listAt,
   listCount,
@@ -310,54 +298,4 @@ export function streamInfoConsumers(group: u32): void {
     replyText("inactive");
     replyInteger(activeMs == -1 ? -1 : nowMs - activeMs);
   }
-}
-
-// --------------------------------------------------------------------- digest
-
-const DIGEST_ID: u32 = <u32>memory.data(48, 16);
-let digestFieldsLeft: u32 = 0;
-let isAtValue: bool = false;
-let digestPtr: u32 = 0;
-let digestLength: u32 = 0;
-
-/** Begins a walk over all that makes up the digest of a stream. */
-export function streamDigestStart(stream: u32): void {
-  cursorStart(stream, 0, 0, U64_MAX, U64_MAX, false);
-  digestFieldsLeft = 0;
-  isAtValue = false;
-}
-
-/** Goes to the next ID, field or value; false at the end. */
-export function streamDigestNext(): bool {
-  if (isAtValue) {
-    lpView(fieldValue());
-    digestPtr = lpPtr;
-    digestLength = lpLength;
-    isAtValue = false;
-    if (--digestFieldsLeft != 0) fieldNext();
-    return true;
-  }
-  if (digestFieldsLeft != 0) {
-    lpView(fieldName());
-    digestPtr = lpPtr;
-    digestLength = lpLength;
-    isAtValue = true;
-    return true;
-  }
-  if (!cursorNext()) return false;
-  digestPtr = DIGEST_ID;
-  digestLength = writeU64(DIGEST_ID, entryMs);
-  store<u8>(DIGEST_ID + digestLength++, 0x2e);
-  digestLength += writeU64(DIGEST_ID + digestLength, entrySeq);
-  digestFieldsLeft = entryFields;
-  if (digestFieldsLeft != 0) fieldsStart();
-  return true;
-}
-
-export function streamDigestPtr(): u32 {
-  return digestPtr;
-}
-
-export function streamDigestLength(): u32 {
-  return digestLength;
 }

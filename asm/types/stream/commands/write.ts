@@ -1,11 +1,7 @@
 /** Commands that change the entries of a stream, or its IDs. */
 import { nowMs } from "../../../keyspace/clock";
 import { collectionNew } from "../../../keyspace/collection";
-import {
-  ENCODING_STREAM,
-  TYPE_STREAM,
-  valuePtr,
-} from "../../../keyspace/entry";
+import { valuePtr } from "../../../keyspace/entry";
 import { dirtyAdd, touched } from "../../../keyspace/touched";
 import {
   put64,
@@ -37,6 +33,7 @@ import {
 } from "../stream";
 import { streamTrim, trimmed } from "../trim";
 import { ID, idParse, idSet, START } from "./ids";
+import { ENCODING_STREAM, TYPE_STREAM } from "../tag";
 
 /** How XADD is told the ID. */
 export const ID_GIVEN: u32 = 0;

@@ -3,7 +3,7 @@
  * strings which look right (`hllCheck`).
  */
 import { alloc, free, resize } from "../../../base/memory";
-import { TYPE_STRING, entryType } from "../../../keyspace/entry";
+import { entryType } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import { replyArray, replyInteger } from "../../../resp/reply";
@@ -49,6 +49,7 @@ import {
   stringSave,
   stringSetBlock,
 } from "../string_edit";
+import { TYPE_STRING } from "../tag";
 
 /** Offset of the cached cardinality. */
 const CACHED: u32 = 8;

@@ -3,11 +3,7 @@
  * must be open to take back what they have done; removing needs none.
  */
 import { collectionNew } from "../../../keyspace/collection";
-import {
-  ENCODING_RAW,
-  TYPE_VECTOR_SET,
-  valuePtr,
-} from "../../../keyspace/entry";
+import { ENCODING_RAW, valuePtr } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
 import { argLength, argPtr } from "../../../resp/frame";
 import { vectorSetFreeSome } from "../mod";
@@ -19,6 +15,7 @@ import {
   setRemove,
   setReplace,
 } from "../vector_set";
+import { TYPE_VECTOR_SET } from "../tag";
 
 const FAILED: i32 = -1;
 

@@ -18,7 +18,7 @@ import {
   emittedCount,
   emittedReset,
 } from "../../../structures/dict/dict_scan";
-import { entryEncoding, ENCODING_SKIPLIST, valuePtr } from "../../../keyspace/entry";
+import { entryEncoding, valuePtr } from "../../../keyspace/entry";
 import { argLength, argPtr, frameCount } from "../../../resp/frame";
 import {
   replyArray,
@@ -57,6 +57,7 @@ import {
   walkPtr,
   walkScore,
 } from "../walk";
+import { ENCODING_SKIPLIST } from "../tag";
 
 /** Results of `zaddRun`. */
 export const RUN_OUT_OF_MEMORY: i32 = 0;

@@ -1,16 +1,21 @@
-/**
- * Vector sets as commands: as one RESTORE, whose payload has the graph, too. To make it
- * anew from the vectors takes hundreds of times as long.
- */
-import { dumpAppend } from "../../rdb/dump";
-import { outFailed, putRaw, rdbOutData, rdbOutLength } from "../../rdb/out";
-import { bulkInteger, bulkKey, bulkWord, command, LINE_END, writeHeader } from "../../rewrite/out";
+/** A value as one RESTORE command, for types that other commands cannot recreate, or only slowly. */
+import { dumpAppend } from "../rdb/dump";
+import { outFailed, putRaw, rdbOutData, rdbOutLength } from "../rdb/out";
+import {
+  bulkInteger,
+  bulkKey,
+  bulkWord,
+  command,
+  LINE_END,
+  writeHeader,
+} from "./out";
 
 /** `$`, a length and the end of the line, at most. */
 const HEADER_BYTES: u32 = 16;
 const HEADER: u32 = <u32>memory.data(HEADER_BYTES, 16);
 
-export function writeVectorSet(entry: u32): void {
+/** Writes an entry as one RESTORE. */
+export function writeRestore(entry: u32): void {
   command(4);
   bulkWord("RESTORE");
   bulkKey(entry);

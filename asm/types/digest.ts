@@ -1,0 +1,32 @@
+/**
+ * Values in the digests of DEBUG DIGEST, equal to those of Redis's `xorObjectDigest`.
+ * The host uses digests 0 and 1 (base/sha1.ts); a type may use the others for its parts.
+ */
+import { digestMixNumber, digestXor } from "../base/sha1";
+import { entryType } from "../keyspace/entry";
+import { entryOperations } from "./table";
+
+/** The digest of one element, on its way into that of the value. */
+export const DIGEST_ELEMENT: u32 = 2;
+
+/** Redis's OBJ_MODULE: it has one number for the types of all modules. */
+const MODULE_TYPE_NUMBER: u32 = 5;
+
+/** "!!hexpire!!" */
+const FIELD_EXPIRES: u32 = <u32>memory.data<u8>([
+  33, 33, 104, 101, 120, 112, 105, 114, 101, 33, 33,
+]);
+const FIELD_EXPIRES_BYTES: u32 = 11;
+
+/** Adds to DIGEST_ELEMENT that the field or member expires. */
+export function digestElementExpires(): void {
+  digestXor(DIGEST_ELEMENT, FIELD_EXPIRES, FIELD_EXPIRES_BYTES);
+}
+
+/** Adds an entry's type and value to a digest; false when out of memory. */
+export function valueDigest(digest: u32, entry: u32): bool {
+  const operations = entryOperations(entry);
+  const isModule = operations.moduleId != 0;
+  digestMixNumber(digest, isModule ? MODULE_TYPE_NUMBER : entryType(entry));
+  return operations.digest(digest, entry);
+}

@@ -1,0 +1,111 @@
+/** The operations of hashes (types/table.ts). */
+import {
+  ENCODING_HASHTABLE,
+  entryEncoding,
+  valuePtr,
+} from "../../keyspace/entry";
+import { VALKEY_HASH } from "../../rdb/dialect";
+import {
+  RDB_HASH,
+  RDB_HASH_LISTPACK,
+  RDB_HASH_LISTPACK_EX,
+  RDB_HASH_LISTPACK_EX_OLD,
+  RDB_HASH_METADATA,
+  RDB_HASH_METADATA_OLD,
+  RDB_HASH_TEMPLATE_ARRAY,
+  RDB_HASH_TEMPLATE_ARRAY_REF,
+  RDB_HASH_TEMPLATE_LISTPACK,
+  RDB_HASH_TEMPLATE_LISTPACK_REF,
+  RDB_HASH_VALKEY,
+  RDB_HASH_ZIPLIST,
+  RDB_HASH_ZIPMAP,
+} from "../../rdb/layout";
+import { tableDict } from "../../structures/field_table/table";
+import { loaded, registerRdbType, registerType } from "../table";
+import { hashCheck } from "./check";
+import { hashDigest } from "./digest";
+import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./mod";
+import { decodeHash, hashEncoding } from "./rdb_decode";
+import {
+  encodeHash,
+  hashRdbType,
+  olderHashType,
+  savedHashFits,
+} from "./rdb_encode";
+import { encodePairs } from "./rdb_pairs";
+import { writeHash } from "./rewrite";
+import { TYPE_HASH } from "./tag";
+
+@unmanaged
+class HashOperations {
+  length(encoding: u32, value: u32): u32 {
+    return hashLength(encoding, value);
+  }
+
+  memory(encoding: u32, value: u32): f64 {
+    return hashUsage(encoding, value);
+  }
+
+  copy(encoding: u32, value: u32): u32 {
+    return hashCopy(encoding, value);
+  }
+
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    return hashFreeSome(encoding, value, limit);
+  }
+
+  rdbType(entry: u32): u32 {
+    return hashRdbType(entryEncoding(entry), valuePtr(entry));
+  }
+
+  save(entry: u32, rdbType: u32): void {
+    const encoding = entryEncoding(entry);
+    const value = valuePtr(entry);
+    if (rdbType == hashRdbType(encoding, value)) encodeHash(encoding, value);
+    else encodePairs(entry, rdbType == RDB_HASH_VALKEY);
+  }
+
+  load(rdbType: u32, _version: u32): u64 {
+    const value = decodeHash(rdbType);
+    return loaded(hashEncoding, value);
+  }
+
+  rewrite(entry: u32): bool {
+    return writeHash(entryEncoding(entry), valuePtr(entry));
+  }
+
+  digest(digest: u32, entry: u32): bool {
+    hashDigest(digest, entry);
+    return true;
+  }
+
+  check(db: u32, entry: u32): u32 {
+    return <u32>hashCheck(db, entry);
+  }
+}
+
+function memberDict(encoding: u32, value: u32): u32 {
+  return encoding == ENCODING_HASHTABLE ? tableDict(value) : 0;
+}
+
+export function registerHash(): void {
+  const type = registerType<HashOperations>(TYPE_HASH);
+  type.hasSizeClasses = true;
+  type.olderRdbType = olderHashType;
+  type.savedFits = savedHashFits;
+  type.memberDict = memberDict;
+  type.isMemberFirst = true;
+  registerRdbType(TYPE_HASH, RDB_HASH);
+  registerRdbType(TYPE_HASH, RDB_HASH_ZIPMAP);
+  registerRdbType(TYPE_HASH, RDB_HASH_ZIPLIST);
+  registerRdbType(TYPE_HASH, RDB_HASH_LISTPACK);
+  registerRdbType(TYPE_HASH, RDB_HASH_LISTPACK_EX);
+  registerRdbType(TYPE_HASH, RDB_HASH_LISTPACK_EX_OLD);
+  registerRdbType(TYPE_HASH, RDB_HASH_METADATA);
+  registerRdbType(TYPE_HASH, RDB_HASH_METADATA_OLD);
+  registerRdbType(TYPE_HASH, RDB_HASH_TEMPLATE_LISTPACK);
+  registerRdbType(TYPE_HASH, RDB_HASH_TEMPLATE_LISTPACK_REF);
+  registerRdbType(TYPE_HASH, RDB_HASH_TEMPLATE_ARRAY);
+  registerRdbType(TYPE_HASH, RDB_HASH_TEMPLATE_ARRAY_REF);
+  registerRdbType(TYPE_HASH, VALKEY_HASH);
+}

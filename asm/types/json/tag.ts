@@ -1,0 +1,18 @@
+/** The tag of JSON documents (keyspace/entry.ts). */
+import { entryIs } from "../../keyspace/entry";
+
+/** Redis's OBJ_MODULE: there JSON is a module's type. */
+export const TYPE_JSON: u32 = 5;
+
+// @ts-ignore: decorator
+@inline
+export function isDocumentTag(tag: u32): bool {
+  return tag == TYPE_JSON;
+}
+
+/** Whether an entry holds a JSON document. */
+// @ts-ignore: decorator
+@inline
+export function entryIsDocument(entry: u32): bool {
+  return entryIs(entry, TYPE_JSON);
+}

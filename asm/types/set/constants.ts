@@ -1,0 +1,2 @@
+/** The numbers for sets that the host needs (asm/constants.ts). */
+export { TYPE_SET } from "./tag";

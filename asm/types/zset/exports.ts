@@ -1,0 +1,84 @@
+/** The functions for sorted sets that the host calls. */
+export {
+  zsetAdd,
+  zsetExpect,
+  zsetAddedEntry,
+  zsetCount,
+  zsetFind,
+  zsetFoundScore,
+  zsetRemove,
+  zsetRemoveRange,
+} from "./edit";
+export { zsetLimits } from "./limits";
+export {
+  lexParse,
+  zsetBefore,
+  zsetLexRange,
+  zsetRangeCount,
+  zsetRangeStart,
+  zsetRank,
+} from "./range";
+export { boundIsExclusive, boundParse, boundScore } from "./score";
+export {
+  combineAdd,
+  combineCommon,
+  combineFree,
+  combineLength,
+  combineReset,
+  combineRun,
+  combineStore,
+} from "./combine";
+export { zsetCheck } from "./check";
+export { inputAccepts } from "./input";
+export { zsetStoreRange } from "./store";
+export {
+  walkElementScore,
+  walkFrom,
+  walkMemberLength,
+  walkMemberPtr,
+  walkNext,
+} from "./walk";
+export {
+  combineReply,
+  zaddAdded,
+  zaddProcessed,
+  zaddRun,
+  zaddScore,
+  zaddScores,
+  zaddUpdated,
+  zrangeReply,
+  zremRun,
+  zscanReply,
+  zscanRun,
+  zscoreReply,
+} from "./commands/zsets";
+export {
+  zmoveChanged,
+  zmoveLength,
+  zmoveMembers,
+  zmoveNext,
+  zmovePtr,
+  zmoveRange,
+  zmoveReply,
+  zmoveScore,
+} from "./commands/move";
+export {
+  geoDecode,
+  geoDistance,
+  geoEncode,
+  geoIsValid,
+  geoLatitude,
+  geoLongitude,
+  geoStandardDigit,
+} from "./geo/hash";
+export {
+  geoResultCount,
+  geoResultDistance,
+  geoResultReply,
+  geoResultScore,
+  geoSearch,
+  geoSearchPolygon,
+  geoStoreAdd,
+  geoStoreBegin,
+  geoStoreEnd,
+} from "./geo/search";

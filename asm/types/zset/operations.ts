@@ -1,0 +1,90 @@
+/** The operations of sorted sets (types/table.ts). */
+import { sortAdd } from "../../commands/sort";
+import {
+  ENCODING_LISTPACK,
+  entryEncoding,
+  valuePtr,
+} from "../../keyspace/entry";
+import {
+  RDB_ZSET,
+  RDB_ZSET_2,
+  RDB_ZSET_LISTPACK,
+  RDB_ZSET_ZIPLIST,
+} from "../../rdb/layout";
+import { loaded, registerRdbType, registerType } from "../table";
+import { zsetCheck } from "./check";
+import { zsetDigest } from "./digest";
+import { largeDict } from "./large";
+import { zsetCopy, zsetFreeSome, zsetLength, zsetUsage } from "./mod";
+import { decodeScored, scoredEncoding } from "./rdb_decode";
+import { encodeScored } from "./rdb_encode";
+import { writeScored } from "./rewrite";
+import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
+import { walkFrom, walkLength, walkNext, walkPtr } from "./walk";
+
+@unmanaged
+class ZsetOperations {
+  length(encoding: u32, value: u32): u32 {
+    return zsetLength(encoding, value);
+  }
+
+  memory(encoding: u32, value: u32): f64 {
+    return zsetUsage(encoding, value);
+  }
+
+  copy(encoding: u32, value: u32): u32 {
+    return zsetCopy(encoding, value);
+  }
+
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    return zsetFreeSome(encoding, value, limit);
+  }
+
+  rdbType(entry: u32): u32 {
+    return entryEncoding(entry) == ENCODING_LISTPACK ? RDB_ZSET_LISTPACK : RDB_ZSET_2;
+  }
+
+  save(entry: u32, _rdbType: u32): void {
+    encodeScored(entryEncoding(entry), valuePtr(entry));
+  }
+
+  load(rdbType: u32, _version: u32): u64 {
+    const value = decodeScored(rdbType);
+    return loaded(scoredEncoding, value);
+  }
+
+  rewrite(entry: u32): bool {
+    return writeScored(entryEncoding(entry), valuePtr(entry));
+  }
+
+  digest(digest: u32, entry: u32): bool {
+    zsetDigest(digest, entry);
+    return true;
+  }
+
+  check(_db: u32, entry: u32): u32 {
+    return zsetCheck(entry) ? 0 : 1;
+  }
+}
+
+/** Passes the elements to SORT. */
+function sortElements(entry: u32): bool {
+  walkFrom(entryEncoding(entry), valuePtr(entry), 0, false);
+  while (walkNext()) if (!sortAdd(walkPtr, walkLength)) return false;
+  return true;
+}
+
+function memberDict(encoding: u32, value: u32): u32 {
+  return encoding == ENCODING_SKIPLIST ? largeDict(value) : 0;
+}
+
+export function registerZset(): void {
+  const type = registerType<ZsetOperations>(TYPE_ZSET);
+  type.hasSizeClasses = true;
+  type.sortLoad = sortElements;
+  type.memberDict = memberDict;
+  registerRdbType(TYPE_ZSET, RDB_ZSET);
+  registerRdbType(TYPE_ZSET, RDB_ZSET_2);
+  registerRdbType(TYPE_ZSET, RDB_ZSET_ZIPLIST);
+  registerRdbType(TYPE_ZSET, RDB_ZSET_LISTPACK);
+}
