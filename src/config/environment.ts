@@ -1,4 +1,4 @@
-/** What the configuration needs of the process around it. */
+/** The files and the log of the process, as the configuration uses them. */
 
 import type { Files } from "../base/interfaces.ts";
 

@@ -44,8 +44,9 @@ const SERVER_PARTS: Record<string, readonly string[]> = {
     ...["cluster/forwarding/node", "cluster/slot_migration/node"],
   ],
   "cluster/slot_migration/node": [
-    ...["server/clients", "server/execution", "cluster/bus/node"],
-    "cluster/node",
+    "server/clients",
+    "server/execution",
+    "cluster/bus/node",
   ],
 };
 

@@ -12,13 +12,13 @@ import {
 import type { Standing } from "../topology/standing.ts";
 import {
   type ClusterDocument,
-  documentText,
+  type DocumentEntry,
   type Epochs,
   mergedText,
   parseDocument,
   shardOf,
 } from "../topology/document.ts";
-import { migrationTarget, successor } from "../topology/generations.ts";
+import { changedText, migrationTarget } from "../topology/generations.ts";
 import { joined, withoutNode } from "../topology/members.ts";
 import { factsText, parseFacts } from "../topology/node_facts.ts";
 import {
@@ -28,9 +28,9 @@ import {
   nodeKey,
 } from "../topology/store_keys.ts";
 import type { Identity } from "./identity.ts";
-import type { Membership, StoredDocument } from "./membership.ts";
+import type { Membership } from "./membership.ts";
 import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";
-import type { StoreMirror, Swap } from "./store_mirror.ts";
+import type { StoreMirror, Swap } from "../metadata_store/store_mirror.ts";
 
 /** An answer to a client: a simple string, or an error text. */
 export type Answer = { readonly reply: string } | { readonly error: string };
@@ -201,7 +201,7 @@ export class ClusterChanges {
    * through its journal instead (S10), and the rest of the change remains to be made.
    */
   async #swap(
-    { key, revision, document: before }: StoredDocument,
+    { key, revision, document: before }: DocumentEntry,
     after: ClusterDocument,
   ): Promise<"done" | "refused" | "journaled" | "not leading"> {
     const { hold, identity: { ids }, journal, leads, mirror } = this.#parts;
@@ -268,7 +268,7 @@ export class ClusterChanges {
     }
   }
 
-  #clusterOf(node: string): StoredDocument | undefined {
+  #clusterOf(node: string): DocumentEntry | undefined {
     const { mirror } = this.#parts;
     for (const [cluster, value] of mirror.under(CLUSTER_PREFIX)) {
       const stored = parseDocument(value);
@@ -352,18 +352,10 @@ function inTime<Result>(
   });
 }
 
-/** The document as the store is to have it next. */
-export function changedText(
-  before: ClusterDocument,
-  after: ClusterDocument = before,
-): string {
-  return documentText(successor(before, after));
-}
-
 /** The larger cluster goes on, and takes the other one in. */
 function join(
-  one: StoredDocument,
-  other: StoredDocument,
+  one: DocumentEntry,
+  other: DocumentEntry,
 ): readonly Swap[] | string {
   const isLarger = one.document.shards.size > other.document.shards.size;
   const [host, guest] = isLarger ? [one, other] : [other, one];

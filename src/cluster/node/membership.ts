@@ -8,6 +8,7 @@ import { randomId } from "../../base/random_id.ts";
 import { type Entry, StoreError } from "../metadata_store/store.ts";
 import {
   type ClusterDocument,
+  type DocumentEntry,
   documentText,
   type Epochs,
   foundCluster,
@@ -18,7 +19,7 @@ import { successor, withNewerSlots } from "../topology/generations.ts";
 import { clusterKey } from "../topology/store_keys.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type { Identity, Ids } from "./identity.ts";
-import type { StoreMirror, Swap } from "./store_mirror.ts";
+import type { StoreMirror, Swap } from "../metadata_store/store_mirror.ts";
 
 /** Parts of a node that its membership uses. */
 export interface MembershipParts {
@@ -30,13 +31,6 @@ export interface MembershipParts {
   readonly remembered: ClusterDocument | undefined;
   /** Called when the node has gone into another cluster, before whoever asked for it knows. */
   onMoved(): void;
-}
-
-/** A document, and what the store had when it was read. */
-export interface StoredDocument {
-  readonly key: string;
-  readonly revision: number;
-  readonly document: ClusterDocument;
 }
 
 const RETRY_MS = 1000;
@@ -72,7 +66,7 @@ export class Membership {
   }
 
   /** The document as something to be changed; undefined: the store does not have it. */
-  get stored(): StoredDocument | undefined {
+  get stored(): DocumentEntry | undefined {
     const key = clusterKey(this.#parts.identity.ids.cluster);
     return this.#revision === 0
       ? undefined
@@ -175,7 +169,7 @@ export class Membership {
 
   async #move(
     ids: Ids,
-    { document, revision }: Omit<StoredDocument, "key">,
+    { document, revision }: Omit<DocumentEntry, "key">,
     also: readonly Swap[],
   ): Promise<boolean> {
     const key = clusterKey(ids.cluster);

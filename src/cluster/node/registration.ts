@@ -10,7 +10,7 @@ import {
   parseFacts,
 } from "../topology/node_facts.ts";
 import { aliveKey, nodeKey, READS_DELTAS } from "../topology/store_keys.ts";
-import type { StoreMirror } from "./store_mirror.ts";
+import type { StoreMirror } from "../metadata_store/store_mirror.ts";
 
 /** Parts of a node that its registration uses. */
 export interface RegistrationParts {

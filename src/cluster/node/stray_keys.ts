@@ -6,7 +6,7 @@
 import type { Clock } from "../../base/interfaces.ts";
 import type { ClusterRequest } from "../topology/changes.ts";
 import type { TrimFigures } from "../topology/texts.ts";
-import type { ClusterView } from "../topology/view.ts";
+import { type ClusterView, isElsewhere } from "../topology/view.ts";
 import type { Config } from "../../config/mod.ts";
 import type { SlotRemoval } from "../../keyspace/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
@@ -238,11 +238,4 @@ export class StrayKeys {
     clearTimeout(this.#timer);
     clearTimeout(this.#graceTimer);
   }
-}
-
-/** Whether another shard serves a slot, and no key of it is expected here. */
-export function isElsewhere(view: ClusterView, slot: number): boolean {
-  const owner = view.ownerOf(slot);
-  return owner !== undefined && owner !== view.myShard &&
-    !view.myShard.importing.has(slot);
 }

@@ -28,7 +28,7 @@ import { ClusterCopy, type Remembered } from "./cluster_copy.ts";
 import type { Identity } from "./identity.ts";
 import { Membership } from "./membership.ts";
 import { Registration } from "./registration.ts";
-import { StoreMirror } from "./store_mirror.ts";
+import { StoreMirror } from "../metadata_store/store_mirror.ts";
 
 /** Parts of a node that its view follows from. */
 export interface ViewKeeperParts {

@@ -53,6 +53,13 @@ export interface ClusterDocument {
   readonly generations?: Uint32Array;
 }
 
+/** A document with its key and revision in the store. */
+export interface DocumentEntry {
+  readonly key: string;
+  readonly revision: number;
+  readonly document: ClusterDocument;
+}
+
 /** A text of the store, read. */
 export type StoredDocument =
   | { readonly kind: "document"; readonly document: ClusterDocument }

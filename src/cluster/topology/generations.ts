@@ -6,6 +6,7 @@
 
 import {
   type ClusterDocument,
+  documentText,
   generationsOf,
   newShard,
   type Shard,
@@ -160,4 +161,12 @@ function withMigrationOf(
   const importing = new Map(importer.importing)
     .set(slot, shardOf(all, from) ? from : source.nodes[0]);
   return withShard(opened, { ...importer, importing });
+}
+
+/** The document as the store is to have it next. */
+export function changedText(
+  before: ClusterDocument,
+  after: ClusterDocument = before,
+): string {
+  return documentText(successor(before, after));
 }

@@ -1,4 +1,4 @@
-/** What a change of the topology needs to know of the node that makes it. */
+/** Facts about the node that changes the topology, which the document lacks. */
 
 /** Facts about the node that is asked, besides the document. */
 export interface Standing {

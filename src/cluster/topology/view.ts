@@ -194,3 +194,10 @@ function shardView(
     importing,
   };
 }
+
+/** Whether another shard serves a slot, and no key of it is expected here. */
+export function isElsewhere(view: ClusterView, slot: number): boolean {
+  const owner = view.ownerOf(slot);
+  return owner !== undefined && owner !== view.myShard &&
+    !view.myShard.importing.has(slot);
+}

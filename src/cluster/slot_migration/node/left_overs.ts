@@ -8,7 +8,7 @@
 import { StoreError } from "../../metadata_store/store.ts";
 import { leftOversKey } from "../../topology/store_keys.ts";
 import type { SlotJournal } from "./slot_journal.ts";
-import type { StoreMirror, Swap } from "../../node/store_mirror.ts";
+import type { StoreMirror, Swap } from "../../metadata_store/store_mirror.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
 
 /** Dependencies of {@linkcode LeftOvers}. */

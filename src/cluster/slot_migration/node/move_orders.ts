@@ -8,7 +8,7 @@
 import { parseRanges, rangesText } from "../../topology/slots.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import { type MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
-import type { StoreMirror } from "../../node/store_mirror.ts";
+import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
 import { StoredOrders } from "./stored_orders.ts";
 
 /** Dependencies of {@linkcode MoveOrders}. */

@@ -7,7 +7,26 @@ import {
   type SlotRange,
 } from "../../topology/slots.ts";
 import type { MoveState, MoveTask } from "../../../commands/services.ts";
-import type { MoveStep } from "./slot_mover.ts";
+import type { MoveAction } from "../events.ts";
+
+/** Steps that people are told of. */
+export type MoveStep =
+  | {
+    readonly kind: "copying" | "following" | "paused" | "resumed" | "giving";
+    readonly move: string;
+  }
+  | { readonly kind: "retried"; readonly move: string; readonly reason: string }
+  | Extract<MoveAction, { readonly kind: "ended" }>
+  /** Slots come here. */
+  | {
+    readonly kind: "taking";
+    readonly move: string;
+    readonly slots: readonly number[];
+    readonly from: string;
+  }
+  | { readonly kind: "taken" | "dropped"; readonly slots: readonly number[] }
+  /** This node does not lead any more. */
+  | { readonly kind: "stepped down" };
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 

@@ -24,15 +24,16 @@ import {
   WANTED,
   type Wish,
 } from "./move_orders.ts";
-import { hasEnded, MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
+import {
+  hasEnded,
+  type MoveStep,
+  MoveTasks,
+  rangesOf,
+  slotsOf,
+} from "./move_tasks.ts";
 import { SLOTS_FLOW } from "./outgoing_copy.ts";
 import { RemovalPermits } from "./removal_permits.ts";
-import {
-  MOVES_CHANNEL,
-  type MoveStep,
-  SlotMover,
-  type SlotMoverParts,
-} from "./slot_mover.ts";
+import { MOVES_CHANNEL, SlotMover, type SlotMoverParts } from "./slot_mover.ts";
 
 /** Dependencies of {@linkcode NodeMoves}. */
 export interface NodeMovesParts

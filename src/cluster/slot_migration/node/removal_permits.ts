@@ -7,8 +7,7 @@
 import type { Links } from "../../bus/links.ts";
 import type { Attempt } from "../messages.ts";
 import { migrationTarget } from "../../topology/generations.ts";
-import type { ClusterView } from "../../topology/view.ts";
-import { isElsewhere } from "../../node/stray_keys.ts";
+import { type ClusterView, isElsewhere } from "../../topology/view.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
 
 /** Dependencies of {@linkcode RemovalPermits}. */

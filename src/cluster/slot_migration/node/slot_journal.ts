@@ -12,6 +12,7 @@ import { recordText, type ShardState } from "../../election/record.ts";
 import { StoreError } from "../../metadata_store/store.ts";
 import {
   type ClusterDocument,
+  type DocumentEntry,
   documentText,
   parseDocument,
 } from "../../topology/document.ts";
@@ -27,9 +28,8 @@ import { hasJournal } from "../../topology/node_facts.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
-import type { StoredDocument } from "../../node/membership.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
-import type { StoreMirror } from "../../node/store_mirror.ts";
+import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
 
 /** The shard that a node leads. */
 export interface LedShard {
@@ -44,7 +44,7 @@ export interface LedShard {
 export interface SlotJournalParts {
   readonly log: Logs;
   readonly mirror: StoreMirror;
-  readonly membership: { readonly stored: StoredDocument | undefined };
+  readonly membership: { readonly stored: DocumentEntry | undefined };
   view(): ClusterView;
   /** The journal in the newest record that this node knows of its shard. */
   journalText(): string | undefined;
@@ -292,7 +292,7 @@ export class SlotJournal {
   /** Whether the store has taken the document with the journal's slots. */
   async #commit(
     { id, record }: LedShard,
-    { key, revision, document }: StoredDocument,
+    { key, revision, document }: DocumentEntry,
     journal: ClusterDocument,
   ): Promise<boolean> {
     const value = documentText(successor(withNewerSlots(document, journal)));

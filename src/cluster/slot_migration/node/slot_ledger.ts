@@ -6,22 +6,25 @@
 import type { MoveAction, MoveEvent } from "../events.ts";
 import { parseRecord } from "../../election/record.ts";
 import { StoreError } from "../../metadata_store/store.ts";
-import { type ClusterDocument, documentText } from "../../topology/document.ts";
+import {
+  type ClusterDocument,
+  type DocumentEntry,
+  documentText,
+} from "../../topology/document.ts";
+import { changedText } from "../../topology/generations.ts";
 import { giveSlots } from "../../topology/moves.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
-import { changedText } from "../../node/changes.ts";
-import type { StoredDocument } from "../../node/membership.ts";
 import type { SlotJournal } from "./slot_journal.ts";
-import type { StoreMirror, Swap } from "../../node/store_mirror.ts";
+import type { StoreMirror, Swap } from "../../metadata_store/store_mirror.ts";
 import type { LeftOvers } from "./left_overs.ts";
 
 /** Dependencies of {@linkcode SlotLedger}. */
 export interface SlotLedgerParts {
   readonly log: Logs;
   readonly mirror: StoreMirror;
-  readonly membership: { readonly stored: StoredDocument | undefined };
+  readonly membership: { readonly stored: DocumentEntry | undefined };
   readonly leftOvers: LeftOvers;
   readonly journal: SlotJournal;
 }
@@ -36,7 +39,7 @@ export class SlotLedger {
   readonly #leaders = new Map<string, string>();
   #toldRevision = -1;
   /** The document that was numbered last, and its number. */
-  #numbered: StoredDocument | undefined = undefined;
+  #numbered: DocumentEntry | undefined = undefined;
   #number = 0;
   #readings = 0;
   #leadershipCount = 0;
@@ -86,7 +89,7 @@ export class SlotLedger {
    * and it stays when a node puts the same document back: a request that the store has
    * lost may have been done (S6).
    */
-  #numberOf(stored: StoredDocument): number {
+  #numberOf(stored: DocumentEntry): number {
     const before = this.#numbered;
     const isSame = before?.key === stored.key &&
       (before.document === stored.document ||
@@ -202,7 +205,7 @@ export class SlotLedger {
   }
 
   /** The document, if that and the shards' epochs are as the action says. */
-  #storedAs(action: Give): StoredDocument | undefined {
+  #storedAs(action: Give): DocumentEntry | undefined {
     const { stored } = this.#parts.membership;
     const isSo = stored !== undefined &&
       this.#numberOf(stored) === action.revision && this.#hasEpochsOf(action);
@@ -222,7 +225,7 @@ export class SlotLedger {
   }
 
   async #swap(
-    { key, revision, document: before }: StoredDocument,
+    { key, revision, document: before }: DocumentEntry,
     document: ClusterDocument,
     shards: readonly { readonly key: string; readonly revision: number }[],
     also?: Swap,

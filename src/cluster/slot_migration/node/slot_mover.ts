@@ -15,6 +15,7 @@ import { SlotMoves } from "../slot_moves.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { Arrivals } from "./arrivals.ts";
 import type { IncomingCopyParts } from "./incoming_copy.ts";
+import type { MoveStep } from "./move_tasks.ts";
 import {
   type CopyOrder,
   OutgoingCopy,
@@ -65,25 +66,6 @@ export interface SlotMoverParts extends SlotLedgerParts {
   /** Told of each step of a move. */
   readonly onStep: (step: MoveStep) => void;
 }
-
-/** Steps that people are told of. */
-export type MoveStep =
-  | {
-    readonly kind: "copying" | "following" | "paused" | "resumed" | "giving";
-    readonly move: string;
-  }
-  | { readonly kind: "retried"; readonly move: string; readonly reason: string }
-  | Extract<MoveAction, { readonly kind: "ended" }>
-  /** Slots come here. */
-  | {
-    readonly kind: "taking";
-    readonly move: string;
-    readonly slots: readonly number[];
-    readonly from: string;
-  }
-  | { readonly kind: "taken" | "dropped"; readonly slots: readonly number[] }
-  /** This node does not lead any more. */
-  | { readonly kind: "stepped down" };
 
 /** Messages between leaders about slots that move. */
 export const MOVES_CHANNEL = "slot-moves";

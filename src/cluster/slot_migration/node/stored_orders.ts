@@ -4,7 +4,7 @@
  */
 
 import { importsPrefix } from "../../topology/store_keys.ts";
-import type { StoreMirror } from "../../node/store_mirror.ts";
+import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
 
 /** Pause before the store is asked again. */
 const RETRY_MS = 200;

@@ -12,8 +12,7 @@ import {
   StoreError,
   type Transaction,
   type Watch,
-} from "../metadata_store/store.ts";
-import type { MessageLog } from "../../monitoring/log/log.ts";
+} from "./store.ts";
 
 const RETRY_MS = 500;
 
@@ -26,6 +25,11 @@ export interface Swap {
   readonly value: string | null;
 }
 
+/** Receives warnings about the store. */
+interface WarningLog {
+  warning(message: string): void;
+}
+
 /** A key and what it had last; `null`: it is gone. */
 interface Known {
   readonly value: string | null;
@@ -35,7 +39,7 @@ interface Known {
 /** See the top of the file. */
 export class StoreMirror {
   readonly #store: Store;
-  readonly #log: MessageLog;
+  readonly #log: WarningLog;
   readonly #onChange: (keys: readonly string[], isOthers: boolean) => void;
   readonly #known = new Map<string, Known>();
   /** Revision up to which everything is known. */
@@ -52,7 +56,7 @@ export class StoreMirror {
    */
   constructor(
     store: Store,
-    log: MessageLog,
+    log: WarningLog,
     onChange: (keys: readonly string[], isOthers: boolean) => void,
   ) {
     this.#store = store;
