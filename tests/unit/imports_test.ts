@@ -89,7 +89,7 @@ Deno.test("shared structures do not name the data types that use them", () => {
   assertNone(problems, "Data type in asm/structures");
 });
 
-Deno.test("imports of src and of asm exist and form no cycle", () => {
+Deno.test("imports of src, asm and console exist and form no cycle, types included", () => {
   const problems: string[] = [];
   const finished = new Set<string>();
   const visit = (path: string, trail: readonly string[]) => {
@@ -99,8 +99,8 @@ Deno.test("imports of src and of asm exist and form no cycle", () => {
       return;
     }
     if (finished.has(path)) return;
-    for (const target of sources.get(path)?.valueImports ?? []) {
-      if (target.endsWith(".ts") && !isGenerated(target)) {
+    for (const target of sources.get(path)?.imports ?? []) {
+      if (/\.tsx?$/.test(target) && !isGenerated(target)) {
         if (!sources.has(target)) problems.push(`${path}: no ${target}`);
         visit(target, [...trail, path]);
       }
@@ -108,7 +108,7 @@ Deno.test("imports of src and of asm exist and form no cycle", () => {
     finished.add(path);
   };
   for (const path of sources.keys()) {
-    if (/^(?:src|asm)\//.test(path)) visit(path, []);
+    if (/^(?:src|asm|console)\//.test(path)) visit(path, []);
   }
   assertNone(problems, "Cycles or missing files");
 });

@@ -181,15 +181,17 @@ Deno.test("source stripping keeps code and drops comments and strings", () => {
     'const b = `t ${a("}", `${1}`)} Deno.y`; /* Deno.z',
     '*/ const c = /["`/]/.test("Deno.q") ? 1 / 2 : 3;',
     'export type { d } from "../d.ts";',
+    'let e: import("./e.ts").E;',
   ].join("\n");
   const stripped = stripSource(source);
   assert.deepEqual(importSpecifiers(stripped), [
     { specifier: "./a.ts", isTypeOnly: false },
     { specifier: "../d.ts", isTypeOnly: true },
+    { specifier: "./e.ts", isTypeOnly: false },
   ]);
   assert.equal(stripped.codeOnly.includes("Deno"), false, stripped.codeOnly);
   assert.match(stripped.codeOnly, /\? 1 \/ 2 : 3;/);
-  assert.equal(stripped.codeOnly.split("\n").length, 4);
+  assert.equal(stripped.codeOnly.split("\n").length, 5);
 });
 
 Deno.test("function lengths count from the head to the closing brace", () => {
