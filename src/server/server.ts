@@ -213,12 +213,7 @@ export class Server implements Services, ServerFigures {
     this.trace = new Trace(clock);
     this.turns = new Turns(this);
     this.commandStats = new CommandStats(table.entries.length);
-    this.stats.onTooManyErrors = (codes) => {
-      log.warning(
-        "Errorstats stopped adding new errors because the number of errors reached the limit, may be misuse of lua error_reply, please check INFO ERRORSTATS, this can be re-enabled via CONFIG RESETSTAT.",
-      );
-      log.warning(`Current errors code list: ${codes.join(", ")}`);
-    };
+    this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
     this.effects = new Effects(core);
     this.replyGate = new ReplyGate(this.effects, clock);
     this.keyspace = new Keyspace(core, this.effects, config.values.databases);
@@ -425,4 +420,12 @@ export class Server implements Services, ServerFigures {
     if (this.core.x.undoIsOpen() === 0) callback();
     else this.afterWaitingEvents(() => this.whenSettled(callback));
   };
+}
+
+/** Logs that INFO errorstats has reached its limit of distinct error codes. */
+function warnOfErrorLimit(log: Log, codes: readonly string[]): void {
+  log.warning(
+    "Errorstats stopped adding new errors because the number of errors reached the limit, may be misuse of lua error_reply, please check INFO ERRORSTATS, this can be re-enabled via CONFIG RESETSTAT.",
+  );
+  log.warning(`Current errors code list: ${codes.join(", ")}`);
 }
