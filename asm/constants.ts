@@ -44,7 +44,11 @@ export { OUTPUT_OVER_LIMIT, SEND_FAILED } from "./resp/output";
 export { SLOT_COUNT } from "./base/crc16";
 export { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT } from "./commands/keys";
 export {
+  ENCODING_EMBSTR,
+  ENCODING_HASHTABLE,
   ENCODING_INT,
+  ENCODING_LISTPACK,
+  ENCODING_RAW,
   ENCODING_TABLE,
 } from "./keyspace/entry";
 export { ACCESS_LFU, ACCESS_LRM, ACCESS_LRU } from "./keyspace/clock";

@@ -23,7 +23,7 @@ function newestSource(dir: string): number {
 }
 
 function isFresh(): boolean {
-  // The page bundles the server's option and command tables.
+  // The page bundles a few files of the server.
   const source = Math.max(newestSource(SOURCE_DIR), newestSource("src"));
   try {
     return OUTPUTS.every((name) =>

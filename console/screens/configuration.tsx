@@ -2,47 +2,55 @@
 /** All options: what each does, what it is set to, and a way to change it. */
 
 import { useState } from "preact/hooks";
-import type { Option } from "../../src/config/option_types.ts";
-import {
-  defaultRawValue,
-  formatRawValue,
-} from "../../src/config/option_value.ts";
-import { OPTION_GROUPS } from "../../src/config/options.ts";
+import type {
+  DescribedGroup,
+  OptionDescription,
+} from "../../src/config/option_descriptions.ts";
 import { usePolling } from "../polling.ts";
 import type { Session } from "../session.ts";
 
 /** Depends on the server, so that there is no default to compare with. */
 const OWN_DEFAULT = new Set(["dir"]);
 
-function isDefault(option: Option, value: string): boolean {
+function isDefault(option: OptionDescription, value: string): boolean {
   return OWN_DEFAULT.has(option.name) ||
-    value === formatRawValue(option, defaultRawValue(option));
+    value === option.defaultText;
+}
+
+async function fetchGroups(): Promise<readonly DescribedGroup[]> {
+  const response = await fetch("options.json");
+  if (!response.ok) throw new Error("The list of options could not be loaded.");
+  return await response.json();
 }
 
 export function Configuration({ session }: { session: Session }) {
   const [pattern, setPattern] = useState("");
   const [isChangedOnly, setIsChangedOnly] = useState(false);
   const [outcome, setOutcome] = useState("");
-  const { value: values, problem, refresh } = usePolling(
+  const { value: loaded, problem, refresh } = usePolling(
     async () => {
-      const reply = await session.call("CONFIG", "GET", "*");
-      return reply as ReadonlyMap<string, string>;
+      const [reply, groups] = await Promise.all([
+        session.call("CONFIG", "GET", "*"),
+        fetchGroups(),
+      ]);
+      return { values: reply as ReadonlyMap<string, string>, groups };
     },
     0,
     [session],
   );
+  const values = loaded?.values;
   const rewrite = () =>
     session.call("CONFIG", "REWRITE").then(
       () => setOutcome("Saved to the configuration file."),
       (error) => setOutcome(error.message),
     );
-  const isShown = (option: Option) => {
+  const isShown = (option: OptionDescription) => {
     const value = values?.get(option.name);
     const words = `${option.name} ${option.summary}`.toLowerCase();
     return value !== undefined && words.includes(pattern.toLowerCase()) &&
       !(isChangedOnly && isDefault(option, value));
   };
-  const groups = OPTION_GROUPS.map(({ title, options }) => ({
+  const groups = (loaded?.groups ?? []).map(({ title, options }) => ({
     title,
     options: options.filter(isShown),
   })).filter(({ options }) => options.length > 0);
@@ -97,7 +105,7 @@ export function Configuration({ session }: { session: Session }) {
 }
 
 function OptionRow({ option, value, session, onChange }: {
-  option: Option;
+  option: OptionDescription;
   value: string;
   session: Session;
   onChange: () => Promise<void>;
@@ -170,16 +178,12 @@ function withCode(text: string) {
 
 /** A field for a value: a choice where there are few. */
 function ValueForm({ option, value, onSave, onCancel }: {
-  option: Option;
+  option: OptionDescription;
   value: string;
   onSave: (text: string) => void;
   onCancel: () => void;
 }) {
-  const words = option.kind === "bool"
-    ? ["yes", "no"]
-    : option.kind === "enum"
-    ? option.members.filter((member) => !option.refused?.[member])
-    : undefined;
+  const words = option.choices;
   const common = {
     name: "value",
     "aria-label": option.name,

@@ -1,11 +1,12 @@
 /**
- * Commands and categories of the modules bundled with Redis 8 and Valkey 9 that AiKv
- * lacks. A rule for one of them changes no permission, but it is accepted and kept: ACL
- * files of those servers load, and still mean the same there after ACL SAVE. Any other
- * unknown name is an error, since a misspelt `-flushall` must not go unnoticed.
+ * Commands and categories of the modules bundled with Redis 8 and Valkey 9. Only names
+ * that the command table lacks are looked up here. A rule for one of them changes no
+ * permission, but it is accepted and kept: ACL files of those servers load, and still mean
+ * the same there after ACL SAVE. Any other unknown name is an error, since a misspelt
+ * `-flushall` must not go unnoticed.
  */
 
-const CATEGORIES: ReadonlySet<string> = new Set([
+export const MODULE_CATEGORIES: ReadonlySet<string> = new Set([
   "@search",
   "@timeseries",
   "@bloom",
@@ -21,6 +22,6 @@ const MODULE_COMMAND =
 
 /** Whether other servers have a command or `@category`, given in lower case. */
 export function isKnownElsewhere(name: string): boolean {
-  return CATEGORIES.has(name) ||
+  return MODULE_CATEGORIES.has(name) ||
     MODULE_COMMAND.test(name);
 }

@@ -12,8 +12,6 @@ import type { AclCommand, Catalogue } from "./catalogue.ts";
 import { FIRST_COMMANDS } from "./first_commands.ts";
 import type { Selector } from "./selector.ts";
 
-/** Categories that the first release did not have. */
-const LATER_CATEGORIES = ["array", "json"];
 /** Categories that say how a command runs, not what it gives access to. */
 const TIMING_CATEGORIES = ["fast", "slow", "blocking"];
 
@@ -27,7 +25,11 @@ export function widenedCommands(selector: Selector): AclCommand[] {
 
   const commands = catalogue.commands.filter(isSubstantial);
   const old = commands.filter(({ fullName }) => FIRST_COMMANDS.has(fullName));
-  const ignoredBits = bitsOf(catalogue, LATER_CATEGORIES) |
+  // The categories that the first release did not have.
+  const laterCategories = catalogue.categories.filter((name) =>
+    !old.some(({ aclBits }) => (aclBits & catalogue.categoryBit(name)) !== 0)
+  );
+  const ignoredBits = bitsOf(catalogue, laterCategories) |
     bitsOf(catalogue, TIMING_CATEGORIES);
   const kindOf = ({ aclBits }: AclCommand) => aclBits & ~ignoredBits;
   const deniedKinds = new Set<number>();
@@ -54,7 +56,7 @@ export function widenedCommands(selector: Selector): AclCommand[] {
   return commands.filter((command) =>
     allowed[command.id] === 1 && !FIRST_COMMANDS.has(command.fullName) &&
     (isLikeDenied(kindOf(command)) || (command.aclBits & closedBits) !== 0) &&
-    !isNamed(selector, command)
+    !isNamed(selector, command, laterCategories)
   );
 }
 
@@ -64,12 +66,16 @@ function isSubstantial({ fullName, subcommands }: AclCommand): boolean {
 }
 
 /** Whether a rule that the first release could not have saved grants a command. */
-function isNamed(selector: Selector, command: AclCommand): boolean {
+function isNamed(
+  selector: Selector,
+  command: AclCommand,
+  laterCategories: readonly string[],
+): boolean {
   const { catalogue, commandRules } = selector;
   const names = [
     command.fullName,
     command.parent?.fullName,
-    ...LATER_CATEGORIES
+    ...laterCategories
       .filter((name) => (command.aclBits & catalogue.categoryBit(name)) !== 0)
       .map((name) => `@${name}`),
   ];

@@ -13,8 +13,7 @@ import { fileErrorText } from "../base/file_error.ts";
 import type { HttpTrust, Network } from "../base/interfaces.ts";
 import type { Platform } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
-import { CommandTable } from "../commands/entries.ts";
-import { COMMAND_TABLE, COMMANDS } from "../commands/table.ts";
+import { COMMAND_TABLE, commandTable } from "../commands/table.ts";
 import {
   absolutePath,
   Config,
@@ -46,6 +45,7 @@ import { loadData } from "../server/start_data.ts";
 import { startService } from "../server/start_service.ts";
 import { Supervision } from "../server/supervision.ts";
 import { RemoteTables, removeAbandoned } from "../persistence/mod.ts";
+import { OPTION_TABLE } from "../types/derived.ts";
 
 const encoder = new TextEncoder();
 
@@ -68,7 +68,7 @@ function configure(platform: Platform, args: readonly string[]): Beginning {
     log: (level, message) => log?.log(level, message),
     temporarySuffix: () =>
       random.fraction().toString(36).slice(2, 8).padEnd(6, "0"),
-  });
+  }, OPTION_TABLE);
   log = new Log({
     settings: config.values,
     files,
@@ -411,9 +411,7 @@ export async function serve(
   const server = new Server({
     core,
     config,
-    table: renames.length === 0
-      ? COMMAND_TABLE
-      : new CommandTable(COMMANDS, renames),
+    table: renames.length === 0 ? COMMAND_TABLE : commandTable(renames),
     log,
     clock,
     random,

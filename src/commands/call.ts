@@ -8,18 +8,14 @@ import { lowerCase, untilNul } from "../base/byte_string.ts";
 import { INT64_MAX, INT64_MIN } from "../base/int64.ts";
 import { type Core, type Exports, Reply } from "../core/mod.ts";
 import type { EffectArgument } from "../effects/mod.ts";
-import {
-  type EventClass,
-  type Keyspace,
-  TYPE_JSON,
-  TYPE_SET,
-  TYPE_STREAM,
-} from "../keyspace/mod.ts";
+import type { EventClass, Keyspace } from "../keyspace/mod.ts";
 import type { Client } from "./client.ts";
 import { type CommandEntry, FLAG_BITS } from "./entries.ts";
 import * as errors from "./errors.ts";
 import { NEW_WORDS, PendingEffect } from "./pending_effect.ts";
 import type { Services } from "./services/all.ts";
+import { isSet } from "../types/set/tag.ts";
+import { isStream } from "../types/stream/tag.ts";
 
 /** No entry: the key holds a value of another type. */
 export const WRONG = -1;
@@ -201,7 +197,7 @@ export class Call {
     const { x } = this;
     if (
       entry !== 0 && (this.entry.flagBits & FLAG_BITS.write) !== 0 &&
-      x.entryType(entry) === TYPE_STREAM
+      isStream(x, entry)
     ) x.entryChanged(entry);
     return entry;
   }
@@ -213,7 +209,7 @@ export class Call {
   #withoutExpired(entry: number): number {
     const { keyspace, x } = this;
     const isSource = (this.entry.flagBits & FLAG_BITS.write) !== 0 &&
-      entry !== 0 && x.entryType(entry) === TYPE_SET;
+      entry !== 0 && isSet(x, entry);
     return isSource && keyspace.expireFields(this.db, entry, Infinity)
       ? 0
       : entry;
@@ -258,7 +254,7 @@ export class Call {
   /** A Redis that has become the master holds the text of a document. */
   #asMasterHas(index: number, entry: number): number {
     const isText = entry !== 0 && this.entry.isForStrings &&
-      this.x.entryType(entry) === TYPE_JSON;
+      this.services.json.holds(entry);
     if (!isText) return this.#noted(entry);
     const { db, services: { json }, x } = this;
     return json.replaceByText(db, x.argPtr(index), x.argLength(index), entry);

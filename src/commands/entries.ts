@@ -4,6 +4,7 @@
  * commands take these types from here, not from table.ts, which imports them.
  */
 
+import { strict as assert } from "node:assert";
 import { lowerCase } from "../base/byte_string.ts";
 import type { RdbForm } from "../persistence/mod.ts";
 import { legacyKeyRange } from "./key_positions.ts";
@@ -12,9 +13,12 @@ import {
   type AclCategory,
   COMMAND_FLAGS,
   type CommandFlag,
+  type CommandGroup,
   type CommandMetadata,
+  GENERAL_GROUPS,
   HIDDEN_FLAGS,
 } from "./metadata.ts";
+import type { TypeTraits } from "../keyspace/mod.ts";
 
 /** A command or subcommand with everything derived from its spec. */
 export interface CommandEntry {
@@ -33,7 +37,7 @@ export interface CommandEntry {
   readonly keyStep: number;
   /** One bit a flag, see {@link FLAG_BITS}; with `movablekeys` where it follows from the keys. */
   readonly flagBits: number;
-  /** One bit a category, see {@link ACL_BITS}; with the implied ones. */
+  /** One bit a category, see `CommandTable.categoryBits`; with the implied ones. */
   readonly aclBits: number;
   /** False for a container that is nothing without a subcommand. */
   readonly hasHandler: boolean;
@@ -52,15 +56,33 @@ export interface CommandEntry {
   readonly tellsOfData: boolean;
 }
 
+/** A data type as the command table sees it. */
+export interface CommandOwner<Spec> extends TypeTraits {
+  /** The top-level commands. */
+  readonly commands: readonly Spec[];
+  /** The groups of these commands, with their headings in the command reference. */
+  readonly groups: Readonly<Record<CommandGroup, string>>;
+  /** The ACL categories of these commands. A module's categories apply to all of them. */
+  readonly aclCategories: readonly AclCategory[];
+  /** Whether a Redis replica is sent the value's text, as a string, instead of the commands. */
+  readonly isReplicatedAsText: boolean;
+}
+
+type Owner = CommandOwner<CommandMetadata>;
+
+/** The most names that have a bit each, so that the bits stay positive 32-bit integers. */
+export const BITS_MAX = 31;
+
 /** The bit of every command flag: 1 << its place in `COMMAND_FLAGS`. */
 export const FLAG_BITS: Readonly<Record<CommandFlag, number>> = bitsOf(
   COMMAND_FLAGS,
 );
 
-/** The bit of every ACL category: 1 << its place in `ACL_CATEGORIES`. */
-export const ACL_BITS: Readonly<Record<AclCategory, number>> = bitsOf(
-  ACL_CATEGORIES,
-);
+/** The bit of every category in `ACL_CATEGORIES`: 1 << its place. */
+export const ACL_BITS: Readonly<Record<typeof ACL_CATEGORIES[number], number>> =
+  bitsOf(
+    ACL_CATEGORIES,
+  );
 
 /** A `rename-command` line; an empty new name takes the command away. */
 export interface Rename {
@@ -78,15 +100,36 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
   readonly commands: readonly CommandEntry[];
   /** Top-level commands by the names they are called by, lower case. */
   readonly names: ReadonlyMap<string, CommandEntry>;
+  /** The bit of every ACL category, in the order of `ACL CAT`. It extends {@link ACL_BITS}. */
+  readonly categoryBits: ReadonlyMap<AclCategory, number>;
 
   /**
    * @param renames applied in turn; one that names no command is passed over
-   * @throws Error if two commands have the same name.
+   * @param types the data types to which some of the commands belong
+   * @throws Error if two commands have the same name, or one has an undeclared group or category.
    */
   constructor(
     specs: readonly Spec[],
     renames: readonly Rename[] = [],
+    types: readonly CommandOwner<Spec>[] = [],
   ) {
+    const categories = new Set([
+      ...ACL_CATEGORIES,
+      ...types.flatMap(({ aclCategories }) => aclCategories),
+    ]);
+    this.categoryBits = new Map(Object.entries(bitsOf([...categories])));
+    const owners = new Map<CommandMetadata, Owner>(
+      types.flatMap((type) => type.commands.map((spec) => [spec, type])),
+    );
+    const entryOf = (
+      id: number,
+      spec: CommandMetadata,
+      parent: CommandEntry | undefined,
+      subcommands: readonly CommandEntry[],
+    ): CommandEntry => {
+      const owner = owners.get(parent?.spec ?? spec);
+      return newEntry(id, spec, parent, subcommands, owner, this.categoryBits);
+    };
     const entries: CommandEntry[] = [];
     const subcommandLists: CommandEntry[][] = [];
     for (const spec of specs) {
@@ -134,14 +177,25 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
     if (rest.length > 0) return undefined;
     return entry.subcommands.find(({ spec }) => spec.name === sub);
   }
+
+  /** The ACL categories of a command with the implied ones, without `@`, in Redis's order. */
+  categoriesOf({ aclBits }: CommandEntry): AclCategory[] {
+    return [...this.categoryBits].filter(([, bit]) => (aclBits & bit) !== 0)
+      .map(([category]) => category);
+  }
 }
 
-function entryOf(
+function newEntry(
   id: number,
   spec: CommandMetadata,
   parent: CommandEntry | undefined,
   subcommands: readonly CommandEntry[],
+  owner: Owner | undefined,
+  categoryBits: ReadonlyMap<AclCategory, number>,
 ): CommandEntry {
+  if (!Object.hasOwn(owner?.groups ?? GENERAL_GROUPS, spec.group)) {
+    throw new Error(`${spec.name} has the undeclared group ${spec.group}`);
+  }
   const range = legacyKeyRange(spec.keys ?? []);
   let flagBits = range.isMovable ? FLAG_BITS.movablekeys : 0;
   for (const flag of spec.flags) flagBits |= FLAG_BITS[flag];
@@ -157,21 +211,31 @@ function entryOf(
     lastKey: range.lastKey,
     keyStep: range.keyStep,
     flagBits,
-    aclBits: aclBitsOf(spec),
+    aclBits: aclBitsOf(spec, owner, categoryBits),
     hasHandler: "handler" in spec && spec.handler !== undefined,
-    foreignData: foreignDataOf(spec),
-    mayBeUnfit: mayBeUnfit(spec),
-    knownWith: knownWith(spec),
+    foreignData: foreignDataOf(spec, owner),
+    mayBeUnfit: mayBeUnfit(spec, owner),
+    knownWith: knownWith(spec, owner),
     isForStrings: STRING_GROUPS.includes(spec.group),
     tellsOfData: tellsOfData(spec),
   };
 }
 
-/** The categories a spec names and those its group and flags imply (Redis: `setImplicitACLCategories`). */
-function aclBitsOf(spec: CommandMetadata): number {
+/** The categories a spec names and those its module and flags imply (Redis: `setImplicitACLCategories`). */
+function aclBitsOf(
+  spec: CommandMetadata,
+  owner: Owner | undefined,
+  categoryBits: ReadonlyMap<AclCategory, number>,
+): number {
+  const implied = owner?.module === undefined ? [] : owner.aclCategories;
   let bits = 0;
-  for (const category of spec.acl ?? []) bits |= ACL_BITS[category];
-  if (spec.group === "json") bits |= ACL_BITS.json;
+  for (const category of [...spec.acl ?? [], ...implied]) {
+    const bit = categoryBits.get(category);
+    if (bit === undefined) {
+      throw new Error(`${spec.name} has the undeclared category ${category}`);
+    }
+    bits |= bit;
+  }
   const has = (flag: CommandFlag) => spec.flags.includes(flag);
   if (has("write")) bits |= ACL_BITS.write;
   // A script may read, but is not a reader: it can do more than that.
@@ -198,10 +262,13 @@ function tellsOfData({ group, flags }: CommandMetadata): boolean {
     flags.includes("may_replicate");
 }
 
-function foreignDataOf(spec: CommandMetadata): CommandEntry["foreignData"] {
+function foreignDataOf(
+  spec: CommandMetadata,
+  owner: Owner | undefined,
+): CommandEntry["foreignData"] {
   if (!spec.flags.includes("write")) return undefined;
   if (spec.name.startsWith("restore")) return "any";
-  return spec.group === "json" ? "documents" : undefined;
+  return owner?.isReplicatedAsText ? "documents" : undefined;
 }
 
 /** Whether a command is newer than Redis 7.0, and writes. */
@@ -209,20 +276,23 @@ function isNew({ flags, since }: CommandMetadata): boolean {
   return flags.includes("write") && parseFloat(since) > 7;
 }
 
-/** Groups of commands whose data a Redis 8.8 has. */
-const GROUPS_OF_8_8: readonly string[] = ["array", "vector_set"];
-
-function mayBeUnfit(spec: CommandMetadata): boolean {
+function mayBeUnfit(spec: CommandMetadata, owner: Owner | undefined): boolean {
   // Payloads of DUMP may hold anything.
-  if (foreignDataOf(spec) !== undefined) return true;
-  return ["hash", "set", ...GROUPS_OF_8_8].includes(spec.group) && isNew(spec);
+  if (foreignDataOf(spec, owner) !== undefined) return true;
+  if (owner?.oldestServer !== undefined) return spec.flags.includes("write");
+  return owner?.expiringElements !== undefined && isNew(spec);
 }
 
-function knownWith(spec: CommandMetadata): RdbForm | undefined {
-  if (spec.group === "json") return "aikv";
+function knownWith(
+  spec: CommandMetadata,
+  owner: Owner | undefined,
+): RdbForm | undefined {
+  if (owner?.isReplicatedAsText) return "aikv";
+  if (!spec.flags.includes("write")) return undefined;
+  // The `since` of a module's command is a version of the module.
+  if (owner?.oldestServer !== undefined) return owner.oldestServer.form;
   if (!isNew(spec)) return undefined;
-  if (spec.group === "hash") return "redis-7.4";
-  return GROUPS_OF_8_8.includes(spec.group) ? "redis-8.8" : "aikv";
+  return owner?.expiringElements?.form ?? "aikv";
 }
 
 /** The flags `COMMAND INFO` shows for a command, in its order. */
@@ -232,17 +302,10 @@ export function visibleFlags(entry: CommandEntry): CommandFlag[] {
   );
 }
 
-/** The ACL categories of a command with the implied ones, without `@`, in Redis's order. */
-export function aclCategories(entry: CommandEntry): AclCategory[] {
-  return ACL_CATEGORIES.filter((category) =>
-    (entry.aclBits & ACL_BITS[category]) !== 0
-  );
-}
-
-/** At most 31 names, so that the bits stay positive 32-bit integers. */
 function bitsOf<Name extends string>(
   names: readonly Name[],
 ): Record<Name, number> {
+  assert(names.length <= BITS_MAX, "too many names for a bit each");
   const bits = {} as Record<Name, number>;
   names.forEach((name, index) => bits[name] = 1 << index);
   return bits;

@@ -6,30 +6,23 @@
 
 import type { ClusterRequest } from "../cluster/topology/changes.ts";
 
-/** A group of commands, as `COMMAND DOCS` names it. */
-export type CommandGroup =
-  | "generic"
-  | "string"
-  | "list"
-  | "set"
-  | "sorted-set"
-  | "hash"
-  | "pubsub"
-  | "transactions"
-  | "connection"
-  | "server"
-  | "scripting"
-  | "hyperloglog"
-  | "cluster"
-  | "sentinel"
-  | "geo"
-  | "stream"
-  | "bitmap"
-  | "array"
-  | "vector_set"
-  | "json"
-  /** The LSM store's: AiKv's own. */
-  | "lsm";
+/** The groups of the commands that belong to no data type, with their headings in the reference. */
+export const GENERAL_GROUPS: Readonly<Record<string, string>> = {
+  generic: "Keys",
+  pubsub: "Pub/sub",
+  transactions: "Transactions",
+  scripting: "Scripts and functions",
+  connection: "Connections",
+  server: "Server",
+  cluster: "Cluster",
+  lsm: "LSM engine",
+};
+
+/**
+ * A group of commands, as `COMMAND DOCS` names it: one of {@link GENERAL_GROUPS}, or one
+ * that the command's data type declares. `CommandTable` refuses any other.
+ */
+export type CommandGroup = string;
 
 /**
  * Properties of a command that the server acts on, in the order `COMMAND INFO`
@@ -75,7 +68,10 @@ export const HIDDEN_FLAGS: readonly CommandFlag[] = [
   "touches_arbitrary_keys",
 ];
 
-/** The ACL categories, without their `@`, in the order Redis lists them. */
+/**
+ * The ACL categories of a Redis without modules, without their `@`, in the order it lists
+ * them. The further categories of the data types follow them (`CommandTable.categoryBits`).
+ */
 export const ACL_CATEGORIES = [
   "keyspace",
   "read",
@@ -99,11 +95,10 @@ export const ACL_CATEGORIES = [
   "connection",
   "transaction",
   "scripting",
-  "json",
 ] as const;
 
-/** One of {@link ACL_CATEGORIES}. */
-export type AclCategory = typeof ACL_CATEGORIES[number];
+/** One of {@link ACL_CATEGORIES}, or one that a data type declares. `CommandTable` refuses any other. */
+export type AclCategory = string;
 
 /** Remarks on a command for readers of its documentation. */
 export type DocFlag = "deprecated" | "syscmd";

@@ -8,7 +8,8 @@ import {
 import type { Call } from "./call.ts";
 import { recordBySlot } from "./effects_by_slot.ts";
 import { NEW_WORDS } from "./pending_effect.ts";
-import { recordTranslated, tellValues } from "./translation.ts";
+import { recordTranslated } from "./translation.ts";
+import { tellValues } from "./value_translation.ts";
 
 /** Records what the handler that just ran propagates. */
 export function propagate(call: Call, hasChanged: boolean): void {

@@ -11,17 +11,8 @@
  * does nothing on an older Redis or a Valkey.
  */
 
-import {
-  FEATURE_STREAM_8_8,
-  FORM_REDIS_7_0,
-  FORM_REDIS_8_8,
-} from "../core/mod.ts";
 import type { EffectArgument, Effects } from "../effects/mod.ts";
-import { TYPE_HASH, TYPE_STREAM } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
-import { databaseOf, restoreOf } from "./effects_by_slot.ts";
-import { FrameArguments } from "./frame_arguments.ts";
-import { getKeys } from "./key_positions.ts";
 
 /** Effects are for Redis only from here on, up to the next one for AiKv. */
 export const PASS = "aikv:pass";
@@ -70,49 +61,6 @@ export function tellNewerRedis(
   // Replicas have the same `rename-command`, and would discard the whole transaction.
   if (table.find("eval") === undefined) return;
   effects.emit(db, ["EVAL", SINCE_8_8, 1, key, ...command]);
-}
-
-/** Tells what the keys hold that the command may have changed. */
-export function tellValues(call: Call, effects: Effects): void {
-  const { core, entry: { spec } } = call;
-  for (const { index, flags } of getKeys(spec, new FrameArguments(core, 0))) {
-    if (!flags.includes("RO")) tellValue(call, effects, index);
-  }
-}
-
-/** The value as Redis 7.0 reads it, followed by what that form has no place for. */
-function tellValue(call: Call, effects: Effects, index: number): void {
-  const { keyspace, x } = call;
-  const db = databaseOf(call, index);
-  const key = call.effectArg(index);
-  const entry = keyspace.lookupWrite(db, x.argPtr(index), x.argLength(index));
-  if (entry === 0) return effects.emit(db, ["DEL", key]);
-  effects.emit(db, restoreOf(call, key, entry, FORM_REDIS_7_0));
-  x.dumpDone();
-  const type = x.entryType(entry);
-  if (type === TYPE_HASH) tellFieldExpiries(call, db, key, entry);
-  if (type === TYPE_STREAM && x.featureWasUsed(FEATURE_STREAM_8_8) !== 0) {
-    tellNewerRedis(call, key, restoreOf(call, key, entry, FORM_REDIS_8_8), db);
-    x.dumpDone();
-  }
-}
-
-/** Redis and Valkey have the same command for these, but not the same payload. */
-function tellFieldExpiries(
-  { services: { effects, replication }, x }: Call,
-  db: number,
-  key: EffectArgument,
-  entry: number,
-): void {
-  x.hashEachBegin(entry);
-  while (x.hashEachNext()) {
-    const whenMs = x.hashEachWhen();
-    if (whenMs === 0n) continue;
-    x.hashEachName();
-    const field = { ptr: x.hashNamePtr(), length: x.hashNameLength() };
-    replication.noteForeign("redis-7.4");
-    effects.emit(db, ["HPEXPIREAT", key, whenMs, "FIELDS", 1, field]);
-  }
 }
 
 /**

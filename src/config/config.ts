@@ -13,11 +13,10 @@ import {
 } from "./option_value.ts";
 import {
   type ConfigValues,
-  findOption,
-  OPTION_ENTRIES,
   type OptionEntry,
   type OptionName,
-  OPTIONS,
+  OptionTable,
+  type OptionValues,
 } from "./options.ts";
 import { rewriteFile } from "./rewrite.ts";
 
@@ -76,19 +75,22 @@ export class Config {
   settling: Promise<void> | undefined = undefined;
 
   readonly environment: ConfigEnvironment;
+  readonly table: OptionTable;
   readonly #raw = new Map<Option, RawValue>();
   readonly #fields: Record<string, unknown>;
   readonly #listeners = new Map<Option, Apply[]>();
 
-  constructor(environment: ConfigEnvironment) {
+  /** Without a table, it has the server's options only. */
+  constructor(environment: ConfigEnvironment, table = new OptionTable([])) {
+    this.table = table;
     this.environment = environment;
-    this.#fields = Object.fromEntries(OPTIONS.map((option) => {
+    this.#fields = Object.fromEntries(this.table.options.map((option) => {
       const raw = defaultRawValue(option);
       this.#raw.set(option, raw);
       return [camelCase(option.name), fieldOf(option, raw)];
     }));
     this.values = this.#fields as ConfigValues;
-    const directory = findOption("dir")!.option;
+    const directory = this.table.find("dir")!.option;
     this.#store(directory, environment.files.currentDirectory());
   }
 
@@ -98,12 +100,35 @@ export class Config {
    * command fails with it, the old values come back, and `apply` is called
    * again to apply those.
    */
-  onChange(names: OptionName | readonly OptionName[], apply: Apply): void {
+  onChange(
+    names: OptionName | readonly (OptionName | Option)[],
+    apply: Apply,
+  ): void {
     for (const name of typeof names === "string" ? [names] : names) {
-      const option = findOption(name)!.option;
+      const { option } = this.table.find(
+        typeof name === "string" ? name : name.name,
+      )!;
       const others = this.#listeners.get(option) ?? [];
       this.#listeners.set(option, [...others, apply]);
     }
+  }
+
+  /** `values`, typed for the options that a data type declares. It costs nothing. */
+  valuesOf<Some extends Option>(_options: readonly Some[]): OptionValues<Some> {
+    return this.#fields as OptionValues<Some>;
+  }
+
+  /** Calls `apply` with the values of a data type's options, now and after each change. */
+  follow<Some extends Option>(
+    options: readonly Some[],
+    apply: (values: OptionValues<Some>) => void,
+  ): void {
+    const run = (): null => {
+      apply(this.valuesOf(options));
+      return null;
+    };
+    this.onChange(options, run);
+    run();
   }
 
   /** `CONFIG SET` is answered when this is over, too. */
@@ -125,11 +150,11 @@ export class Config {
     for (const pattern of patterns) {
       if (!/[[*?]/.test(pattern)) {
         // A plain name is answered as it was typed.
-        const entry = findOption(pattern);
+        const entry = this.table.find(pattern);
         if (entry) add(pattern, entry);
         continue;
       }
-      for (const entry of OPTION_ENTRIES) {
+      for (const entry of this.table.entries) {
         if (entry.isHidden) continue;
         if (globMatches(pattern, entry.name, { ignoreCase: true })) {
           add(entry.name, entry);
@@ -149,7 +174,7 @@ export class Config {
   ): string | null {
     const assignments: Assignment[] = [];
     for (const [name, value] of pairs) {
-      const entry = findOption(name);
+      const entry = this.table.find(name);
       if (!entry) {
         return oneLine(
           `ERR Unknown option or number of arguments for CONFIG SET - '${
@@ -196,7 +221,7 @@ export class Config {
 
   /** True if the value of this name must not appear in logs, SLOWLOG or MONITOR. */
   isSensitive(name: string): boolean {
-    return findOption(name)?.option.isSensitive ?? false;
+    return this.table.find(name)?.option.isSensitive ?? false;
   }
 
   /** True if a client may do what an option such as `enable-debug-command` guards. */
@@ -207,7 +232,7 @@ export class Config {
       | "enable-protected-configs",
     isLocalClient: boolean,
   ): boolean {
-    const setting = this.#raw.get(findOption(action)!.option);
+    const setting = this.#raw.get(this.table.find(action)!.option);
     return setting === "yes" || (setting === "local" && isLocalClient);
   }
 
@@ -221,7 +246,9 @@ export class Config {
     args: readonly string[],
     isAppending = false,
   ): string | null {
-    const option = typeof name === "string" ? findOption(name)!.option : name;
+    const option = typeof name === "string"
+      ? this.table.find(name)!.option
+      : name;
     const parsed = parseRawValue(
       option,
       args,
@@ -251,7 +278,7 @@ export class Config {
   ineffective(): { name: string; reason: string }[] {
     const changed: { name: string; reason: string }[] = [];
     const others = new Map(this.ignoredOptions);
-    for (const option of OPTIONS) {
+    for (const option of this.table.options) {
       const { name, noop } = option;
       if (!noop) continue;
       if (!this.#isDefault(option)) changed.push(noEffect([name], noop));
@@ -274,7 +301,7 @@ export class Config {
 
   /** Moves numbers that may be given out of range back into it. */
   clamp(): void {
-    for (const option of OPTIONS) {
+    for (const option of this.table.options) {
       if (option.kind !== "number" || !option.clampTo) continue;
       const value = this.#raw.get(option) as bigint;
       const [low, high] = option.clampTo;

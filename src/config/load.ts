@@ -8,7 +8,7 @@ import {
 } from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
-import { type ConfigValues, findOption, OPTION_ENTRIES } from "./options.ts";
+import type { ConfigValues, OptionTable } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
 
 /** The process must end: what to print on standard error, and its exit code. */
@@ -108,7 +108,7 @@ export class Loader {
       const error = this.#loadLine(line);
       if (!error) continue;
       const hint = error === BAD_DIRECTIVE
-        ? suggestion(line, index >= fileLineCount)
+        ? suggestion(this.#config.table, line, index >= fileLineCount)
         : "";
       throw fatal(error + hint, { number: index + 1, text: line });
     }
@@ -140,7 +140,7 @@ export class Loader {
     if (!words) return "Unbalanced quotes in configuration line";
     if (words.length === 0) return null;
     const [typedName, ...args] = words;
-    const option = findOption(typedName)?.option;
+    const option = this.#config.table.find(typedName)?.option;
     if (!option) return this.#loadDirective(lowerCase(typedName), args);
     this.#config.configured.add(option);
     if (!option.isMultiArgument) {
@@ -201,7 +201,10 @@ export class Loader {
   /** A bundled module is not loaded; its line stays for a Redis that needs it. */
   #loadModule(args: readonly string[]): string | null {
     const [path] = args;
-    const remark = bundledModuleRemark(path);
+    const remark = bundledModuleRemark(
+      path,
+      (name) => this.#hooks.commandExists?.(name) ?? false,
+    );
     if (remark === undefined) return "AiKv does not load modules";
     this.#config.environment.log(
       "warning",
@@ -276,11 +279,15 @@ export class Loader {
 }
 
 /** A line that suggests the name that an unknown directive may stand for, or nothing. */
-function suggestion(line: string, isFromCommandLine: boolean): string {
+function suggestion(
+  table: OptionTable,
+  line: string,
+  isFromCommandLine: boolean,
+): string {
   const [word] = splitArguments(line)!;
   const typed = lowerCase(word);
   if (IGNORED_DIRECTIVES.has(typed)) return "";
-  const names = [...OPTION_ENTRIES.map(({ name }) => name), ...DIRECTIVE_NAMES];
+  const names = [...table.entries.map(({ name }) => name), ...DIRECTIVE_NAMES];
   const dashes = isFromCommandLine ? "--" : "";
   const [beforeEquals] = typed.split("=");
   if (beforeEquals !== typed && names.includes(beforeEquals)) {

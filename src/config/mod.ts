@@ -20,15 +20,17 @@ export { Loader, StartupError } from "./load.ts";
 export type { Directives, LoadHooks } from "./load.ts";
 export { LOG_SUBSYSTEMS } from "./log_levels.ts";
 export type { LogLevels, LogSubsystem, LogThreshold } from "./log_levels.ts";
-export { parseMemory } from "./numbers.ts";
+export { INT_MAX, INT_MIN, LONG_MAX, parseMemory } from "./numbers.ts";
+export { describeOptions } from "./option_descriptions.ts";
+export * as option from "./option_types.ts";
 export type { Option } from "./option_types.ts";
-export {
-  findOption,
-  OPTION_ENTRIES,
-  OPTION_GROUPS,
-  OPTIONS,
+export { OptionTable } from "./options.ts";
+export type {
+  ConfigValues,
+  OptionEntry,
+  OptionName,
+  OptionValues,
 } from "./options.ts";
-export type { ConfigValues, OptionEntry, OptionName } from "./options.ts";
 export type {
   MasterAddress,
   OutputBufferLimit,

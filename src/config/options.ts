@@ -1,7 +1,8 @@
-/** The one table of options. */
+/** The options of the server, and the table that joins them to those of the data types. */
+import { strict as assert } from "node:assert";
 import { lowerCase } from "../base/byte_string.ts";
 import type { CamelCase, Option, ValueOf } from "./option_types.ts";
-import { ENCODING_OPTIONS, MEMORY_OPTIONS } from "./options_memory.ts";
+import { MEMORY_OPTIONS } from "./options_memory.ts";
 import { NETWORK_OPTIONS, TLS_OPTIONS } from "./options_network.ts";
 import { PERSISTENCE_OPTIONS } from "./options_persistence.ts";
 import { CLUSTER_OPTIONS } from "./options_cluster.ts";
@@ -10,14 +11,15 @@ import { REPLICATION_OPTIONS } from "./options_replication.ts";
 import { SERVER_OPTIONS } from "./options_server.ts";
 import { SPECIAL_OPTIONS } from "./options_special.ts";
 
-/** Every option, typed one by one. Order is that of `CONFIG GET *`. */
-const TABLE = [
+/** The server's options, typed one by one. `CONFIG GET *` lists those of the types in between. */
+const BEFORE_TYPES = [
   ...SPECIAL_OPTIONS,
   ...NETWORK_OPTIONS,
   ...TLS_OPTIONS,
   ...SERVER_OPTIONS,
   ...MEMORY_OPTIONS,
-  ...ENCODING_OPTIONS,
+] as const;
+const AFTER_TYPES = [
   ...PERSISTENCE_OPTIONS,
   ...REPLICATION_OPTIONS,
   ...CLUSTER_OPTIONS,
@@ -29,11 +31,13 @@ type SpecialName = typeof SPECIAL_OPTIONS[number]["name"];
 const special = (...names: SpecialName[]) =>
   SPECIAL_OPTIONS.filter(({ name }) => names.includes(name));
 
-/** The options by subject, for the reference and the console. */
-export const OPTION_GROUPS: readonly {
+/** The options of one subject, for the reference and the console. */
+export interface OptionGroup {
   readonly title: string;
   readonly options: readonly Option[];
-}[] = [
+}
+
+const groupsWith = (typeOptions: readonly Option[]): readonly OptionGroup[] => [
   {
     title: "Listening, connections and clients",
     options: [
@@ -52,7 +56,7 @@ export const OPTION_GROUPS: readonly {
     ],
   },
   { title: "Memory, eviction and expiry", options: MEMORY_OPTIONS },
-  { title: "Encodings", options: ENCODING_OPTIONS },
+  { title: "Data types", options: typeOptions },
   {
     title: "Storage engine, RDB and AOF",
     options: [...special("dir", "save"), ...PERSISTENCE_OPTIONS],
@@ -63,24 +67,20 @@ export const OPTION_GROUPS: readonly {
   },
   { title: "Cluster", options: CLUSTER_OPTIONS },
   { title: "Other options of Redis 8 and Valkey 9", options: FOREIGN_OPTIONS },
-] as readonly { title: string; options: readonly unknown[] }[] as readonly {
-  title: string;
-  options: readonly Option[];
-}[];
+];
 
-type TableEntry = typeof TABLE[number];
+type ServerOption = (typeof BEFORE_TYPES | typeof AFTER_TYPES)[number];
 
-/** The name of an option, never an alias. */
-export type OptionName = TableEntry["name"];
+/** The name of one of the server's options, never an alias. */
+export type OptionName = ServerOption["name"];
 
-/** The value of every option, under its name in camel case. */
-export type ConfigValues = {
-  readonly [O in TableEntry as CamelCase<O["name"]>]: ValueOf<O>;
+/** The values of some options, under their names in camel case. */
+export type OptionValues<Some extends Option> = {
+  readonly [O in Some as CamelCase<O["name"]>]: ValueOf<O>;
 };
 
-/** Every option. */
-export const OPTIONS: readonly Option[] =
-  TABLE as readonly unknown[] as readonly Option[];
+/** The values of the server's options. */
+export type ConfigValues = OptionValues<ServerOption>;
 
 /** A name that finds an option: its own or its alias. */
 export interface OptionEntry {
@@ -92,22 +92,34 @@ export interface OptionEntry {
   readonly isHidden: boolean;
 }
 
-/** Every name, aliases included. */
-export const OPTION_ENTRIES: readonly OptionEntry[] = OPTIONS.flatMap(
-  (option) => {
-    const { name, alias, isHidden = false } = option;
-    return [
-      { name, option, isAlias: false, isHidden },
-      ...(alias ? [{ name: alias, option, isAlias: true, isHidden }] : []),
-    ];
-  },
-);
+/** All options: those of the server, and those that the data types declare. */
+export class OptionTable {
+  /** In the order of `CONFIG GET *`. */
+  readonly options: readonly Option[];
+  readonly groups: readonly OptionGroup[];
+  /** Every name, aliases included. */
+  readonly entries: readonly OptionEntry[];
+  readonly #entryByName: ReadonlyMap<string, OptionEntry>;
 
-const ENTRY_BY_NAME: ReadonlyMap<string, OptionEntry> = new Map(
-  OPTION_ENTRIES.map((entry) => [entry.name, entry]),
-);
+  constructor(typeOptions: readonly Option[]) {
+    this.options = [...BEFORE_TYPES, ...typeOptions, ...AFTER_TYPES];
+    this.groups = groupsWith(typeOptions);
+    this.entries = this.options.flatMap((option) => {
+      const { name, alias, isHidden = false } = option;
+      return [
+        { name, option, isAlias: false, isHidden },
+        ...(alias ? [{ name: alias, option, isAlias: true, isHidden }] : []),
+      ];
+    });
+    this.#entryByName = new Map(this.entries.map((one) => [one.name, one]));
+    assert(
+      this.#entryByName.size === this.entries.length,
+      "two options have one name",
+    );
+  }
 
-/** The option of a name or alias, in any case. */
-export function findOption(name: string): OptionEntry | undefined {
-  return ENTRY_BY_NAME.get(lowerCase(name));
+  /** The option of a name or alias, in any case. */
+  find(name: string): OptionEntry | undefined {
+    return this.#entryByName.get(lowerCase(name));
+  }
 }

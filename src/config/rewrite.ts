@@ -4,11 +4,12 @@ import { isBundledModuleOption } from "./bundled_modules.ts";
 import type { ConfigEnvironment } from "./environment.ts";
 import type { Option } from "./option_types.ts";
 import { type RawValue, rewriteRawValue } from "./option_value.ts";
-import { type ConfigValues, findOption, OPTIONS } from "./options.ts";
+import type { ConfigValues, OptionTable } from "./options.ts";
 import { splitArguments } from "./split_arguments.ts";
 
 /** The configuration, as `CONFIG REWRITE` reads it. */
 interface RewrittenConfig {
+  readonly table: OptionTable;
   readonly environment: ConfigEnvironment;
   readonly values: ConfigValues;
   /** The `user` lines; null leaves those in the file as they are. */
@@ -37,8 +38,10 @@ class RewriteState {
   readonly #linesByOption = new Map<string, number[]>();
   readonly #processed = new Set<string>();
   #needsSignature = true;
+  readonly #table: OptionTable;
 
-  constructor(content: string) {
+  constructor(table: OptionTable, content: string) {
+    this.#table = table;
     if (content === "") return;
     for (const [index, untrimmed] of content.split("\n").entries()) {
       const line = untrimmed.replace(/^[\r\n\t ]+|[\r\n\t ]+$/g, "");
@@ -57,7 +60,7 @@ class RewriteState {
   #optionOf(line: string): string | null {
     const name = splitArguments(line)?.[0];
     if (name === undefined) return null;
-    const entry = findOption(name);
+    const entry = this.#table.find(name);
     if (entry) return entry.option.name;
     const directive = lowerCase(name);
     return OTHER_DIRECTIVES.has(directive) || isBundledModuleOption(directive)
@@ -110,8 +113,8 @@ export function rewriteContent(
   config: RewrittenConfig,
   isComplete = false,
 ): string {
-  const state = new RewriteState(oldContent);
-  for (const option of OPTIONS) {
+  const state = new RewriteState(config.table, oldContent);
+  for (const option of config.table.options) {
     state.markProcessed(option.name);
     // A cluster node's master is told by the cluster, not by the file.
     if (option.name === "replicaof" && config.values.clusterEnabled) continue;

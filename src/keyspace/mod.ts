@@ -5,18 +5,13 @@
  */
 
 import { FREE_BATCH } from "../base/limits.ts";
-import {
-  type Core,
-  EXPIRED,
-  LOOKUP_STATS,
-  LOOKUP_TOUCH,
-  TYPE_SET,
-} from "../core/mod.ts";
+import { type Core, EXPIRED, LOOKUP_STATS, LOOKUP_TOUCH } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
 import { Capacity } from "./capacity.ts";
 import type { StorageEngine } from "./eviction.ts";
 import { SlotKeys } from "./slots.ts";
 import { StoreUnreadable } from "./unreadable.ts";
+import type { EventClass, TypeTable } from "./type_traits.ts";
 
 export type { Capacity };
 export {
@@ -27,6 +22,8 @@ export {
   isEvicting,
 } from "./eviction.ts";
 export { StoreUnreadable };
+export { serverFor, TypeTable } from "./type_traits.ts";
+export type { EventClass, RedisModule, TypeTraits } from "./type_traits.ts";
 export { LocalExpiries } from "./local_expiries.ts";
 export type { ColdKey, ColdKeys, SlotKeys, SlotRemoval } from "./slots.ts";
 export type {
@@ -37,65 +34,6 @@ export type {
 
 /** Keys expired at once between two looks at the clock. */
 const EXPIRE_BATCH = 64;
-
-/** Types as the core numbers them, by the names `TYPE` gives. */
-export const TYPE_NAMES = [
-  "string",
-  "list",
-  "set",
-  "zset",
-  "hash",
-  "ReJSON-RL",
-  "stream",
-  "array",
-  "vectorset",
-] as const;
-/** Encodings as the core numbers them, by the names `OBJECT ENCODING` gives. */
-export const ENCODING_NAMES = [
-  "raw",
-  "int",
-  "embstr",
-  "listpack",
-  "intset",
-  "hashtable",
-  "skiplist",
-  "quicklist",
-  "stream",
-  "listpackex",
-  "hashtable",
-  "sliced-array",
-] as const;
-
-export {
-  ENCODING_INT,
-  TYPE_ARRAY,
-  TYPE_HASH,
-  TYPE_JSON,
-  TYPE_LIST,
-  TYPE_SET,
-  TYPE_STREAM,
-  TYPE_STRING,
-  TYPE_VECTOR_SET,
-  TYPE_ZSET,
-} from "../core/mod.ts";
-
-/** Classes of keyspace events, as `notify-keyspace-events` names them. */
-export type EventClass =
-  | "string"
-  | "list"
-  | "set"
-  | "hash"
-  | "zset"
-  | "stream"
-  | "module"
-  | "array"
-  | "generic"
-  | "expired"
-  | "evicted"
-  | "new"
-  | "overwritten"
-  | "type_changed"
-  | "keymiss";
 
 /** Hears of keyspace events. */
 export interface EventListener {
@@ -141,6 +79,7 @@ export class Keyspace {
   readonly core: Core;
   readonly effects: Effects;
   readonly databases: number;
+  readonly types: TypeTable;
   readonly capacity: Capacity;
   /** Keys by slot; undefined without a cluster. */
   readonly slots: SlotKeys | undefined;
@@ -170,8 +109,14 @@ export class Keyspace {
   /** Fields dropped since `afterDrop`, if somebody wants to know. */
   #droppedFields: string[] = [];
 
-  constructor(core: Core, effects: Effects, databases: number) {
+  constructor(
+    core: Core,
+    effects: Effects,
+    databases: number,
+    types: TypeTable,
+  ) {
     this.core = core;
+    this.types = types;
     this.effects = effects;
     this.databases = databases;
     this.capacity = new Capacity(core);
@@ -434,7 +379,7 @@ export class Keyspace {
     const x = this.core.x;
     const mark = effects.isRecording ? effects.mark() : 0;
     effects.emitForAll(db, [
-      x.entryType(entry) === TYPE_SET ? "SREM" : "HDEL",
+      this.types.ofTag(x.entryType(entry)).expiringElements!.removeCommand,
       { ptr: x.entryKey(entry), length: x.entryKeyLength(entry) },
       { ptr: fieldPtr, length: fieldLength },
     ]);
@@ -461,9 +406,10 @@ export class Keyspace {
     const keyLength = x.entryKeyLength(entry);
     const fields = this.#droppedFields;
     if (fields.length > 0) this.#droppedFields = [];
-    const isSet = x.entryType(entry) === TYPE_SET;
-    const event = isSet ? "sexpired" : "hexpired";
-    const eventClass = isSet ? "set" : "hash";
+    const { eventClass, expiringElements } = this.types.ofTag(
+      x.entryType(entry),
+    );
+    const { event } = expiringElements!;
     this.notify(eventClass, event, db, keyPtr, keyLength, fields);
     if (x.hashCount(entry) !== 0) return false;
     this.notify("generic", "del", db, keyPtr, keyLength);

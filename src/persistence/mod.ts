@@ -22,13 +22,10 @@ export { StoreUnreadable } from "../keyspace/mod.ts";
 
 export { blessedKeys } from "./snapshots/blessed.ts";
 export {
-  findUnfitKey,
   FORMS,
   Snapshot,
   SnapshotAborted,
   Snapshots,
-  UnfitKey,
-  type UnfitKind,
 } from "./snapshots/snapshot.ts";
 export type {
   Documents,
@@ -75,3 +72,8 @@ export type {
   RunStop,
   UnsignedLog,
 } from "./aof/mod.ts";
+export {
+  declareTypeForms,
+  findUnfitKey,
+  UnfitKey,
+} from "./snapshots/unfit_keys.ts";

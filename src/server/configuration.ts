@@ -13,9 +13,9 @@ import type { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
 import type { Notifications } from "../pubsub/mod.ts";
 import type { ClientEviction } from "./clients/client_eviction.ts";
 import { ensureMemoryLimit } from "../persistence/node/lsm_engine.ts";
-import { followEncodings } from "./encodings.ts";
 import type { Access } from "./execution/access.ts";
 import type { CommandSizes } from "./execution/command_sizes.ts";
+import { DATA_TYPES } from "../types/registry.ts";
 
 /** Parts of the server that options change. */
 export interface ConfiguredParts {
@@ -125,7 +125,7 @@ export function followConfiguration(parts: ConfiguredParts): void {
   follow("proto-max-bulk-len", () => {
     x.parserSetLimits(config.values.protoMaxBulkLen, ARGUMENTS_MAX);
   });
-  followEncodings(config, x, follow);
+  for (const type of DATA_TYPES) type.followOptions?.(config, x);
   follow("notify-keyspace-events", () => {
     parts.notifications.configure(config.values.notifyKeyspaceEvents);
     parts.updateLane();

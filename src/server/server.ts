@@ -77,6 +77,7 @@ import { Replication } from "../replication/node/replication.ts";
 import type { ClusterNode } from "../cluster/node/cluster_node.ts";
 import { Migrations } from "./migrate_command/migrations.ts";
 import { Scripting } from "./scripts/scripting.ts";
+import { TYPE_TABLE } from "../types/derived.ts";
 
 /** The world that a server is put into. */
 export interface ServerParts {
@@ -216,7 +217,8 @@ export class Server implements Services, ServerFigures {
     this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
     this.effects = new Effects(core);
     this.replyGate = new ReplyGate(this.effects, clock);
-    this.keyspace = new Keyspace(core, this.effects, config.values.databases);
+    const { databases } = config.values;
+    this.keyspace = new Keyspace(core, this.effects, databases, TYPE_TABLE);
     this.localExpiries = new LocalExpiries(core, this.keyspace);
     const { capacity } = this.keyspace;
     capacity.jsonBytesMax = Math.floor(

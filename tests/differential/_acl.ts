@@ -7,8 +7,7 @@
  */
 
 import { Catalogue, User } from "../../src/acl/mod.ts";
-import { ACL_BITS, FLAG_BITS } from "../../src/commands/entries.ts";
-import { ACL_CATEGORIES } from "../../src/commands/spec.ts";
+import { FLAG_BITS } from "../../src/commands/entries.ts";
 import { COMMAND_TABLE } from "../../src/commands/table.ts";
 import {
   bytesToLatin1,
@@ -19,7 +18,7 @@ import { inCommonWords } from "./_newer.ts";
 
 const CATALOGUE = new Catalogue(
   COMMAND_TABLE.entries,
-  ACL_BITS,
+  Object.fromEntries(COMMAND_TABLE.categoryBits),
   FLAG_BITS.no_auth,
 );
 
@@ -32,7 +31,9 @@ const REFERENCE_MAJOR = REFERENCE_VERSION.split(".").map(Number);
 export const OTHER_GROUPS: readonly string[] = ["json", "lsm"];
 
 /** Categories that the reference has, too. */
-export const COMMON_CATEGORIES: readonly string[] = ACL_CATEGORIES
+export const COMMON_CATEGORIES: readonly string[] = [
+  ...COMMAND_TABLE.categoryBits.keys(),
+]
   .filter((category) => category !== "array" && category !== "json");
 
 /** Full names of the commands that both servers have, in the same categories. */

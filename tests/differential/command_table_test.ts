@@ -6,11 +6,7 @@
  */
 
 import assert from "node:assert/strict";
-import {
-  aclCategories,
-  type CommandEntry,
-  visibleFlags,
-} from "../../src/commands/entries.ts";
+import { type CommandEntry, visibleFlags } from "../../src/commands/entries.ts";
 import { getKeys, legacyKeyRange } from "../../src/commands/key_positions.ts";
 import {
   type ArgumentSpec,
@@ -331,7 +327,9 @@ function tableInfo(entry: CommandEntry): Record<string, unknown> {
     firstKey: entry.firstKey,
     lastKey: entry.lastKey,
     keyStep: entry.keyStep,
-    categories: sorted(aclCategories(entry).map((name) => `@${name}`)),
+    categories: sorted(
+      COMMAND_TABLE.categoriesOf(entry).map((name) => `@${name}`),
+    ),
     tips: sorted(entry.spec.tips),
     keys: entry.spec.keys ?? [],
     subcommands: sorted(

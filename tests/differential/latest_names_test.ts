@@ -7,7 +7,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { findOption } from "../../src/config/mod.ts";
 import {
   type LatestServer,
   latestTest,
@@ -22,6 +21,7 @@ import {
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { get, loadText, newConfig } from "../unit/config/_support.ts";
 import { assertOnlyKnown, type KnownDifference } from "./_known_differences.ts";
+import { OPTION_TABLE } from "../../src/types/derived.ts";
 
 const KNOWN_OPTIONS: readonly KnownDifference[] = [
   {
@@ -122,7 +122,7 @@ async function optionDifferences(server: TestServer): Promise<string[]> {
   const differences: string[] = [];
   let tried = 0;
   for (const [name, value] of await optionsOf(server)) {
-    if (findOption(name) === undefined) {
+    if (OPTION_TABLE.find(name) === undefined) {
       differences.push(`${name} is missing`);
       continue;
     }

@@ -85,10 +85,11 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
     "http",
   ],
   "tools/check": [...DATA, "types", "persistence"],
-  "tools/local_cluster": ["base", "config", ...CLUSTER],
+  "tools/local_cluster": ["base", "config", "types", ...CLUSTER],
   "tools/follow": [
     "base",
     "core",
+    "keyspace",
     "persistence",
     ...COMMANDS,
     "replication/protocol",

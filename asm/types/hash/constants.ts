@@ -1,5 +1,5 @@
 /** The numbers for hashes that the host needs (asm/constants.ts). */
-export { TYPE_HASH } from "./tag";
+export { ENCODING_LISTPACK_EX, TYPE_HASH } from "./tag";
 export {
   ADD_NOT_AN_INTEGER as HASH_ADD_NOT_AN_INTEGER,
   ADD_OVERFLOW as HASH_ADD_OVERFLOW,

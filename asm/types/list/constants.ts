@@ -1,2 +1,2 @@
 /** The numbers for lists that the host needs (asm/constants.ts). */
-export { TYPE_LIST } from "./tag";
+export { ENCODING_QUICKLIST, TYPE_LIST } from "./tag";

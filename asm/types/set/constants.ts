@@ -1,2 +1,2 @@
 /** The numbers for sets that the host needs (asm/constants.ts). */
-export { TYPE_SET } from "./tag";
+export { ENCODING_INTSET, TYPE_SET } from "./tag";

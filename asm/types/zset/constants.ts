@@ -1,5 +1,5 @@
 /** The numbers for sorted sets that the host needs (asm/constants.ts). */
-export { TYPE_ZSET } from "./tag";
+export { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 export {
   ADD_ADDED as ZSET_ADDED,
   ADD_GT as ZSET_GT,

@@ -3,16 +3,9 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../call.ts";
 import type { CommandEntry } from "../entries.ts";
-import { ACL_BITS } from "../entries.ts";
 import * as errors from "../errors.ts";
 import { replyUnknownSubcommand } from "../help.ts";
-import {
-  ACL_CATEGORIES,
-  type CommandSpec,
-  integer,
-  OPTIONAL,
-  string,
-} from "../spec.ts";
+import { type CommandSpec, integer, OPTIONAL, string } from "../spec.ts";
 
 const GENPASS_BITS_DEFAULT = 256;
 const GENPASS_BITS_MAX = 4096;
@@ -67,14 +60,14 @@ export const aclGenpass: CommandSpec = {
 
 function aclCatHandler(call: Call): void {
   if (call.argc > 3) return replyUnknownSubcommand(call);
-  if (call.argc === 2) return call.reply.texts(ACL_CATEGORIES);
+  const { categoryBits } = call.services.table;
+  if (call.argc === 2) return call.reply.texts([...categoryBits.keys()]);
   const name = call.argPrinted(2);
-  const category = ACL_CATEGORIES.find((one) => one === name.toLowerCase());
-  if (category === undefined) {
+  const bit = categoryBits.get(name.toLowerCase());
+  if (bit === undefined) {
     call.reply.error(`ERR Unknown category '${name.slice(0, 128)}'`);
     return;
   }
-  const bit = ACL_BITS[category];
   call.reply.texts(
     call.services.table.entries
       .filter(({ parent }) => parent === undefined)

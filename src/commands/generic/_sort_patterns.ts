@@ -1,11 +1,13 @@
 /** Patterns of SORT's BY and GET: from an element to a value of another key. */
 
-import { OutOfMemory, TYPE_HASH, TYPE_STRING } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Call } from "../call.ts";
 import {
   FIELD_EXPIRED,
   FIELD_FOUND,
 } from "../../types/hash/commands/_fields.ts";
+import { isHash } from "../../types/hash/tag.ts";
+import { isString } from "../../types/string/tag.ts";
 
 /** A pattern as it stands in an argument, taken apart. */
 export interface SortPattern {
@@ -83,7 +85,7 @@ export function findSortValue(
 
 function findString(call: Call, entry: number): boolean {
   const { x } = call;
-  if (x.entryType(entry) !== TYPE_STRING) return false;
+  if (!isString(x, entry)) return false;
   sortValue.ptr = x.stringView(entry);
   sortValue.length = x.stringViewLength();
   return true;
@@ -93,7 +95,7 @@ function findString(call: Call, entry: number): boolean {
 function findField(call: Call, entry: number, pattern: SortPattern): boolean {
   const { x } = call;
   const { fieldPtr, fieldLength } = pattern;
-  if (x.entryType(entry) !== TYPE_HASH || fieldLength === 0) return false;
+  if (!isHash(x, entry) || fieldLength === 0) return false;
   const found = x.hashFind(entry, fieldPtr, fieldLength);
   if (found === FIELD_EXPIRED) {
     call.keyspace.expireField(call.db, entry, fieldPtr, fieldLength);

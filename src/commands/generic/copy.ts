@@ -1,6 +1,5 @@
 /** Copying and moving keys between names and databases. */
 
-import { TYPE_JSON, TYPE_VECTOR_SET } from "../../keyspace/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import {
@@ -11,6 +10,7 @@ import {
   OPTIONAL,
   token,
 } from "../spec.ts";
+import { typeOfEntry } from "../../types/derived.ts";
 
 const INT32_MIN = -(2 ** 31);
 const INT32_MAX = 2 ** 31 - 1;
@@ -124,14 +124,12 @@ function copyHandler(call: Call): void {
 
 /** Copies the entry to the key at argument 2: the copy, or 0 when out of memory. */
 function copyEntry(call: Call, source: number, toDb: number): number {
-  const { x, services: { json } } = call;
-  const isJson = x.entryType(source) === TYPE_JSON;
-  // Redis refuses to copy vector sets.
-  if (x.entryType(source) === TYPE_VECTOR_SET) call.translate();
-  if (isJson) json.offer(source);
+  const { x } = call;
   const isBlessed = x.isBlessed(call.db, call.argPtr(1), call.argLength(1));
-  const copy = x.copyEntry(source, toDb, call.argPtr(2), call.argLength(2));
-  if (isJson) json.withdraw();
+  const copyInCore = (): number =>
+    x.copyEntry(source, toDb, call.argPtr(2), call.argLength(2));
+  const copy = typeOfEntry(x, source).copy?.(call, source, copyInCore) ??
+    copyInCore();
   if (copy !== 0) {
     x.blessAs(isBlessed, toDb, call.argPtr(2), call.argLength(2));
   }

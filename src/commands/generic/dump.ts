@@ -6,7 +6,7 @@ import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
 import { FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
 import type { JsonValue } from "../../types/json/documents/mod.ts";
-import { OutOfMemory, TYPE_HASH, TYPE_JSON } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
   type CommandSpec,
   integer,
@@ -15,6 +15,7 @@ import {
   string,
   token,
 } from "../spec.ts";
+import { isHash } from "../../types/hash/tag.ts";
 
 /** Bytes of a key that the log shows when its payload is refused. */
 const LOGGED_KEY_BYTES_MAX = 128;
@@ -93,7 +94,7 @@ function dumpHandler(call: Call): void {
 /** The form that the client has asked for, unless that would drop expiries of fields. */
 function formFor({ client, db, services, x }: Call, entry: number): number {
   const form = services.replication.dumpFormOf(client);
-  const isUnfit = form === FORM_REDIS_7_0 && x.entryType(entry) === TYPE_HASH &&
+  const isUnfit = form === FORM_REDIS_7_0 && isHash(x, entry) &&
     x.fieldExpiresAny(db) !== 0;
   return isUnfit ? FORM_AIKV : form;
 }
@@ -108,7 +109,7 @@ export function serialize(
   form = FORM_AIKV,
 ): number {
   const { x } = core;
-  if (x.entryType(entry) !== TYPE_JSON) {
+  if (!json.holds(entry)) {
     return keyspace.need(x.dump(entry, form));
   }
   const text = json.text(entry);

@@ -1,13 +1,11 @@
 /** Looking inside the representation of a value. */
 
-import {
-  ENCODING_INT,
-  ENCODING_NAMES,
-  TYPE_STRING,
-} from "../../keyspace/mod.ts";
 import type { Call } from "../call.ts";
 import { replyHelp } from "../help.ts";
 import { type CommandSpec, key, keyAt } from "../spec.ts";
+import { ENCODING_INT } from "../../core/mod.ts";
+import { typeOfEntry } from "../../types/derived.ts";
+import { isString } from "../../types/string/tag.ts";
 
 const objectEncoding: CommandSpec = {
   name: "encoding",
@@ -170,8 +168,11 @@ function objectIdletimeHandler(call: Call): void {
 }
 
 /** The encoding of a value, by the name Redis gives it. */
-export function encodingName(call: Call, entry: number): string {
-  return ENCODING_NAMES[call.x.entryEncoding(entry)];
+export function encodingName({ x }: Call, entry: number): string {
+  const { encodings } = typeOfEntry(x, entry);
+  return typeof encodings === "string"
+    ? encodings
+    : encodings[x.entryEncoding(entry)];
 }
 
 /**
@@ -182,7 +183,7 @@ export function encodingName(call: Call, entry: number): string {
 function wouldBeShared(call: Call, entry: number): boolean {
   const { x } = call;
   if (
-    x.entryType(entry) !== TYPE_STRING ||
+    !isString(x, entry) ||
     x.entryEncoding(entry) !== ENCODING_INT
   ) return false;
   const { maxmemory, maxmemoryPolicy } = call.services.config.values;

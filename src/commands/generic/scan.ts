@@ -1,7 +1,7 @@
 /** Enumerating the key space. */
 
 import { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT, SLOT_COUNT } from "../../core/mod.ts";
-import { OutOfMemory, TYPE_NAMES } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { KeyFilter } from "../../persistence/mod.ts";
 import {
   readScanCursor,
@@ -12,6 +12,7 @@ import {
 import type { Call } from "../call.ts";
 import type { LsmControl } from "../services.ts";
 import { type CommandSpec, integer, pattern, string } from "../spec.ts";
+import { typeNamed } from "../../types/derived.ts";
 
 /** `SCAN` */
 export const scan: CommandSpec = {
@@ -76,8 +77,8 @@ export const randomkey: CommandSpec = {
 /** Arguments of scanFilter: "any type", and a number that is no type. */
 const ANY_TYPE = -1;
 const ANY_SLOT = -1;
-/** A name that is no type's. */
-export const NO_TYPE = 255;
+/** For a name that is no type's. A tag above 15 ends in 0xf. */
+export const NO_TYPE = 0xfe;
 
 /** Cursors from here on are places in the LSM store, which take 46 bits. */
 const STORE_CURSOR = 2 ** 46;
@@ -90,8 +91,7 @@ const RANDOM_TRIES_MAX = 100;
 
 /** By its name in any case, given in lower case. */
 function typeNumber(name: string): number {
-  const type = TYPE_NAMES.findIndex((each) => each.toLowerCase() === name);
-  return type < 0 ? NO_TYPE : type;
+  return typeNamed(name)?.tag ?? NO_TYPE;
 }
 
 /** The slot that a pattern keeps to, as in Redis 7.4: others need not be looked at. */

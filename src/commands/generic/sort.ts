@@ -6,12 +6,7 @@ import {
   SORT_BY,
   SORT_DESCENDING,
 } from "../../core/mod.ts";
-import {
-  OutOfMemory,
-  TYPE_LIST,
-  TYPE_SET,
-  TYPE_ZSET,
-} from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import { allOrNone } from "../_all_or_none.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
@@ -37,6 +32,7 @@ import {
   type SortPattern,
   sortValue,
 } from "./_sort_patterns.ts";
+import { typeOfEntry } from "../../types/derived.ts";
 
 const COMPLEXITY =
   "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number of returned elements. When the elements are not sorted, complexity is O(N).";
@@ -216,12 +212,11 @@ function sortHandler(call: Call, mayStore: boolean): void {
   if (options === undefined) return;
   const { x } = call;
   const entry = call.lookupRead(1);
-  const type = entry === 0 ? TYPE_LIST : x.entryType(entry);
-  if (type !== TYPE_LIST && type !== TYPE_SET && type !== TYPE_ZSET) {
-    return call.reply.error(errors.WRONG_TYPE);
-  }
+  const source = entry === 0 ? "ordered" : typeOfEntry(x, entry).sortSource;
+  if (source === undefined) return call.reply.error(errors.WRONG_TYPE);
+  const isOrdered = source === "ordered";
   const isLasting = options.store !== 0 || call.client.isScript;
-  if (options.isUnsorted && type === TYPE_SET && isLasting) {
+  if (options.isUnsorted && !isOrdered && isLasting) {
     // A set has no order of its own, but what is stored, or what a script does
     // with it, must not depend on luck.
     options.isUnsorted = false;
@@ -235,7 +230,7 @@ function sortHandler(call: Call, mayStore: boolean): void {
         "ERR One or more scores can't be converted into double",
       );
     }
-    const places = chosenPlaces(x.sortCount(), options, type);
+    const places = chosenPlaces(x.sortCount(), options, isOrdered);
     if (options.store === 0) replyPlaces(call, options, places);
     else storePlaces(call, options, places);
   } finally {
@@ -300,7 +295,7 @@ interface Places {
 function chosenPlaces(
   total: number,
   options: SortOptions,
-  type: number,
+  isOrdered: boolean,
 ): Places {
   const clamp = (value: bigint) =>
     Number(value < 0n ? 0n : value > BigInt(total) ? BigInt(total) : value);
@@ -309,7 +304,7 @@ function chosenPlaces(
     ? total
     : Math.min(first + clamp(options.count), total);
   const isReversed = options.isUnsorted && options.isDescending &&
-    type !== TYPE_SET;
+    isOrdered;
   return { first, end, total, isReversed };
 }
 

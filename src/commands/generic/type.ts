@@ -1,8 +1,8 @@
 /** The type of a value. */
 
 import type { Call } from "../call.ts";
-import { TYPE_NAMES } from "../../keyspace/mod.ts";
 import { type CommandSpec, key, keyAt } from "../spec.ts";
+import { typeOfEntry } from "../../types/derived.ts";
 
 /** `TYPE` */
 export const type: CommandSpec = {
@@ -25,5 +25,5 @@ function typeHandler(call: Call): void {
     call.argPtr(1),
     call.argLength(1),
   );
-  call.reply.simple(entry === 0 ? "none" : TYPE_NAMES[call.x.entryType(entry)]);
+  call.reply.simple(entry === 0 ? "none" : typeOfEntry(call.x, entry).name);
 }

@@ -4,18 +4,7 @@
  */
 
 import type { Reply } from "../../core/mod.ts";
-
-/** A module as Redis numbers it: 20609 is version 2.6.9. */
-export interface BuiltInModule {
-  readonly name: string;
-  readonly version: number;
-}
-
-/** RedisJSON 2.6 has the commands that AiKv has; vector sets are in every Redis 8. */
-export const BUILT_IN_MODULES: readonly BuiltInModule[] = [
-  { name: "ReJSON", version: 20600 },
-  { name: "vectorset", version: 1 },
-];
+import { BUILT_IN_MODULES } from "../../types/derived.ts";
 
 /** The list in MODULE LIST and HELLO. Without a file there is no path. */
 export function replyModules(reply: Reply): void {

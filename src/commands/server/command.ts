@@ -1,7 +1,7 @@
 /** The command table, asked by clients. */
 
 import type { Call } from "../call.ts";
-import { ACL_BITS, type CommandEntry } from "../entries.ts";
+import type { CommandEntry } from "../entries.ts";
 import * as errors from "../errors.ts";
 import { replyHelp } from "../help.ts";
 import { type CommandSpec, oneOf, pattern, string } from "../spec.ts";
@@ -78,7 +78,9 @@ export const command: CommandSpec = {
 function commandHandler(call: Call): void {
   const { commands } = call.services.table;
   call.reply.array(commands.length);
-  for (const entry of commands) replyInfo(call.reply, entry);
+  for (const entry of commands) {
+    replyInfo(call.reply, call.services.table, entry);
+  }
 }
 
 function commandCountHandler(call: Call): void {
@@ -111,8 +113,7 @@ function filterOf(call: Call): ((entry: CommandEntry) => boolean) | undefined {
   // No command comes from a module.
   if (call.argIs(3, "module")) return () => false;
   if (call.argIs(3, "aclcat")) {
-    const bits: Readonly<Record<string, number | undefined>> = ACL_BITS;
-    const bit = bits[call.argWord(4)] ?? 0;
+    const bit = call.services.table.categoryBits.get(call.argWord(4)) ?? 0;
     return (entry) => (entry.aclBits & bit) !== 0;
   }
   if (call.argIs(3, "pattern")) {

@@ -2,7 +2,11 @@
 
 import type { Call } from "../call.ts";
 import type { Reply } from "../../core/mod.ts";
-import { aclCategories, type CommandEntry, visibleFlags } from "../entries.ts";
+import {
+  type CommandEntry,
+  type CommandTable,
+  visibleFlags,
+} from "../entries.ts";
 import {
   type ArgumentSpec,
   type BeginSearch,
@@ -51,14 +55,14 @@ function commandInfoHandler(call: Call): void {
   const { reply, services: { table } } = call;
   if (call.argc === 2) {
     reply.array(table.commands.length);
-    for (const entry of table.commands) replyInfo(reply, entry);
+    for (const entry of table.commands) replyInfo(reply, table, entry);
     return;
   }
   reply.array(call.argc - 2);
   for (let i = 2; i < call.argc; i++) {
     const entry = table.find(call.argText(i));
     if (entry === undefined) reply.null();
-    else replyInfo(reply, entry);
+    else replyInfo(reply, table, entry);
   }
 }
 
@@ -79,7 +83,11 @@ function commandDocsHandler(call: Call): void {
 // ---------------------------------------------------------------------- info
 
 /** A command as `COMMAND` and `COMMAND INFO` describe it. */
-export function replyInfo(reply: Reply, entry: CommandEntry): void {
+export function replyInfo(
+  reply: Reply,
+  table: CommandTable,
+  entry: CommandEntry,
+): void {
   const { spec } = entry;
   reply.array(10);
   reply.text(entry.fullName);
@@ -88,7 +96,10 @@ export function replyInfo(reply: Reply, entry: CommandEntry): void {
   reply.integer(entry.firstKey);
   reply.integer(entry.lastKey);
   reply.integer(entry.keyStep);
-  replyWords(reply, aclCategories(entry).map((category) => `@${category}`));
+  replyWords(
+    reply,
+    table.categoriesOf(entry).map((category) => `@${category}`),
+  );
   const tips = spec.tips ?? [];
   reply.set(tips.length);
   for (const tip of tips) reply.text(tip);
@@ -100,7 +111,9 @@ export function replyInfo(reply: Reply, entry: CommandEntry): void {
     return;
   }
   reply.array(entry.subcommands.length);
-  for (const subcommand of entry.subcommands) replyInfo(reply, subcommand);
+  for (const subcommand of entry.subcommands) {
+    replyInfo(reply, table, subcommand);
+  }
 }
 
 /** A set of simple strings. */

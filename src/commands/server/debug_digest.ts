@@ -8,8 +8,9 @@
  */
 
 import type { Core } from "../../core/mod.ts";
-import { OutOfMemory, TYPE_JSON } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Call } from "../call.ts";
+import { typeOfEntry } from "../../types/derived.ts";
 
 const ENTRIES_AT_ONCE = 256;
 const EXPIRES = new TextEncoder().encode("!!expire!!");
@@ -33,20 +34,11 @@ function hexOf({ x }: Core, digest: number): string {
   return words.map((word) => word.toString(16).padStart(8, "0")).join("");
 }
 
-/** The bytes that stand for a value that the host holds, by its type's tag. */
-const HOST_DIGESTS: ReadonlyMap<
-  number,
-  (call: Call, entry: number) => Uint8Array
-> = new Map([
-  // Keys of objects have no order. RedisJSON adds nothing but the type.
-  [TYPE_JSON, (call, entry) => call.services.json.digestText(entry)],
-]);
-
 /** Adds an entry's type, value and whether it expires; not its key. */
 function addValue(call: Call, entry: number): void {
   const { core, x } = call;
   if (x.valueDigest(KEY, entry) === 0) throw new OutOfMemory();
-  const bytes = HOST_DIGESTS.get(x.entryType(entry))?.(call, entry);
+  const bytes = typeOfEntry(x, entry).digestBytes?.(call, entry);
   if (bytes !== undefined) x.digestMix(KEY, put(core, bytes), bytes.length);
   if (x.expiryOf(entry) < 0n) return;
   x.digestXor(KEY, put(core, EXPIRES), EXPIRES.length);

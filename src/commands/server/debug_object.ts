@@ -1,19 +1,12 @@
 /** DEBUG subcommands that look at single keys, or make many. */
 
-import { FORM_AIKV } from "../../core/mod.ts";
-import {
-  ENCODING_INT,
-  ENCODING_NAMES,
-  TYPE_HASH,
-  TYPE_JSON,
-  TYPE_LIST,
-  TYPE_SET,
-  TYPE_STRING,
-} from "../../keyspace/mod.ts";
+import { ENCODING_INT, FORM_AIKV } from "../../core/mod.ts";
 import { parseMemory } from "../../config/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { encodingName, referenceCount } from "../generic/object.ts";
+import { typeOfEntry } from "../../types/derived.ts";
+import { isString } from "../../types/string/tag.ts";
 
 /** The entry of the key at an argument, past its time or not; else replies that there is none. */
 function findOrReply(call: Call, index: number): number {
@@ -41,7 +34,7 @@ export function debugObject(call: Call): void {
       referenceCount(call, entry)
     } encoding:${encoding}${length} lru:${x.entryLru(entry)} lru_seconds_idle:${
       Math.floor(x.idleSeconds(entry))
-    }${encoding === "quicklist" ? listFigures(call, entry) : ""}`,
+    }${typeOfEntry(x, entry).debugFields?.(call, entry) ?? ""}`,
   );
 }
 
@@ -75,33 +68,9 @@ export function debugListpack(call: Call): void {
   call.reply.simple("Listpack structure printed on stdout");
 }
 
-/** C's `%.2f`, which rounds what lies in the middle (odd eighths) to even. */
-function twoPlaces(value: number): string {
-  const isMiddle = value * 8 % 2 === 1;
-  const below = Math.floor(value * 100);
-  return (isMiddle ? (below + below % 2) / 100 : value).toFixed(2);
-}
-
-function listFigures(call: Call, entry: number): string {
-  const { x } = call;
-  const nodes = x.listNodesOf(entry) >>> 0;
-  const average = twoPlaces((x.listLengthOf(entry) >>> 0) / nodes);
-  return ` ql_nodes:${nodes} ql_avg_node:${average}` +
-    ` ql_listpack_max:${x.listFillOf(entry)}` +
-    ` ql_compressed:${x.listDepthOf(entry) === 0 ? 0 : 1}` +
-    ` ql_uncompressed_size:${x.listDataBytes(entry)}`;
-}
-
 /** Bytes a value takes in a snapshot before compression (Redis: rdbSavedObjectLen). */
 function savedBytes(call: Call, entry: number): number {
-  const { x } = call;
-  if (x.entryType(entry) === TYPE_LIST) return x.listSavedBytes(entry);
-  if (x.entryType(entry) === TYPE_SET) return setSavedBytes(call, entry);
-  if (x.entryType(entry) === TYPE_HASH) return hashSavedBytes(call, entry);
-  if (x.entryType(entry) === TYPE_JSON) return jsonSavedBytes(call, entry);
-  if (x.entryType(entry) !== TYPE_STRING) return payloadBytes(call, entry);
-  const ptr = x.stringView(entry);
-  return stringSavedBytes(call, ptr, x.stringViewLength() >>> 0);
+  return (typeOfEntry(call.x, entry).savedBytes ?? payloadBytes)(call, entry);
 }
 
 /** Bytes of a payload that are not the value: its type, version and checksum. */
@@ -114,67 +83,6 @@ function payloadBytes({ keyspace, x }: Call, entry: number): number {
   return length - PAYLOAD_FRAME_BYTES;
 }
 
-function stringSavedBytes(call: Call, ptr: number, length: number): number {
-  const text = length <= 11 ? call.core.text(ptr, length) : "";
-  if (/^(0|-?[1-9]\d*)$/.test(text)) {
-    const value = Number(text);
-    if (value === value << 24 >> 24) return 2;
-    if (value === value << 16 >> 16) return 3;
-    if (value === (value | 0)) return 5;
-  }
-  return lengthSavedBytes(length) + length;
-}
-
-function lengthSavedBytes(length: number): number {
-  if (length < 64) return 1;
-  return length < 16384 ? 2 : 5;
-}
-
-/** A module's value: the module's id, an opcode, the text and an end mark. */
-function jsonSavedBytes(call: Call, entry: number): number {
-  const { length } = call.services.json.text(entry);
-  return 9 + 1 + lengthSavedBytes(length) + length + 1;
-}
-
-/** An intset is saved as its block, another set as its members. */
-function setSavedBytes(call: Call, entry: number): number {
-  const { core, x } = call;
-  const count = x.setCard(entry) >>> 0;
-  if (ENCODING_NAMES[x.entryEncoding(entry)] === "intset") {
-    const blockBytes = 8 + core.load32(x.valuePtr(entry)) * count;
-    return lengthSavedBytes(blockBytes) + blockBytes;
-  }
-  let bytes = lengthSavedBytes(count);
-  x.setEachBegin(entry);
-  while (x.setEachNext()) {
-    const length = x.setMemberLength() >>> 0;
-    bytes += stringSavedBytes(call, x.setMemberPtr(), length);
-  }
-  return bytes;
-}
-
-/** A listpack is saved as it is, a table as its fields, values and expiries. */
-function hashSavedBytes(call: Call, entry: number): number {
-  const { x } = call;
-  const encoding = ENCODING_NAMES[x.entryEncoding(entry)];
-  if (encoding !== "hashtable") {
-    const bytes = x.lpBytes(x.valuePtr(entry)) >>> 0;
-    const expiryBytes = encoding === "listpackex" ? 8 : 0;
-    return expiryBytes + lengthSavedBytes(bytes) + bytes;
-  }
-  let bytes = lengthSavedBytes(x.hashCount(entry) >>> 0);
-  x.hashEachBegin(entry);
-  while (x.hashEachNext()) {
-    x.hashEachName();
-    const nameLength = x.hashNameLength() >>> 0;
-    bytes += stringSavedBytes(call, x.hashNamePtr(), nameLength);
-    x.hashEachValue();
-    const valueLength = x.hashValueLength() >>> 0;
-    bytes += stringSavedBytes(call, x.hashValuePtr(), valueLength);
-  }
-  return bytes;
-}
-
 /**
  * DEBUG SDSLEN key. What the value's block holds beside it, the key and the
  * header, counts to the key: both figures add up to what the entry takes.
@@ -184,7 +92,7 @@ export function debugSdslen(call: Call): void {
   const entry = findOrReply(call, 2);
   if (entry === 0) return;
   if (
-    x.entryType(entry) !== TYPE_STRING ||
+    !isString(x, entry) ||
     x.entryEncoding(entry) === ENCODING_INT
   ) return call.reply.error("ERR Not an sds encoded string.");
   const value = x.stringView(entry) >>> 0;

@@ -10,8 +10,8 @@ export function datatypeLines({ core: { x }, keyspace }: Services): string[] {
     hasMemberExpiry ||= x.memberExpiresAny(db) !== 0;
   }
   return [
-    `arrays:${x.arrayTotal()}`,
-    `vector_sets:${x.vectorSetTotal()}`,
+    ...keyspace.types.all.flatMap(({ oldestServer }) => oldestServer ?? [])
+      .map(({ infoField, count }) => `${infoField}:${count(x)}`),
     `set_members_expire:${hasMemberExpiry ? 1 : 0}`,
     `stream_idmp_or_nack_used:${x.featureWasUsed(FEATURE_STREAM_8_8)}`,
   ];

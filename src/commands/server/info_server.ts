@@ -4,7 +4,7 @@ import { fromText } from "../../base/byte_string.ts";
 import { AIKV_VERSION, REDIS_VERSION } from "../../base/version.ts";
 import type { Services } from "../services.ts";
 import { seconds } from "./_info_text.ts";
-import { BUILT_IN_MODULES } from "./_modules.ts";
+import { BUILT_IN_MODULES } from "../../types/derived.ts";
 
 const SECONDS_PER_DAY = 24 * 3600;
 const LRU_CLOCK_MASK = 0xffffff;

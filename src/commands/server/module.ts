@@ -3,7 +3,8 @@
 import type { Call } from "../call.ts";
 import { replyHelp } from "../help.ts";
 import { block, type CommandSpec, string } from "../spec.ts";
-import { BUILT_IN_MODULES, replyModules } from "./_modules.ts";
+import { replyModules } from "./_modules.ts";
+import { BUILT_IN_MODULES } from "../../types/derived.ts";
 
 /** `MODULE HELP` */
 const moduleHelp: CommandSpec = {

@@ -5,13 +5,8 @@
 
 import { toText } from "../../base/byte_string.ts";
 import type { Clock } from "../../base/interfaces.ts";
-import {
-  type Core,
-  TYPE_ARRAY,
-  TYPE_SET,
-  TYPE_VECTOR_SET,
-} from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { Core } from "../../core/mod.ts";
+import { OutOfMemory, type TypeTable } from "../../keyspace/mod.ts";
 import { selectBytes } from "../rdb/bytes.ts";
 import type { RdbFile } from "../rdb/file.ts";
 import type { RecordOutput } from "../rdb/frame.ts";
@@ -24,13 +19,12 @@ import {
   type Snapshot,
   SnapshotAborted,
   type SnapshotAccess,
-  UnfitKey,
-  type UnfitKind,
 } from "../snapshots/snapshot.ts";
 import type { CheckpointWaiter, KeyStore } from "./key_store.ts";
 import type { Mark } from "./mark.ts";
 import type { Entry, Scan } from "./scan.ts";
 import { NAME_AT, slotRange, spaceRange } from "./spaces.ts";
+import { UnfitKey } from "../snapshots/unfit_keys.ts";
 
 /** Bytes of entries that are made records of at once. */
 const BATCH_BYTES = 64 * 1024;
@@ -50,6 +44,7 @@ export interface CommandOutput
 /** Dependencies of an export. */
 export interface ExportParts {
   readonly core: Core;
+  readonly types: TypeTable;
   readonly clock: Clock;
   readonly keys: KeyStore;
   readonly file: RecordOutput | CommandOutput;
@@ -62,33 +57,21 @@ export interface ExportParts {
   keyDelayMicroseconds(): number;
 }
 
-/** Kinds of values that a reader may not know, by their tags. */
-const KINDS: ReadonlyMap<number, UnfitKind> = new Map([
-  [TYPE_SET, "set"],
-  [TYPE_ARRAY, "array"],
-  [TYPE_VECTOR_SET, "vectorset"],
-]);
-
 /**
  * Makes records of entries of a database for a reader; `write` is given where they
  * stand in the core. Throws `UnfitKey` and `OutOfMemory`.
  */
 function withRecords<T>(
-  core: Core,
-  access: SnapshotAccess,
+  { core, types, access }: Pick<ExportParts, "core" | "types" | "access">,
   { form, db }: { readonly form: RdbForm; readonly db: number },
   entries: readonly Entry[],
   write: (ptr: number, length: number) => T,
 ): T {
-  for (const type of [TYPE_ARRAY, TYPE_VECTOR_SET]) {
-    core.x.typeSetForms(type, 1 << FORMS.aikv | 1 << FORMS["redis-8.8"]);
-  }
   const add = (...place: Place) => {
     const isFit = core.x.storedRecord(ACCESS[access], FORMS[form], ...place);
     if (isFit !== 0) return;
-    const type = core.x.storedType(place[2]);
-    const kind = KINDS.get(type) ?? "hash";
-    throw new UnfitKey(db, core.text(place[0], place[1]), kind);
+    const type = types.ofTag(core.x.storedType(place[2]));
+    throw new UnfitKey(db, core.text(place[0], place[1]), type);
   };
   return withEach(core, entries, add, write);
 }
@@ -141,7 +124,8 @@ function withEach<T>(
 }
 
 /** Dependencies of a file of what is in memory and what is not. */
-interface WholeFileParts extends Pick<ExportParts, "core" | "keys" | "access"> {
+interface WholeFileParts
+  extends Pick<ExportParts, "core" | "types" | "keys" | "access"> {
   readonly file: RdbFile;
 }
 
@@ -225,7 +209,7 @@ export class BackgroundExport {
 
   /** False at the end of the range, or when it was given up. */
   async #writeSome(scan: Scan, db: number): Promise<boolean> {
-    const { core, file, access, keyDelayMicroseconds } = this.#parts;
+    const { core, file, keyDelayMicroseconds } = this.#parts;
     const delay = keyDelayMicroseconds();
     const entries: Entry[] = [];
     let hasMore = true;
@@ -239,7 +223,7 @@ export class BackgroundExport {
     }
     const write = (ptr: number, length: number) => file.addLater(ptr, length);
     await ("form" in file
-      ? withRecords(core, access, { form: file.form, db }, entries, write)
+      ? withRecords(this.#parts, { form: file.form, db }, entries, write)
       : withCommands(core, db, entries, write));
     this.keysDone += entries.length;
     await this.#giveWay(delay * entries.length / 1000);
@@ -291,13 +275,12 @@ export class WholeFile implements SnapshotFile {
   }
 
   writeEnd(): void {
-    const { core, keys, file, access } = this.#parts;
+    const { core, keys, file } = this.#parts;
     let entries: Entry[] = [];
     let bytes = 0;
     const write = (db: number) => {
       withRecords(
-        core,
-        access,
+        this.#parts,
         { form: file.form, db },
         entries,
         (ptr, length) => file.add(ptr, length),

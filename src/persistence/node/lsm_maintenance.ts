@@ -9,7 +9,7 @@ import { FREE_BATCH } from "../../base/limits.ts";
 import type { LsmControl, LsmFigures } from "../../commands/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { JsonDocuments } from "../../types/json/documents/mod.ts";
-import { OutOfMemory, TYPE_JSON } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type {
   BaseFile,
@@ -286,7 +286,7 @@ export class LsmMaintenance implements LsmControl {
     const { x } = core;
     let text = 0;
     let length = 0;
-    if (x.entryType(entry) === TYPE_JSON) {
+    if (json.holds(entry)) {
       const bytes = json.text(entry);
       text = core.putBytes(bytes);
       length = bytes.length;

@@ -185,8 +185,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
    * engine only among those in memory. Undefined if there is none.
    */
   findUnfitKey(form: RdbForm): UnfitKey | undefined {
-    const { core, keyspace } = this.#parts;
-    return findUnfitKey(core, keyspace.databases, form);
+    return findUnfitKey(this.#parts.keyspace, form);
   }
 
   /**

@@ -15,6 +15,7 @@ import {
   type BaseOptions,
   CommandFile,
   type CommandOutput,
+  declareTypeForms,
   type FrameOptions,
   RdbFile,
   type RdbFileOptions,
@@ -34,10 +35,12 @@ import {
 } from "../mod.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
+import type { TypeTable } from "../../keyspace/mod.ts";
 
 /** Parts of the server that writing a snapshot uses. */
 export interface SnapshotWriterParts {
   readonly core: Core;
+  readonly keyspace: { readonly types: TypeTable };
   readonly config: Config;
   readonly files: Files;
   readonly clock: Clock;
@@ -84,6 +87,7 @@ export class SnapshotWriter {
 
   constructor(parts: SnapshotWriterParts) {
     this.#parts = parts;
+    declareTypeForms(parts.core, parts.keyspace.types);
     this.snapshots = new Snapshots(
       parts.core,
       parts.json,
@@ -175,6 +179,7 @@ export class SnapshotWriter {
     const access = this.#access();
     const begun = new BackgroundExport({
       ...this.saveParts(),
+      types: this.#parts.keyspace.types,
       keys,
       file,
       access,
@@ -193,6 +198,7 @@ export class SnapshotWriter {
     if (engine === undefined) return file;
     return new WholeFile({
       core,
+      types: this.#parts.keyspace.types,
       keys: engine.keys,
       file,
       access: this.#access(),

@@ -20,8 +20,8 @@ import {
   FORMAT_STORE,
   SLOT_COUNT,
 } from "../../core/mod.ts";
-import { toText } from "../../base/byte_string.ts";
-import { OutOfMemory, TYPE_SET } from "../../keyspace/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { RdbForm } from "../../base/rdb_form.ts";
 
 /**
  * The form in which keys are written: records of RDB, the commands that make them, or,
@@ -32,17 +32,7 @@ export type SnapshotFormat = "rdb" | "commands" | "store";
 /** How the records tell of accesses: when a key was last used, how often, or not at all. */
 export type SnapshotAccess = "none" | "idle" | "frequency";
 
-/**
- * Readers of an RDB. To a Redis, documents are strings of their text, and no member
- * of a set may expire. Redis 7.4 and Valkey know no arrays, and Redis 7.0 no hash
- * fields that expire: there must be none.
- */
-export type RdbForm =
-  | "aikv"
-  | "redis-8.8"
-  | "redis-7.4"
-  | "redis-7.0"
-  | "valkey-9.0";
+export type { RdbForm };
 
 const FORMATS: Readonly<Record<SnapshotFormat, number>> = {
   rdb: FORMAT_RDB,
@@ -63,61 +53,6 @@ export const FORMS: Readonly<Record<RdbForm, number>> = {
   "redis-7.0": FORM_REDIS_7_0,
   "valkey-9.0": FORM_VALKEY_9_0,
 };
-
-/** Values that some reader of an RDB cannot hold, by how errors name them. */
-export type UnfitKind = "hash" | "set" | "array" | "vectorset";
-
-const UNFIT: Readonly<Record<UnfitKind, (place: string) => string>> = {
-  hash: (place) =>
-    `the hash ${place} has fields that expire, which Redis 7.0 does not support`,
-  set: (place) =>
-    `the set ${place} has members that expire, which Redis cannot load in AiKv's format`,
-  array: () => "the data contains arrays, which require Redis 8.8",
-  vectorset: () => "the data contains vector sets, which require Redis 8.0",
-};
-
-/** A key that the reader of an RDB cannot hold; the name of an array or a vector set is not known. */
-export class UnfitKey extends Error {
-  readonly db: number;
-  /** A byte string. */
-  readonly key: string;
-  readonly kind: UnfitKind;
-
-  constructor(db: number, key: string, kind: UnfitKind) {
-    super(UNFIT[kind](`'${toText(key)}' in database ${db}`));
-    this.name = "UnfitKey";
-    this.db = db;
-    this.key = key;
-    this.kind = kind;
-  }
-}
-
-/** A key in memory that the reader cannot hold; undefined if there is none. */
-export function findUnfitKey(
-  core: Core,
-  databases: number,
-  form: RdbForm,
-): UnfitKey | undefined {
-  if (form === "aikv") return undefined;
-  const { x } = core;
-  if (form !== "redis-8.8") {
-    if (x.arrayTotal() > 0) return new UnfitKey(0, "", "array");
-    if (x.vectorSetTotal() > 0) return new UnfitKey(0, "", "vectorset");
-  }
-  for (let db = 0; db < databases; db++) {
-    // Members of sets expire since Redis 8.12, whose form is not written here.
-    const entry = form === "redis-7.0"
-      ? x.fieldExpiresAny(db)
-      : x.memberExpiresAny(db);
-    if (entry === 0) continue;
-    return new UnfitKey(
-      db,
-      core.text(x.entryKey(entry), x.entryKeyLength(entry)),
-      x.entryType(entry) === TYPE_SET ? "set" : "hash",
-    );
-  }
-  return undefined;
-}
 
 /** The owner of JSON documents, of which the core knows no more than that they are there. */
 export interface Documents {

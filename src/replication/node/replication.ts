@@ -37,7 +37,6 @@ import {
   type ReplicationPosition,
   temporaryName,
   type UnfitKey,
-  type UnfitKind,
 } from "../../persistence/mod.ts";
 import type { Pause } from "../../server/execution/pause.ts";
 import { AcknowledgedReplies } from "./acknowledged_replies.ts";
@@ -47,12 +46,7 @@ import { CommittedReplies } from "./committed_replies.ts";
 import { DirectedReplication } from "./directed_replication.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { portOf } from "./replica_port.ts";
-
-/** Types that a replica may be too old for, by the names that TYPE has for them. */
-const NEW_TYPES: Readonly<Partial<Record<UnfitKind, string>>> = {
-  array: "arrays",
-  vectorset: "vector sets",
-};
+import { serverFor } from "../../keyspace/mod.ts";
 
 /** Parts of the server that replication uses. */
 export interface ReplicationParts extends FollowerParts {
@@ -274,29 +268,23 @@ export class Replication implements ReplicationControl {
     const { persistence } = this.#parts;
     const unfit = persistence.findUnfitKey("redis-7.0");
     if (unfit === undefined) return "redis-7.0";
-    return unfit.kind in NEW_TYPES ? "redis-8.8" : "redis-7.4";
+    return unfit.type.oldestServer?.form ?? "redis-7.4";
   }
 
   /** The reason why a replica of some kind cannot have the data, if there is any. */
   #problemOf({ form, content }: SnapshotRequest): string | undefined {
     if (form === "aikv" || content !== "all") return undefined;
     const unfit = this.#parts.persistence.findUnfitKey(form);
-    if (unfit !== undefined) {
-      const newType = NEW_TYPES[unfit.kind];
-      if (newType !== undefined) {
-        return `ERR this replica does not support ${newType}. Find them with SCAN 0 TYPE ${unfit.kind} and DEL them, or use Redis 8.8 or AiKv as the replica`;
-      }
-      const [kind, command, others] = unfit.kind === "set"
-        ? ["sets with members that", "SPERSIST", "AiKv"]
-        : [
-          "hashes with fields that",
-          "HPERSIST",
-          "Redis 7.4, Valkey 9 or AiKv",
-        ];
-      const place = `'${toText(unfit.key)}' in database ${unfit.db}`;
-      return `ERR this replica does not support ${kind} expire, such as ${place}. Use ${command} or DEL on them, or use ${others} as the replica`;
+    if (unfit === undefined) return undefined;
+    const { type } = unfit;
+    const refusal = `ERR this replica does not support ${type.nouns[1]}`;
+    if (type.oldestServer !== undefined) {
+      const server = serverFor(type);
+      return `${refusal}. Find them with SCAN 0 TYPE ${type.name} and DEL them, or use ${server} or AiKv as the replica`;
     }
-    return undefined;
+    const { noun, persistCommand, servers } = type.expiringElements!;
+    const place = `'${toText(unfit.key)}' in database ${unfit.db}`;
+    return `${refusal} with ${noun} that expire, such as ${place}. Use ${persistCommand} or DEL on them, or use ${servers} as the replica`;
   }
 
   // ---------------------------------------------------------------- figures

@@ -5,7 +5,7 @@
  */
 
 import type { HttpServers, Stream } from "../../base/interfaces.ts";
-import type { Config } from "../../config/mod.ts";
+import { type Config, describeOptions } from "../../config/mod.ts";
 import { HttpPort } from "../../http/http_port.ts";
 import type { Log } from "../../monitoring/log/log.ts";
 import { pageRefusal, socketRefusal } from "./own_page.ts";
@@ -22,6 +22,8 @@ export interface ConsoleParts {
 }
 
 const SOCKET_PATH = "/client";
+/** The declarations of the options. The page cannot bundle those of the data types. */
+const OPTIONS_PATH = "/options.json";
 const FILES: readonly { path: string; name: string; type: string }[] = [
   { path: "/", name: "index.html", type: "text/html; charset=utf-8" },
   { path: "/main.js", name: "main.js", type: "text/javascript; charset=utf-8" },
@@ -94,6 +96,11 @@ export class ConsoleServer {
         if (this.#files.has(path)) continue;
         this.#files.set(path, { type, bytes: this.#parts.readFile(name) });
       }
+      const groups = describeOptions(this.#parts.config.table);
+      this.#files.set(OPTIONS_PATH, {
+        type: "application/json",
+        bytes: new TextEncoder().encode(JSON.stringify(groups)),
+      });
       return undefined;
     } catch (error) {
       return (error as Error).message;

@@ -38,7 +38,6 @@ import type { Client } from "../../commands/client.ts";
 import { getDatabases } from "../../commands/database_positions.ts";
 import { clientInfoLine } from "../../commands/connection/client_info.ts";
 import {
-  ACL_BITS,
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
@@ -79,7 +78,11 @@ const EXEC_REASONS = {
 /** Dependencies of users, given the table of commands. */
 export function userContext(table: CommandTable, config: Config): UserContext {
   return {
-    catalogue: new Catalogue(table.entries, ACL_BITS, FLAG_BITS.no_auth),
+    catalogue: new Catalogue(
+      table.entries,
+      Object.fromEntries(table.categoryBits),
+      FLAG_BITS.no_auth,
+    ),
     isAllChannelsByDefault: () =>
       config.values.aclPubsubDefault === "allchannels",
   };

@@ -8,6 +8,8 @@ import { checkDocuments } from "./json_format.ts";
 import { type Address, isLoopback } from "./link.ts";
 import type { MovingOptions } from "./options.ts";
 import type { Info } from "./server.ts";
+import { DATA_TYPES } from "../../types/registry.ts";
+import { checkModules } from "./modules.ts";
 
 type Check = (
   from: ServerFacts,
@@ -17,8 +19,6 @@ type Check = (
 
 /** A heap of 4 GiB without its headroom. */
 const AIKV_MEMORY_BYTES_MAX = 2 ** 32 - 2 ** 28;
-/** Modules whose data AiKv has as well. */
-const KNOWN_MODULES = ["ReJSON", "json", "vectorset"];
 /** Settings that clients notice, and those that keep data. */
 const COPIED_SETTINGS = [
   ...["maxmemory", "maxmemory-policy", "maxclients", "timeout"],
@@ -240,22 +240,8 @@ export function checkData(
   { info: to }: ServerFacts,
 ): Found {
   const found: Finding[] = [];
-  const modulesOf = (info: Info) =>
-    info.lines(/^module:name=([^,\r]+)/gm).map(([, name]) => name)
-      // Valkey's engine for scripts has no data.
-      .filter((name) => name !== "lua");
-  const known = to.isAikv ? KNOWN_MODULES : modulesOf(to);
-  const missing = modulesOf(from).filter((name) => !known.includes(name));
-  if (from.isAikv) {
-    if (!to.isAikv) found.push(...checkForRedis(to));
-  } else if (missing.length > 0) {
-    found.push(...risk(
-      "modules",
-      `The old server has modules that the new one lacks: ${
-        missing.join(", ")
-      }. Replication will fail if any keys use their data types.`,
-    ));
-  }
+  if (!from.isAikv) found.push(...checkModules(from, to, DATA_TYPES));
+  else if (!to.isAikv) found.push(...checkForRedis(to));
   const isUntried = from.isValkey
     ? from.isValkeySince(9, 2)
     : !from.isAikv && from.isSince(8, 9);

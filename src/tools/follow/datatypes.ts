@@ -5,11 +5,17 @@ import { count } from "./_words.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Found, risk } from "./finding.ts";
 import type { Info } from "./server.ts";
+import { isFormAtLeast } from "../../base/rdb_form.ts";
+import { serverFor, type TypeTraits } from "../../keyspace/mod.ts";
+import { DATA_TYPES } from "../../types/registry.ts";
+import { aikvHas, modulesOf } from "./modules.ts";
 
 interface Datatype {
   readonly name: string;
   /** Whether a server other than AiKv is sent such data. */
   isHeldBy(info: Info): boolean;
+  /** Whether an AiKv has it; absent if all releases do. */
+  isHeldByAikv?(info: Info): boolean;
   /** How much of it a server has, in words; undefined if it has none in memory. */
   amountOf(info: Info): string | undefined;
   /** The remedy if a server without it cannot follow at all; else it follows without. */
@@ -41,50 +47,62 @@ function hasStreamState(info: Info): boolean {
   return info.number("stream_idmp_or_nack_used") > 0;
 }
 
-const DATATYPES: readonly Datatype[] = [{
-  name: "hash fields that expire",
-  isHeldBy: (info) => formOf(info) !== "redis-7.0",
-  amountOf: (info) =>
-    counted(
-      hashesWithExpiries(info),
-      "hash with fields that expire",
-      "hashes with fields that expire",
-    ),
-  remedy:
-    "Use Redis 7.4, Valkey 9 or later as the new server, or remove the TTLs with HPERSIST.",
-}, {
-  name: "arrays",
-  isHeldBy: isRedis88,
-  amountOf: (info) => counted(info.number("arrays"), "array"),
-  remedy:
-    "Use Redis 8.8 as the new server, or delete them (find them with SCAN 0 TYPE array).",
-}, {
-  name: "vector sets",
-  isHeldBy: (info) =>
-    isRedis88(info) && info.text.includes("module:name=vectorset,"),
-  amountOf: (info) => counted(info.number("vector_sets"), "vector set"),
-  remedy:
-    "Use Redis 8.8 as the new server, or delete them (find them with SCAN 0 TYPE vectorset).",
-}, {
-  name: "set members that expire",
-  isHeldBy: () => false,
-  amountOf: (info) =>
-    info.number("set_members_expire") > 0
-      ? "sets with members that expire"
-      : undefined,
-  remedy: "Remove the TTLs with SPERSIST.",
-}, {
-  name: STREAM_STATE,
-  isHeldBy: isRedis88,
-  amountOf: (info) => hasStreamState(info) ? STREAM_STATE : undefined,
-}, {
-  name: "BLESS flags",
-  isHeldBy: () => false,
-  amountOf: (info) => counted(info.number("blessed_keys"), "BLESS flag"),
-}];
+/** The entry for a registered type, unless every server can be sent it. */
+function newerType(type: TypeTraits): Datatype[] {
+  const { name, nouns, module, oldestServer } = type;
+  if (oldestServer === undefined) return [];
+  return [{
+    name: nouns[1],
+    isHeldBy: (info) =>
+      isFormAtLeast(formOf(info), oldestServer.form) &&
+      (module === undefined || modulesOf(info).includes(module.name)),
+    isHeldByAikv: (info) => aikvHas(info, type),
+    amountOf: (info) => counted(info.number(oldestServer.infoField), ...nouns),
+    remedy: `Use ${
+      serverFor(type)
+    } as the new server, or delete them (find them with SCAN 0 TYPE ${name}).`,
+  }];
+}
+
+const DATATYPES: readonly Datatype[] = [
+  {
+    name: "hash fields that expire",
+    isHeldBy: (info) => formOf(info) !== "redis-7.0",
+    amountOf: (info) =>
+      counted(
+        hashesWithExpiries(info),
+        "hash with fields that expire",
+        "hashes with fields that expire",
+      ),
+    remedy:
+      "Use Redis 7.4, Valkey 9 or later as the new server, or remove the TTLs with HPERSIST.",
+  },
+  ...DATA_TYPES.flatMap(newerType),
+  {
+    name: "set members that expire",
+    isHeldBy: () => false,
+    amountOf: (info) =>
+      info.number("set_members_expire") > 0
+        ? "sets with members that expire"
+        : undefined,
+    remedy: "Remove the TTLs with SPERSIST.",
+  },
+  {
+    name: STREAM_STATE,
+    isHeldBy: isRedis88,
+    amountOf: (info) => hasStreamState(info) ? STREAM_STATE : undefined,
+  },
+  {
+    name: "BLESS flags",
+    isHeldBy: () => false,
+    amountOf: (info) => counted(info.number("blessed_keys"), "BLESS flag"),
+  },
+];
 
 function lackedBy(info: Info): readonly Datatype[] {
-  return info.isAikv ? [] : DATATYPES.filter((type) => !type.isHeldBy(info));
+  return DATATYPES.filter((type) =>
+    info.isAikv ? type.isHeldByAikv?.(info) === false : !type.isHeldBy(info)
+  );
 }
 
 function namesOf(types: readonly Datatype[]): string {
@@ -138,7 +156,7 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
 export function datatypeNotes(from: Info, to: Info): Found {
   const isOnDisk = from.get("lsm_file_bytes") !== "";
   const other = to.isAikv ? from : to;
-  const lacked = lackedBy(other);
+  const lacked = other.isAikv ? [] : lackedBy(other);
   if (lacked.length === 0 || !to.isAikv && !isOnDisk) return [];
   const limits = `${other.product} does not support ${
     namesOf(lacked.filter(({ remedy }) => remedy !== undefined))

@@ -8,12 +8,12 @@ import type { Files, OpenFile } from "../../base/interfaces.ts";
 import {
   Config,
   type ConfigValues,
-  findOption,
   Loader,
   quoteArgument,
   splitArguments,
   StartupError,
 } from "../../config/mod.ts";
+import { OPTION_TABLE } from "../../types/derived.ts";
 
 /** Line of a configuration file: a name in lower case, and its arguments. */
 export type Directive = readonly [name: string, ...args: string[]];
@@ -55,7 +55,7 @@ export function withDirectives(
 
 /** Options have aliases. */
 function optionName(word: string): string {
-  return findOption(word)?.option.name ?? lowerCase(word);
+  return OPTION_TABLE.find(word)?.option.name ?? lowerCase(word);
 }
 
 function lineOf([name, ...args]: Directive): string {
@@ -70,7 +70,7 @@ export function readConfiguration(files: Files, text: string): ConfigValues {
     files: unchanged(files),
     log: (_level, message) => void warnings.push(message),
     temporarySuffix: () => "unused",
-  });
+  }, OPTION_TABLE);
   const loader = new Loader(config, {
     readStandardInput: () => new Uint8Array(),
   });

@@ -4,11 +4,11 @@ import { fromText, lowerCase, toText } from "../../base/byte_string.ts";
 import { didYouMean } from "../../base/suggestion.ts";
 import {
   absolutePath,
-  findOption,
   parseCommandLine,
   splitArguments,
 } from "../../config/mod.ts";
 import type { Directive } from "./configuration.ts";
+import { OPTION_TABLE } from "../../types/derived.ts";
 
 /** Command line that cannot be understood; the message says why. */
 export class UsageError extends Error {
@@ -144,7 +144,7 @@ function readDirective([word, ...values]: readonly string[]): Directive {
     throw new UsageError(`${reason}: remove --${name}`);
   }
   // The nodes' configuration suggests the names of server options.
-  const hint = findOption(name) === undefined
+  const hint = OPTION_TABLE.find(name) === undefined
     ? didYouMean(
       `--${name}`,
       [...OWN_OPTIONS, "forward"].map((own) => `--${own}`),

@@ -6,8 +6,6 @@
 
 import { EXIT_BUG, EXIT_ENVIRONMENT } from "../../../src/base/exit_code.ts";
 import type { Clock } from "../../../src/base/interfaces.ts";
-import { CommandTable } from "../../../src/commands/entries.ts";
-import { COMMANDS } from "../../../src/commands/table.ts";
 import { Config, startUp } from "../../../src/config/mod.ts";
 import { Core, LsmCore } from "../../../src/core/mod.ts";
 import { collectingLog } from "../log.ts";
@@ -26,6 +24,8 @@ import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { SimulatedStore } from "./store.ts";
 import { startHeartbeatThread } from "./thread.ts";
 import { Actor, ProcessEnded, type VirtualTime } from "./time.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { commandTable } from "../../../src/commands/table.ts";
 
 const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */
@@ -42,7 +42,7 @@ const EPOCH_MS = 1_700_000_000_000;
  */
 const CLOCK_READ_MS = 0.05;
 const LOG_LINES_MAX = 10_000;
-const TABLE = new CommandTable(COMMANDS);
+const TABLE = commandTable();
 
 const modules = new Map<string, WebAssembly.Module>();
 
@@ -174,7 +174,7 @@ export class SimulatedServer implements Clock {
       files: this.files,
       log: (_level, message) => note(message),
       temporarySuffix: () => String(this.#world.random.nextUint32()),
-    });
+    }, OPTION_TABLE);
     const startup = startUp(config, [CONFIG_FILE], {
       commandExists: (name) => TABLE.names.has(name),
       checkUser: () => null,

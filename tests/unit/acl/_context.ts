@@ -6,8 +6,10 @@ import {
   type UserContext,
   Users,
 } from "../../../src/acl/mod.ts";
-import { ACL_BITS, FLAG_BITS } from "../../../src/commands/entries.ts";
+import { FLAG_BITS } from "../../../src/commands/entries.ts";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+
+const CATEGORY_BITS = Object.fromEntries(COMMAND_TABLE.categoryBits);
 
 /** Some commands of most categories, with their subcommands if named. */
 const NAMES = new Set([
@@ -52,13 +54,15 @@ function fewCommands(): AclCommand[] {
 }
 
 export function newContext(): TestContext {
-  return contextOf(new Catalogue(fewCommands(), ACL_BITS, FLAG_BITS.no_auth));
+  return contextOf(
+    new Catalogue(fewCommands(), CATEGORY_BITS, FLAG_BITS.no_auth),
+  );
 }
 
 /** As `newContext`, with all commands there are. */
 export function wholeContext(): TestContext {
   const { entries } = COMMAND_TABLE;
-  return contextOf(new Catalogue(entries, ACL_BITS, FLAG_BITS.no_auth));
+  return contextOf(new Catalogue(entries, CATEGORY_BITS, FLAG_BITS.no_auth));
 }
 
 export function newUsers(): Users {

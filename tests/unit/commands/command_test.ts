@@ -1,8 +1,7 @@
 import { strict as assert } from "node:assert";
-import { CommandTable } from "../../../src/commands/entries.ts";
-import { COMMANDS } from "../../../src/commands/table.ts";
+import { commandTable } from "../../../src/commands/table.ts";
 
-const table = new CommandTable(COMMANDS);
+const table = commandTable();
 
 Deno.test("a table finds commands and subcommands whatever their case", () => {
   assert.equal(table.find("GeT")?.fullName, "get");
@@ -13,7 +12,7 @@ Deno.test("a table finds commands and subcommands whatever their case", () => {
 });
 
 Deno.test("a renamed command is found by its new name only, with its subcommands", () => {
-  const renamed = new CommandTable(COMMANDS, [
+  const renamed = commandTable([
     { from: "CONFIG", to: "Secret" },
     { from: "secret", to: "other" },
   ]);
@@ -27,7 +26,7 @@ Deno.test("a renamed command is found by its new name only, with its subcommands
 });
 
 Deno.test("a command that was taken away keeps its number and is not listed", () => {
-  const without = new CommandTable(COMMANDS, [{ from: "get", to: "" }]);
+  const without = commandTable([{ from: "get", to: "" }]);
   assert.equal(without.find("get"), undefined);
   assert.equal(without.commands.length, table.commands.length - 1);
   assert.equal(without.entries.length, table.entries.length);
@@ -37,7 +36,7 @@ Deno.test("a command that was taken away keeps its number and is not listed", ()
 });
 
 Deno.test("commands may swap their names", () => {
-  const swapped = new CommandTable(COMMANDS, [
+  const swapped = commandTable([
     { from: "get", to: "x" },
     { from: "set", to: "get" },
     { from: "x", to: "set" },

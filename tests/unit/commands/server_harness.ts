@@ -4,8 +4,6 @@
  */
 
 import { fromBytes } from "../../../src/base/byte_string.ts";
-import { CommandTable } from "../../../src/commands/entries.ts";
-import { COMMANDS } from "../../../src/commands/table.ts";
 import type { Files } from "../../../src/base/interfaces.ts";
 import { Config } from "../../../src/config/mod.ts";
 import { Core } from "../../../src/core/mod.ts";
@@ -15,6 +13,8 @@ import { leaveStartDirectory } from "../../_support/temporary.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { Server, type ServerParts } from "../../../src/server/server.ts";
 import { MemoryNetwork } from "./memory_network.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
+import { commandTable } from "../../../src/commands/table.ts";
 
 /** What one outermost command, transaction or script propagated. */
 export interface Batch {
@@ -156,7 +156,7 @@ export class TestServer {
       files,
       log: () => {},
       temporarySuffix: () => "",
-    });
+    }, OPTION_TABLE);
     for (const [name, value] of Object.entries(settings)) {
       config.assign(name as OptionNameOf, [value]);
     }
@@ -166,7 +166,7 @@ export class TestServer {
       config,
       files,
       network: this.network,
-      table: new CommandTable(COMMANDS),
+      table: commandTable(),
       log: collectingLog(note),
       clock: {
         nowMs: () => this.nowMs,

@@ -2,8 +2,6 @@
 
 import assert from "node:assert/strict";
 import {
-  ACL_BITS,
-  aclCategories,
   CommandTable,
   FLAG_BITS,
   visibleFlags,
@@ -14,7 +12,6 @@ import {
   legacyKeyRange,
 } from "../../../src/commands/key_positions.ts";
 import {
-  ACL_CATEGORIES,
   type ArgumentSpec,
   COMMAND_FLAGS,
   type CommandSpec,
@@ -132,7 +129,7 @@ Deno.test("flags are in the order replies show them, and none is derived or cont
       fullName,
     );
     for (const category of spec.acl ?? []) {
-      assert.ok(ACL_CATEGORIES.includes(category), fullName);
+      assert.ok(COMMAND_TABLE.categoryBits.has(category), fullName);
     }
   }
 });
@@ -196,17 +193,22 @@ Deno.test("history and versions are written as versions", () => {
 });
 
 Deno.test("bits stay positive 32-bit integers", () => {
-  for (const bit of [...Object.values(FLAG_BITS), ...Object.values(ACL_BITS)]) {
+  for (
+    const bit of [
+      ...Object.values(FLAG_BITS),
+      ...COMMAND_TABLE.categoryBits.values(),
+    ]
+  ) {
     assert.ok(bit > 0 && bit < 2 ** 31);
   }
 });
 
 Deno.test("implied ACL categories and hidden flags follow Redis", () => {
   const get = COMMAND_TABLE.find("get")!;
-  assert.deepEqual(aclCategories(get), ["read", "string", "fast"]);
+  assert.deepEqual(COMMAND_TABLE.categoriesOf(get), ["read", "string", "fast"]);
   const kill = COMMAND_TABLE.find("client|kill")!;
   assert.deepEqual(
-    aclCategories(kill),
+    COMMAND_TABLE.categoriesOf(kill),
     ["admin", "slow", "dangerous", "connection"],
   );
   assert.ok(kill.flagBits & FLAG_BITS.sentinel);

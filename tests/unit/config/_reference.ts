@@ -1,10 +1,10 @@
-import { OPTION_GROUPS, OPTIONS } from "../../../src/config/mod.ts";
 import { LONG_MAX } from "../../../src/config/numbers.ts";
 import type { Option } from "../../../src/config/option_types.ts";
 import {
   defaultRawValue,
   formatRawValue,
 } from "../../../src/config/option_value.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 /** What may be given, in a few words. */
 function describeKind(option: Option): string {
@@ -68,12 +68,12 @@ function section(title: string, options: readonly Option[]): string[] {
 /** The reference of all options, as Markdown. Those without an effect come last. */
 export function optionReference(): string {
   return [
-    ...OPTION_GROUPS.flatMap(({ title, options }) =>
+    ...OPTION_TABLE.groups.flatMap(({ title, options }) =>
       section(title, options.filter(({ noop }) => !noop))
     ),
     ...section(
       "Options that are accepted but have no effect",
-      OPTIONS.filter(({ noop }) => noop),
+      OPTION_TABLE.options.filter(({ noop }) => noop),
     ),
   ].join("\n");
 }

@@ -8,6 +8,7 @@ import type { FileStat } from "../../../src/base/interfaces.ts";
 import { FileError } from "../../../src/base/file_error.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { isAbsolute, resolve } from "node:path";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 /** Real files, but a working directory of its own: tests run in one process. */
 export class FilesIn extends DenoFiles {
@@ -64,7 +65,7 @@ export function newConfig(directory = Deno.cwd()): TestConfig {
     files: new FilesIn(directory),
     log: (_level, message) => logged.push(message),
     temporarySuffix: () => crypto.randomUUID().slice(0, 6),
-  });
+  }, OPTION_TABLE);
   return { config, logged };
 }
 

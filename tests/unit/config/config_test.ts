@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import { OPTION_ENTRIES, OPTIONS } from "../../../src/config/mod.ts";
 import { rewriteContent } from "../../../src/config/rewrite.ts";
 import { get, HOOKS, loadText, newConfig, REMOTE, set } from "./_support.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 Deno.test("no two options share a name or alias", () => {
-  const names = OPTION_ENTRIES.map((entry) => entry.name);
+  const names = OPTION_TABLE.entries.map((entry) => entry.name);
   assert.equal(new Set(names).size, names.length);
   for (const name of names) assert.match(name, /^[a-z0-9][a-z0-9_-]*$/);
 });
 
 Deno.test("every default survives being written and read", () => {
   const { config } = newConfig();
-  for (const option of OPTIONS) {
+  for (const option of OPTION_TABLE.options) {
     if (option.name === "dir") continue;
     const text = config.text(option);
     const args = option.isMultiArgument

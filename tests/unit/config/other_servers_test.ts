@@ -1,10 +1,10 @@
 /** Lines of Redis 8 and Valkey 9: each has its effect, is reported, or is refused. */
 
 import assert from "node:assert/strict";
-import { OPTIONS } from "../../../src/config/mod.ts";
 import { camelCase } from "../../../src/config/option_types.ts";
 import { rewriteContent } from "../../../src/config/rewrite.ts";
 import { get, loadText, newConfig, set } from "./_support.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 function reasonsFor(text: string): string[] {
   const { config } = newConfig();
@@ -110,7 +110,7 @@ Deno.test("an option that no code reads says that it has no effect", () => {
     [...sources(new URL("../../../src/", import.meta.url))]
       .flatMap((text) => text.match(/"[a-z-]+"|\w+/g) ?? []),
   );
-  const unread = OPTIONS.filter(({ name, noop }) =>
+  const unread = OPTION_TABLE.options.filter(({ name, noop }) =>
     noop === undefined && !words.has(camelCase(name)) && !words.has(`"${name}"`)
   );
   assert.deepEqual(unread.map(({ name }) => name), []);

@@ -1,6 +1,6 @@
 /** AiKv's configuration beside that of a real redis-server 7.0. */
 import assert from "node:assert/strict";
-import { OPTION_ENTRIES, type OptionEntry } from "../../../src/config/mod.ts";
+import type { OptionEntry } from "../../../src/config/mod.ts";
 import { configAsRedis, get } from "./_support.ts";
 import {
   configGet,
@@ -10,6 +10,7 @@ import {
   withRedis,
 } from "./_redis.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 const LOCAL = { isLocalClient: true, isLoading: false } as const;
 
@@ -53,7 +54,7 @@ redisTest(
         }
         const extra = [...ours.keys()].filter((name) => !theirs.has(name));
         for (const name of extra) {
-          const entry = OPTION_ENTRIES.find((e) => e.name === name)!;
+          const entry = OPTION_TABLE.entries.find((e) => e.name === name)!;
           assert(
             isNewer(entry),
             `${name} is not in Redis 7.0 and not marked as newer`,
@@ -93,7 +94,7 @@ redisTest("CONFIG GET finds the same names by pattern", async () => {
         const theirs = [...(await configGet(client, ...request)).keys()];
         const ours = config.get(request).map(([name]) => name);
         const isOld = (name: string) => {
-          const entry = OPTION_ENTRIES.find((e) =>
+          const entry = OPTION_TABLE.entries.find((e) =>
             e.name === name.toLowerCase()
           );
           return entry === undefined || !isNewer(entry);
@@ -270,7 +271,7 @@ redisTest(
     ];
     await withRedis(directory, args, async (client) => {
       let tried = 0;
-      for (const entry of OPTION_ENTRIES) {
+      for (const entry of OPTION_TABLE.entries) {
         const { name, option } = entry;
         if (
           isNewer(entry) || NOT_TRIED.has(option.name) || EXPLAINED[option.name]

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { newConfig } from "./_support.ts";
-import { OPTION_GROUPS, OPTIONS } from "../../../src/config/mod.ts";
 import { optionReference } from "./_reference.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 const DOCUMENT = new URL("../../../docs/reference/options.md", import.meta.url);
 const BEGIN = "<!-- options: generated, do not edit -->\n\n";
@@ -21,9 +21,9 @@ Deno.test("docs/reference/options.md lists the options as they are (AIKV_UPDATE_
 });
 
 Deno.test("every option stands in one group", () => {
-  const grouped = OPTION_GROUPS.flatMap((group) => [...group.options]);
-  assert.equal(grouped.length, OPTIONS.length);
-  assert.deepEqual(new Set(grouped), new Set(OPTIONS));
+  const grouped = OPTION_TABLE.groups.flatMap((group) => [...group.options]);
+  assert.equal(grouped.length, OPTION_TABLE.options.length);
+  assert.deepEqual(new Set(grouped), new Set(OPTION_TABLE.options));
 });
 
 Deno.test("settings that do nothing are named", () => {

@@ -4,6 +4,7 @@ import { Config } from "../../../src/config/mod.ts";
 import { FileError } from "../../../src/base/file_error.ts";
 import { FilesIn, loadText, newConfig, set } from "./_support.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
+import { OPTION_TABLE } from "../../../src/types/derived.ts";
 
 /** Lines every rewrite adds, because Redis always writes them. */
 const ALWAYS = /^(dir|save|latency-tracking-info-percentiles) /;
@@ -113,7 +114,7 @@ Deno.test("a rewrite that fails leaves the old file", async () => {
     files: new FailingFiles(directory),
     log: () => {},
     temporarySuffix: () => "abcdef",
-  });
+  }, OPTION_TABLE);
   config.file = `${directory}/redis.conf`;
   await Deno.writeTextFile(config.file, "hz 12\n");
   assert.equal(

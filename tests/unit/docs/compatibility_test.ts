@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import { GENERAL_GROUPS } from "../../../src/commands/spec.ts";
+import { DATA_TYPES } from "../../../src/types/registry.ts";
 
 const DOCUMENT = new URL(
   "../../../docs/reference/commands.md",
@@ -10,26 +12,9 @@ const END = "\n<!-- commands: end -->";
 
 /** The heading of each group of commands, in the order of the page. */
 const HEADINGS = new Map([
-  ["generic", "Keys"],
-  ["string", "Strings"],
-  ["list", "Lists"],
-  ["hash", "Hashes"],
-  ["set", "Sets"],
-  ["sorted-set", "Sorted sets"],
-  ["stream", "Streams"],
-  ["bitmap", "Bitmaps"],
-  ["hyperloglog", "HyperLogLog"],
-  ["geo", "Geospatial indexes"],
-  ["json", "JSON"],
-  ["array", "Arrays"],
-  ["vector_set", "Vector sets"],
-  ["pubsub", "Pub/sub"],
-  ["transactions", "Transactions"],
-  ["scripting", "Scripts and functions"],
-  ["connection", "Connections"],
-  ["server", "Server"],
-  ["cluster", "Cluster"],
-  ["lsm", "LSM engine"],
+  ["generic", GENERAL_GROUPS.generic],
+  ...DATA_TYPES.flatMap(({ groups }) => Object.entries(groups)),
+  ...Object.entries(GENERAL_GROUPS),
 ]);
 
 /** The commands by group, with subcommands in the place of their container. */

@@ -4,6 +4,7 @@ import { count, megabytes } from "../_words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { Info, type Server } from "../server.ts";
 import type { Cluster } from "./cluster.ts";
+import { DATA_TYPES } from "../../../types/registry.ts";
 
 /** See the top of the file. */
 export interface ClusterFacts extends ServerFacts {
@@ -18,8 +19,8 @@ export interface ClusterFacts extends ServerFacts {
 const SUMMED = [
   ...["used_memory", "used_memory_dataset", "maxmemory"],
   ...["total_system_memory", "json_documents", "lsm_file_bytes"],
-  ...["arrays", "vector_sets", "blessed_keys"],
-  ...["set_members_expire", "stream_idmp_or_nack_used"],
+  ...DATA_TYPES.flatMap(({ oldestServer }) => oldestServer?.infoField ?? []),
+  ...["blessed_keys", "set_members_expire", "stream_idmp_or_nack_used"],
 ];
 const DATABASE =
   /^db(\d+):keys=(\d+),expires=(\d+)(?:.*\b(?:subexpiry|keys_with_volatile_items)=(\d+))?/gm;

@@ -1,6 +1,5 @@
 /** Reading arrays by index. */
 
-import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -13,6 +12,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { needIndexes, needIndexesAt } from "./_array.ts";
+import { TYPE_ARRAY } from "../../../core/mod.ts";
 
 /** `ARGET` */
 export const arget: CommandSpec = {

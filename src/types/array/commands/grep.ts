@@ -11,8 +11,8 @@ import {
   GREP_OUT_OF_MEMORY,
   GREP_REGEX,
   GREP_VALUES,
+  TYPE_ARRAY,
 } from "../../../core/mod.ts";
-import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

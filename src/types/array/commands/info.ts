@@ -1,6 +1,5 @@
 /** Figures of arrays. */
 
-import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -10,6 +9,7 @@ import {
   OPTIONAL,
   token,
 } from "../../../commands/spec.ts";
+import { TYPE_ARRAY } from "../../../core/mod.ts";
 
 /** `ARLEN` */
 export const arlen: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Putting values into arrays one behind the other: at a cursor that each array has. */
 
-import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -11,6 +10,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { changeArray, INVALID_INDEX } from "./_array.ts";
+import { TYPE_ARRAY } from "../../../core/mod.ts";
 
 /** `ARINSERT` */
 export const arinsert: CommandSpec = {

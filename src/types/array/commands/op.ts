@@ -9,6 +9,7 @@ import {
   ARRAY_OR,
   ARRAY_SUM,
   ARRAY_XOR,
+  TYPE_ARRAY,
 } from "../../../core/mod.ts";
 import {
   addLongDouble,
@@ -16,7 +17,6 @@ import {
   isLessLongDouble,
   type LongDouble,
 } from "../../../base/long_double.ts";
-import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
 import { longDoubleAt } from "../../../commands/_long_double.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";

@@ -1,6 +1,5 @@
 /** Putting values into arrays by index. */
 
-import { TYPE_ARRAY } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -13,6 +12,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { changeArray, needIndexes, needIndexesAt } from "./_array.ts";
+import { TYPE_ARRAY } from "../../../core/mod.ts";
 
 /** `ARSET` */
 export const arset: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Fields of hashes and members of sets: they expire alike, and commands on that differ in words. */
 
-import { TYPE_HASH, TYPE_SET } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
   type ArgumentSpec,
@@ -9,6 +8,8 @@ import {
   MULTIPLE,
   string,
 } from "../../../commands/spec.ts";
+import { MEMBERS } from "../../set/members_kind.ts";
+import { TYPE_HASH } from "../../../core/mod.ts";
 
 /** Words of the commands on one kind of elements. */
 export interface ElementKind {
@@ -34,14 +35,6 @@ const FIELDS: ElementKind = {
   word: "fields",
   effects: { expire: "HPEXPIREAT", persist: "HPERSIST", remove: "HDEL" },
   events: { expire: "hexpire", persist: "hpersist", remove: "hdel" },
-};
-
-const MEMBERS: ElementKind = {
-  type: TYPE_SET,
-  eventClass: "set",
-  word: "members",
-  effects: { expire: "SPEXPIREAT", persist: "SPERSIST", remove: "SREM" },
-  events: { expire: "sexpire", persist: "spersist", remove: "srem" },
 };
 
 /** How `COMMAND DOCS` describes members, as `FIELDS_ARGUMENT` fields. */

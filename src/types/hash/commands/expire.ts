@@ -8,9 +8,9 @@ import {
   EXPIRE_IF_NONE,
   EXPIRE_IF_SOONER,
   EXPIRE_OUT_OF_MEMORY,
+  TYPE_HASH,
 } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { TYPE_HASH, TYPE_SET } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -179,7 +179,7 @@ function expiryOrReply(
   if (whenMs === undefined) return undefined;
   const request = readConditionedFields(
     call,
-    kindOf(call).type === TYPE_SET
+    kindOf(call).word === "members"
       ? "ERR Parameter `numMembers` should be greater than 0"
       : "ERR Parameter `numFields` should be greater than 0",
   );

@@ -1,7 +1,6 @@
 /** Reading fields of hashes. */
 
-import { REPLY_FIELDS, REPLY_VALUES } from "../../../core/mod.ts";
-import { TYPE_HASH } from "../../../keyspace/mod.ts";
+import { REPLY_FIELDS, REPLY_VALUES, TYPE_HASH } from "../../../core/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,

@@ -1,7 +1,10 @@
 /** Reading fields of hashes that are deleted by it, or expire at another time. */
 
-import { EXPIRE_DONE, EXPIRE_OUT_OF_MEMORY } from "../../../core/mod.ts";
-import { TYPE_HASH } from "../../../keyspace/mod.ts";
+import {
+  EXPIRE_DONE,
+  EXPIRE_OUT_OF_MEMORY,
+  TYPE_HASH,
+} from "../../../core/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { type CommandSpec, key, keyAt } from "../../../commands/spec.ts";
 import {

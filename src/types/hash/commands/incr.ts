@@ -3,6 +3,7 @@
 import {
   HASH_ADD_NOT_AN_INTEGER,
   HASH_ADD_OVERFLOW,
+  TYPE_HASH,
 } from "../../../core/mod.ts";
 import {
   addLongDouble,
@@ -12,7 +13,6 @@ import {
   type LongDouble,
   longDoubleFromInteger,
 } from "../../../base/long_double.ts";
-import { TYPE_HASH } from "../../../keyspace/mod.ts";
 import { longDoubleAt } from "../../../commands/_long_double.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";

@@ -1,7 +1,6 @@
 /** Drawing fields of hashes at random. */
 
 import { INT64_MAX } from "../../../base/int64.ts";
-import { TYPE_HASH } from "../../../keyspace/mod.ts";
 import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
@@ -14,6 +13,7 @@ import {
   OPTIONAL,
   token,
 } from "../../../commands/spec.ts";
+import { TYPE_HASH } from "../../../core/mod.ts";
 
 /** `HRANDFIELD` */
 export const hrandfield: CommandSpec = {

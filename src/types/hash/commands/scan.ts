@@ -1,6 +1,6 @@
 /** Enumerating the fields of hashes. */
 
-import { OutOfMemory, TYPE_HASH } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import {
   readScanCursor,
   readScanOptions,
@@ -16,6 +16,7 @@ import {
   pattern,
   token,
 } from "../../../commands/spec.ts";
+import { TYPE_HASH } from "../../../core/mod.ts";
 
 /** `HSCAN` */
 export const hscan: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Storing and deleting fields of hashes. */
 
-import { TYPE_HASH } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -23,6 +22,7 @@ import {
   presentFields,
   takeFields,
 } from "./_fields.ts";
+import { TYPE_HASH } from "../../../core/mod.ts";
 
 const PAIRS = block(
   "data",

@@ -1,6 +1,5 @@
 /** Storing fields of hashes on conditions, with the time they expire. */
 
-import { TYPE_HASH } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   block,
@@ -29,6 +28,7 @@ import {
 } from "./_fields.ts";
 import { propagateStored } from "./_stored.ts";
 import { TimedFields } from "./_timed_fields.ts";
+import { TYPE_HASH } from "../../../core/mod.ts";
 
 /** `HSETEX` */
 export const hsetex: CommandSpec = {

@@ -13,9 +13,9 @@ import {
   PATH_LENGTH_MAX,
   valueBytes,
 } from "../documents/mod.ts";
-import { TYPE_JSON } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import { JsonError, NO_KEY, WRONG_KEY_TYPE } from "./_errors.ts";
+import { TYPE_JSON } from "../../../core/mod.ts";
 
 /** The path of a command that was given none. */
 export const DEFAULT_PATH = ".";

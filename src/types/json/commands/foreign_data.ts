@@ -10,9 +10,10 @@
  */
 
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { TYPE_JSON, TYPE_STRING } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import { recordValue } from "../../../commands/effects_by_slot.ts";
+import { isString } from "../../string/tag.ts";
+import { TYPE_JSON } from "../../../core/mod.ts";
 
 /** Capability that says of a key that its string is a document. */
 const DOCUMENT_CAPABILITY = "json:";
@@ -79,7 +80,7 @@ export function takeDocument(call: Call, value: number): void {
   const keyPtr = call.argPtr(value) + prefix;
   const keyLength = call.argLength(value) - prefix;
   const entry = keyspace.lookupWrite(db, keyPtr, keyLength);
-  if (entry === 0 || x.entryType(entry) !== TYPE_STRING) return;
+  if (entry === 0 || !isString(x, entry)) return;
   const whenMs = x.expiryOf(entry);
   x.stringView(entry);
   const text = core.bytes(x.stringViewPtr(), x.stringViewLength());

@@ -42,7 +42,7 @@ import {
   type ReplyFormat,
   replyJson,
 } from "./_replies.ts";
-import { TYPE_JSON } from "../../../keyspace/mod.ts";
+import { TYPE_JSON } from "../../../core/mod.ts";
 
 /** `JSON.GET` */
 export const jsonGet: CommandSpec = {

@@ -8,7 +8,7 @@
  * documents (`settle`).
  */
 
-import type { Core } from "../../../core/mod.ts";
+import { type Core, TYPE_JSON } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { parseCbor } from "./cbor.ts";
 import { JsonDocument, JsonEdit } from "./document.ts";
@@ -36,6 +36,7 @@ export class JsonDocuments {
   readonly #core: Core;
   /** Bytes all documents may take: V8 ends the process rather than refuse memory. */
   readonly #bytesMax: number;
+  readonly #nowMs: (() => number) | undefined;
   /** By handle; handles begin at 1. */
   readonly #documents: (JsonDocument | undefined)[] = [undefined];
   readonly #freeHandles: number[] = [];
@@ -52,6 +53,7 @@ export class JsonDocuments {
   constructor(core: Core, bytesMax: number, nowMs?: () => number) {
     this.#core = core;
     this.#bytesMax = bytesMax;
+    this.#nowMs = nowMs;
     this.work = new JsonWork(bytesMax, nowMs);
   }
 
@@ -187,6 +189,19 @@ export class JsonDocuments {
   ): JsonValue {
     const bytesMax = Math.max(0, this.#room - otherBytes);
     return orOutOfMemory(() => parse(bytes, { depthMax, bytesMax }));
+  }
+
+  /** Whether the value of an entry is a document. */
+  holds(entry: number): boolean {
+    return this.#core.x.entryType(entry) === TYPE_JSON;
+  }
+
+  /** A budget for reading one entry's document, apart from that of the running command. */
+  newWork(entry: number): JsonWork {
+    const bytesMax = this.#room + this.#bytesMax * WORK_SHARE;
+    const work = new JsonWork(bytesMax, this.#nowMs);
+    work.allow({ lookedAtBy: -1 }, this.#core.x.jsonBytes(entry));
+    return work;
   }
 
   /** The document of an entry of type TYPE_JSON. */

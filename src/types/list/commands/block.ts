@@ -1,6 +1,5 @@
 /** Pops that wait for an element. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { readTimeout } from "../../../commands/_timeout.ts";
 import {
@@ -13,6 +12,7 @@ import {
 } from "../../../commands/spec.ts";
 import { popElements, whereArgument } from "./_lists.ts";
 import { numberedKeys, popFromFirst, readManyPop } from "./pop.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `BLPOP` */
 export const blpop: CommandSpec = {

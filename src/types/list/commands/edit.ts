@@ -1,6 +1,5 @@
 /** Elements found by what they are, and changed where they are. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -14,6 +13,7 @@ import {
 } from "../../../commands/spec.ts";
 import { COUNT_MAX, magnitude, removeIfEmptied } from "./_lists.ts";
 import { indexIn } from "./range.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LSET` */
 export const lset: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Elements moved from one list to another. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { areApart } from "../../../commands/effects_by_slot.ts";
 import { readTimeout } from "../../../commands/_timeout.ts";
@@ -11,6 +10,7 @@ import {
   keyAt,
 } from "../../../commands/spec.ts";
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** Keys of the commands that move elements. */
 export const KEYS = [

@@ -1,6 +1,5 @@
 /** Several elements moved from one list to another at once. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { readTimeout } from "../../../commands/_timeout.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
@@ -18,6 +17,7 @@ import {
 } from "../../../commands/spec.ts";
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { KEY_ARGUMENTS, KEYS } from "./move.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 const HOW_MANY: ArgumentSpec = block("how-many", [
   oneOf("selector", [

@@ -1,6 +1,5 @@
 /** Elements taken from the ends. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -12,6 +11,7 @@ import {
   MULTIPLE,
 } from "../../../commands/spec.ts";
 import { popElements, readIsLeft, whereArgument } from "./_lists.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LPOP` */
 export const lpop: CommandSpec = {

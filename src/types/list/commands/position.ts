@@ -1,6 +1,5 @@
 /** Where elements are. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -11,6 +10,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { COUNT_MAX, magnitude } from "./_lists.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LPOS` */
 export const lpos: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Elements added at the ends. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -9,6 +8,7 @@ import {
   MULTIPLE,
   string,
 } from "../../../commands/spec.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LPUSH` */
 export const lpush: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Parts of lists, and their length. */
 
-import { TYPE_LIST } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -8,6 +7,7 @@ import {
   key,
   keyAt,
 } from "../../../commands/spec.ts";
+import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LLEN` */
 export const llen: CommandSpec = {

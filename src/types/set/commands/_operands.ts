@@ -1,7 +1,8 @@
 /** Sets that a command makes one answer of. */
 
-import { OutOfMemory, TYPE_SET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
+import { TYPE_SET } from "../../../core/mod.ts";
 
 /** Complexities, as `COMMAND DOCS` tells them. */
 export const OF_ALL_MEMBERS =

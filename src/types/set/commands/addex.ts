@@ -1,7 +1,6 @@
 /** Adding members to sets on conditions, with the time they expire. */
 
-import { EXPIRE_OUT_OF_MEMORY } from "../../../core/mod.ts";
-import { TYPE_SET } from "../../../keyspace/mod.ts";
+import { EXPIRE_OUT_OF_MEMORY, TYPE_SET } from "../../../core/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { indexesOf } from "../../hash/commands/_field_list.ts";

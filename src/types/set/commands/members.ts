@@ -1,6 +1,5 @@
 /** Members of one set, and moving them between two. */
 
-import { TYPE_SET } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { areApart } from "../../../commands/effects_by_slot.ts";
 import type { FieldList } from "../../hash/commands/_field_list.ts";
@@ -12,6 +11,7 @@ import {
   MULTIPLE,
   string,
 } from "../../../commands/spec.ts";
+import { TYPE_SET } from "../../../core/mod.ts";
 
 /** `SADD` */
 export const sadd: CommandSpec = {

@@ -1,6 +1,6 @@
 /** Members drawn at random. */
 
-import { OutOfMemory, TYPE_SET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { writeLongReply } from "../../../commands/_long_reply.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
@@ -10,6 +10,7 @@ import {
   key,
   keyAt,
 } from "../../../commands/spec.ts";
+import { TYPE_SET } from "../../../core/mod.ts";
 
 /** `SPOP` */
 export const spop: CommandSpec = {

@@ -1,6 +1,6 @@
 /** Walking over a set. */
 
-import { OutOfMemory, TYPE_SET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import {
   readScanCursor,
   readScanOptions,
@@ -13,6 +13,7 @@ import {
   keyAt,
   pattern,
 } from "../../../commands/spec.ts";
+import { TYPE_SET } from "../../../core/mod.ts";
 
 /** `SSCAN` */
 export const sscan: CommandSpec = {

@@ -1,7 +1,7 @@
 /** Helpers that the stream commands share: IDs, and looking streams up. */
 
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
+import { TYPE_STREAM } from "../../../core/mod.ts";
 
 export const INVALID_ID =
   "ERR Invalid stream ID specified as stream command argument";

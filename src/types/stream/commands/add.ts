@@ -9,9 +9,9 @@ import {
   STREAM_ADD_EXHAUSTED,
   STREAM_ADD_NOT_ABOVE,
   STREAM_ADD_TOO_LARGE,
+  TYPE_STREAM,
 } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

@@ -1,7 +1,6 @@
 /** Deleting entries with a look at the groups that refer to them. */
 
-import { REFERENCES_KEEP } from "../../../core/mod.ts";
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
+import { REFERENCES_KEEP, TYPE_STREAM } from "../../../core/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

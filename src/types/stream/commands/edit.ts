@@ -4,8 +4,8 @@ import {
   STREAM_SET_BELOW_DELETED,
   STREAM_SET_BELOW_TOP,
   STREAM_SET_FEWER_THAN_LENGTH,
+  TYPE_STREAM,
 } from "../../../core/mod.ts";
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

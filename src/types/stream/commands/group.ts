@@ -1,7 +1,6 @@
 /** Making, changing and removing consumer groups and their consumers. */
 
-import { STREAM_READ_UNKNOWN } from "../../../core/mod.ts";
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
+import { STREAM_READ_UNKNOWN, TYPE_STREAM } from "../../../core/mod.ts";
 import { ambiguityOf } from "../../../commands/ambiguity.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { replyHelp, replyUnknownSubcommand } from "../../../commands/help.ts";

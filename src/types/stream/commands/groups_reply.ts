@@ -1,7 +1,7 @@
 /** XINFO GROUPS for those who are no clients. */
 
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import type { Services } from "../../../commands/services.ts";
+import { TYPE_STREAM } from "../../../core/mod.ts";
 
 /** The reply in RESP2; undefined if there is no such stream. Marks no access. */
 export function groupsReply(

@@ -1,6 +1,5 @@
 /** Facts about streams, groups and consumers. */
 
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import { replyHelp, replyUnknownSubcommand } from "../../../commands/help.ts";
@@ -15,6 +14,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { noSuchGroup } from "./_ids.ts";
+import { TYPE_STREAM } from "../../../core/mod.ts";
 
 const KEY = 2;
 const GROUP = 3;

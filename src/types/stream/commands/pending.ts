@@ -1,6 +1,5 @@
 /** Entries that a group has been given and has not acknowledged. */
 
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -14,6 +13,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { findGroup, groupOf, needIds, readCount, readRange } from "./_ids.ts";
+import { TYPE_STREAM } from "../../../core/mod.ts";
 
 /** `XACK` */
 export const xack: CommandSpec = {

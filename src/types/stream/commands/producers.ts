@@ -1,6 +1,5 @@
 /** Producers that may repeat what they add (XADD IDMP): how long that is known. */
 
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
@@ -13,6 +12,7 @@ import {
 } from "../../../commands/spec.ts";
 import { NOTHING, tellNewerRedis } from "../../../commands/translation.ts";
 import { idText, readId } from "./_ids.ts";
+import { TYPE_STREAM } from "../../../core/mod.ts";
 
 /** `XCFGSET` */
 export const xcfgset: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Reading the entries of one stream. */
 
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -11,6 +10,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { readBound, readCount } from "./_ids.ts";
+import { TYPE_STREAM } from "../../../core/mod.ts";
 
 /** `XLEN` */
 export const xlen: CommandSpec = {

@@ -1,7 +1,6 @@
 /** Reading the entries of several streams, by themselves or in a group. */
 
-import { IDLE_OUT_OF_MEMORY } from "../../../core/mod.ts";
-import { TYPE_STREAM } from "../../../keyspace/mod.ts";
+import { IDLE_OUT_OF_MEMORY, TYPE_STREAM } from "../../../core/mod.ts";
 import { readTimeoutMs } from "../../../commands/_timeout.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";

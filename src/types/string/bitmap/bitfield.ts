@@ -4,8 +4,9 @@ import {
   BITFIELD_CHANGED,
   BITFIELD_FAILED,
   BITFIELD_OUT_OF_MEMORY,
+  TYPE_STRING,
 } from "../../../core/mod.ts";
-import { OutOfMemory, TYPE_STRING } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

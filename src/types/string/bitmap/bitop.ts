@@ -1,6 +1,5 @@
 /** Operations on whole bitmaps. */
 
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -12,6 +11,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { notifySet } from "../commands/_values.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** The operations, by the numbers the core gives them. */
 const OPERATIONS = [

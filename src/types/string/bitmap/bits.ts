@@ -1,7 +1,7 @@
 /** Single bits, and looking for them. */
 
-import { BIT_CHANGED } from "../../../core/mod.ts";
-import { OutOfMemory, TYPE_STRING } from "../../../keyspace/mod.ts";
+import { BIT_CHANGED, TYPE_STRING } from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

@@ -4,10 +4,10 @@ import {
   type LongDouble,
   longDoubleFromInteger,
 } from "../../../base/long_double.ts";
-import { ENCODING_INT, TYPE_STRING } from "../../../keyspace/mod.ts";
 import { longDoubleAt } from "../../../commands/_long_double.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
+import { ENCODING_INT, TYPE_STRING } from "../../../core/mod.ts";
 
 /**
  * Replies with the string of an entry, null if there is none (0). If it is no

@@ -1,6 +1,5 @@
 /** Digests of strings, and deleting a key only while its value is what one thinks. */
 
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -16,6 +15,7 @@ import {
 } from "../../../commands/spec.ts";
 import { compareString, digestOf } from "./_comparisons.ts";
 import { comparisonAt, IFEQ } from "./_expiry_options.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** `DIGEST` */
 export const digest: CommandSpec = {

@@ -1,6 +1,5 @@
 /** Reading whole strings, also while deleting, replacing or expiring them. */
 
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -27,6 +26,7 @@ import {
   replyMark,
   replyString,
 } from "./_values.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** `GET` */
 export const get: CommandSpec = {

@@ -3,6 +3,7 @@
 import {
   STRING_ADD_NOT_AN_INTEGER,
   STRING_ADD_OVERFLOW,
+  TYPE_STRING,
 } from "../../../core/mod.ts";
 import {
   addLongDouble,
@@ -11,7 +12,6 @@ import {
   isNaNLongDouble,
   longDoubleFromInteger,
 } from "../../../base/long_double.ts";
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import { longDoubleAt } from "../../../commands/_long_double.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";

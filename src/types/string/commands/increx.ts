@@ -1,6 +1,5 @@
 /** Counters with bounds and an expiry. */
 
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -23,6 +22,7 @@ import {
   NO_EXPIRY,
   notifyStored,
 } from "./_values.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** `INCREX` */
 export const increx: CommandSpec = {

@@ -1,6 +1,5 @@
 /** The longest common subsequence of two strings. */
 
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -11,6 +10,7 @@ import {
   OPTIONAL,
   token,
 } from "../../../commands/spec.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** Digits of a 64-bit integer with its sign. */
 const INTEGER_BYTES_MAX = 20;

@@ -1,6 +1,5 @@
 /** Many strings at once. */
 
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -12,6 +11,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { storePairs } from "./_pairs.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** `MGET` */
 export const mget: CommandSpec = {

@@ -1,6 +1,6 @@
 /** Parts of strings and their length. */
 
-import { OutOfMemory, TYPE_STRING } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -10,6 +10,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { isTooLong, notifyStored } from "./_values.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** No string can be longer, whatever `proto-max-bulk-len` says. */
 const STRING_BYTES_MAX = 0xffffffff;

@@ -1,7 +1,6 @@
 /** Writing whole strings. */
 
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
   type ArgumentView,
@@ -40,6 +39,7 @@ import {
   replyMark,
   replyString,
 } from "./_values.ts";
+import { TYPE_STRING } from "../../../core/mod.ts";
 
 /** `SET` */
 export const set: CommandSpec = {

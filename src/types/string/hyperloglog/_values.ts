@@ -1,8 +1,8 @@
 /** Helpers that the HyperLogLog commands share. */
 
-import { HLL_CORRUPT } from "../../../core/mod.ts";
-import { TYPE_STRING } from "../../../keyspace/mod.ts";
+import { HLL_CORRUPT, TYPE_STRING } from "../../../core/mod.ts";
 import type { Call } from "../../../commands/call.ts";
+import { STRING_OPTIONS } from "../options.ts";
 
 /** A string that begins as a HyperLogLog and does not go on as one. */
 export const CORRUPT = "INVALIDOBJ Corrupted HLL object detected";
@@ -17,7 +17,10 @@ export function checkHyperLogLog(call: Call, entry: number): boolean {
 
 /** `hll-sparse-max-bytes`, as far as the core can count. */
 export function sparseBytesMax(call: Call): number {
-  return Math.min(call.services.config.values.hllSparseMaxBytes, 0xffffffff);
+  return Math.min(
+    call.services.config.valuesOf(STRING_OPTIONS).hllSparseMaxBytes,
+    0xffffffff,
+  );
 }
 
 /** Whether a result of the core is no failure; if it is one, replies or throws. */

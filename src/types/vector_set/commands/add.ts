@@ -1,13 +1,13 @@
 /** `VADD`: putting elements into vector sets. */
 
 import {
+  TYPE_VECTOR_SET,
   VECTOR_BIN,
   VECTOR_F32,
   VECTOR_M_MAX,
   VECTOR_M_MIN,
   VECTOR_Q8,
 } from "../../../core/mod.ts";
-import { TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";

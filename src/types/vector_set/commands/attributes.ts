@@ -1,6 +1,5 @@
 /** Attributes of elements: JSON text, by which VSIM filters. */
 
-import { TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
@@ -9,6 +8,7 @@ import {
   keyAt,
   string,
 } from "../../../commands/spec.ts";
+import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
 
 /** `VSETATTR` */
 export const vsetattr: CommandSpec = {

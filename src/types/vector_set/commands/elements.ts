@@ -1,6 +1,6 @@
 /** Names of the elements of vector sets, and removing some. */
 
-import { OutOfMemory, TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { writeLongReply } from "../../../commands/_long_reply.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
@@ -13,6 +13,7 @@ import {
   OPTIONAL,
   string,
 } from "../../../commands/spec.ts";
+import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
 
 /** `VREM` */
 export const vrem: CommandSpec = {

@@ -1,7 +1,11 @@
 /** How vector sets are kept, and the vectors in them. */
 
-import { VECTOR_BIN, VECTOR_F32, VECTOR_Q8 } from "../../../core/mod.ts";
-import { TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
+import {
+  TYPE_VECTOR_SET,
+  VECTOR_BIN,
+  VECTOR_F32,
+  VECTOR_Q8,
+} from "../../../core/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

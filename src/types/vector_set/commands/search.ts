@@ -1,7 +1,11 @@
 /** `VSIM`: the elements of a vector set that are most similar to a vector. */
 
-import { SEARCH_ASK, SEARCH_OUT_OF_MEMORY } from "../../../core/mod.ts";
-import { OutOfMemory, TYPE_VECTOR_SET } from "../../../keyspace/mod.ts";
+import {
+  SEARCH_ASK,
+  SEARCH_OUT_OF_MEMORY,
+  TYPE_VECTOR_SET,
+} from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,

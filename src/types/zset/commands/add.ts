@@ -2,13 +2,14 @@
 
 import {
   RUN_NAN,
+  TYPE_ZSET,
   ZSET_GT,
   ZSET_INCR,
   ZSET_LT,
   ZSET_NX,
   ZSET_XX,
 } from "../../../core/mod.ts";
-import { OutOfMemory, TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {

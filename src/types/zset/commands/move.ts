@@ -1,8 +1,7 @@
 /** Members moved from one sorted set to another, with their scores. */
 
-import { ZSET_NX, ZSET_XX } from "../../../core/mod.ts";
+import { TYPE_ZSET, ZSET_NX, ZSET_XX } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { TYPE_ZSET } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { readTimeout } from "../../../commands/_timeout.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";

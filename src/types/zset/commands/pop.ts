@@ -6,8 +6,8 @@ import {
   RANGE_PAIRS,
   RANGE_REVERSE,
   RANGE_SCORES,
+  TYPE_ZSET,
 } from "../../../core/mod.ts";
-import { TYPE_ZSET } from "../../../keyspace/mod.ts";
 import { readTimeout } from "../../../commands/_timeout.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {

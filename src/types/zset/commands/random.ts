@@ -1,7 +1,7 @@
 /** Members of sorted sets in no order: drawn at random, or a few at a time. */
 
-import { RANGE_BARE, RANGE_SCORES } from "../../../core/mod.ts";
-import { OutOfMemory, TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { RANGE_BARE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
 import {
   readScanCursor,

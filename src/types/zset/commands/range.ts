@@ -1,7 +1,6 @@
 /** Members of sorted sets in order: ZRANGE, its older forms, and ZRANGESTORE. */
 
-import { RANGE_REVERSE, RANGE_SCORES } from "../../../core/mod.ts";
-import { TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { RANGE_REVERSE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   block,

@@ -1,6 +1,5 @@
 /** Reading sorted sets: their size, and single members. */
 
-import { TYPE_ZSET } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { wrongArity } from "../../../commands/errors.ts";
 import {
@@ -14,6 +13,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { type RangeKind, readRange, refuseSyntax, spanOf } from "./_ranges.ts";
+import { TYPE_ZSET } from "../../../core/mod.ts";
 
 /** `ZCARD` */
 export const zcard: CommandSpec = {

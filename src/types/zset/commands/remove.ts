@@ -1,6 +1,6 @@
 /** Removing members from sorted sets. */
 
-import { OutOfMemory, TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -12,6 +12,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { type RangeKind, readRange, spanOf } from "./_ranges.ts";
+import { TYPE_ZSET } from "../../../core/mod.ts";
 
 /** `ZREM` */
 export const zrem: CommandSpec = {

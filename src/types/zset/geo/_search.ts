@@ -1,6 +1,6 @@
 /** Searching for places, in all its forms. */
 
-import { OutOfMemory, TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -14,6 +14,7 @@ import {
   replyDistance,
   replyPlace,
 } from "./_places.ts";
+import { TYPE_ZSET } from "../../../core/mod.ts";
 
 /** How a command gives what it searches. */
 export interface SearchForm {

@@ -1,12 +1,13 @@
 /** Adding places. */
 
 import {
+  TYPE_ZSET,
   ZSET_ADDED,
   ZSET_NX,
   ZSET_UPDATED,
   ZSET_XX,
 } from "../../../core/mod.ts";
-import { OutOfMemory, TYPE_ZSET } from "../../../keyspace/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
 import * as errors from "../../../commands/errors.ts";

@@ -1,6 +1,5 @@
 /** Reading places: where they are, and how far apart. */
 
-import { TYPE_ZSET } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -18,6 +17,7 @@ import {
   replyPlace,
   UNIT,
 } from "./_places.ts";
+import { TYPE_ZSET } from "../../../core/mod.ts";
 
 const ALPHABET = "0123456789bcdefghjkmnpqrstuvwxyz";
 const HASH_CHARACTERS = 11;

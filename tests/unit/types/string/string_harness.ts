@@ -77,27 +77,33 @@ import { Core } from "../../../../src/core/mod.ts";
 import { type EffectBatch, Effects } from "../../../../src/effects/mod.ts";
 import { Keyspace, OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import { usualEvents } from "../../commands/usual_events.ts";
+import { TYPE_TABLE } from "../../../../src/types/derived.ts";
+import { DATA_TYPES } from "../../../../src/types/registry.ts";
 
 const PAGE_BYTES = 65536;
 
-const TABLE = new CommandTable([
-  ...[get, getdel, getex, getset, decr, decrby, incr, incrby, incrbyfloat],
-  ...[
-    lcs,
-    mget,
-    mset,
-    msetex,
-    msetnx,
-    append,
-    getrange,
-    setrange,
-    strlen,
-    substr,
+const TABLE = new CommandTable(
+  [
+    ...[get, getdel, getex, getset, decr, decrby, incr, incrby, incrbyfloat],
+    ...[
+      lcs,
+      mget,
+      mset,
+      msetex,
+      msetnx,
+      append,
+      getrange,
+      setrange,
+      strlen,
+      substr,
+    ],
+    ...[psetex, set, setex, setnx, delex, delifeq, digest, increx],
+    ...[bitcount, bitpos, getbit, setbit, bitfield, bitfieldRo, bitop],
+    ...[pfadd, pfcount, pfmerge, pfdebug, pfselftest],
   ],
-  ...[psetex, set, setex, setnx, delex, delifeq, digest, increx],
-  ...[bitcount, bitpos, getbit, setbit, bitfield, bitfieldRo, bitop],
-  ...[pfadd, pfcount, pfmerge, pfdebug, pfselftest],
-]);
+  [],
+  DATA_TYPES,
+);
 
 /** When the time stands still. */
 export const NOW_MS = 1_700_000_000_000;
@@ -131,7 +137,7 @@ export class StringServer {
   private constructor(core: Core) {
     this.core = core;
     this.#effects = new Effects(core);
-    this.keyspace = new Keyspace(core, this.#effects, 1);
+    this.keyspace = new Keyspace(core, this.#effects, 1, TYPE_TABLE);
     this.#effects.subscribe({
       audience: "log",
       append: (batch) => this.#take(batch),
@@ -148,7 +154,10 @@ export class StringServer {
       core,
       keyspace: this.keyspace,
       effects: this.#effects,
-      config: { values: this.values } as unknown as Services["config"],
+      config: {
+        values: this.values,
+        valuesOf: () => this.values,
+      } as unknown as Services["config"],
       // Nobody follows.
       replication: {
         hasRedisReplicas: false,

@@ -1,0 +1,58 @@
+/**
+ * The description of a data type: everything that code outside the type's folder knows
+ * about it. Each type has one in its mod.ts, and registry.ts lists them. Every member is
+ * required, so a type that lacks a feature says so with `undefined`.
+ *
+ * The identity of a type and its support by other servers are in `TypeTraits`
+ * (src/keyspace/type_traits.ts); its commands, groups and ACL categories are in
+ * `CommandOwner` (src/commands/entries.ts).
+ */
+
+import type { Call } from "../commands/call.ts";
+import type { CommandOwner } from "../commands/entries.ts";
+import type { CommandSpec } from "../commands/spec.ts";
+import type { Config, Option } from "../config/mod.ts";
+import type { Exports } from "../core/mod.ts";
+import type { EffectArgument } from "../effects/mod.ts";
+import type { FieldCompiler } from "./fields.ts";
+
+/** A data type, as the TypeScript half of the server sees it. */
+export interface DataType extends CommandOwner<CommandSpec> {
+  /** The reply of `OBJECT ENCODING`: one name, or a name for each `ENCODING_*` of the type. */
+  readonly encodings: string | Readonly<Record<number, string>>;
+
+  /** The type's options. Its handlers read them with `config.valuesOf`. */
+  readonly options: readonly Option[];
+  /** Runs once at startup, to pass the options to the core with `config.follow`. */
+  readonly followOptions: ((config: Config, x: Exports) => void) | undefined;
+
+  /** Reads named parts of a value for an index; undefined if values have no fields. */
+  readonly compileField: FieldCompiler | undefined;
+
+  /** Whether `SORT` finds the elements in a meaningful order; undefined if it refuses the type. */
+  readonly sortSource: "ordered" | "unordered" | undefined;
+  /**
+   * Wraps the core's part of `COPY`, which returns the new entry or 0 when out of memory.
+   * Undefined if there is nothing to add.
+   */
+  readonly copy:
+    | ((call: Call, source: number, copyInCore: () => number) => number)
+    | undefined;
+  /**
+   * Emits commands for the state that a `RESTORE` in the form of Redis 7.0 has just left
+   * out. Undefined if that form loses nothing.
+   */
+  readonly emitNewerState:
+    | ((call: Call, db: number, key: EffectArgument, entry: number) => void)
+    | undefined;
+
+  /** The `serializedlength` of `DEBUG OBJECT`; undefined for the length in a `DUMP` payload. */
+  readonly savedBytes: EntryReader<number> | undefined;
+  /** Further fields of `DEBUG OBJECT`, each after a space. */
+  readonly debugFields: EntryReader<string> | undefined;
+  /** The bytes that `DEBUG DIGEST` hashes; undefined if the core holds and hashes the value. */
+  readonly digestBytes: EntryReader<Uint8Array> | undefined;
+}
+
+/** Computes something from the value of an entry. */
+type EntryReader<Result> = (call: Call, entry: number) => Result;

@@ -1,0 +1,58 @@
+/** The commands on hashes. */
+
+import type { CommandSpec } from "../../commands/spec.ts";
+import {
+  hexpire,
+  hexpireat,
+  hpersist,
+  hpexpire,
+  hpexpireat,
+} from "./commands/expire.ts";
+import {
+  hexists,
+  hget,
+  hgetall,
+  hkeys,
+  hlen,
+  hmget,
+  hstrlen,
+  hvals,
+} from "./commands/get.ts";
+import { hgetdel, hgetex } from "./commands/getex.ts";
+import { hincrby, hincrbyfloat } from "./commands/incr.ts";
+import { hrandfield } from "./commands/random.ts";
+import { hscan } from "./commands/scan.ts";
+import { hdel, hmset, hset, hsetnx } from "./commands/set.ts";
+import { hsetex } from "./commands/setex.ts";
+import { hexpiretime, hpexpiretime, hpttl, httl } from "./commands/ttl.ts";
+
+export const HASH_COMMANDS: readonly CommandSpec[] = [
+  hdel,
+  hexists,
+  hexpire,
+  hexpireat,
+  hexpiretime,
+  hget,
+  hgetall,
+  hgetdel,
+  hgetex,
+  hincrby,
+  hincrbyfloat,
+  hkeys,
+  hlen,
+  hmget,
+  hmset,
+  hpersist,
+  hpexpire,
+  hpexpireat,
+  hpexpiretime,
+  hpttl,
+  hrandfield,
+  hscan,
+  hset,
+  hsetex,
+  hsetnx,
+  hstrlen,
+  httl,
+  hvals,
+];

@@ -1,0 +1,65 @@
+/** Reads the fields of JSON documents by JSONPath. */
+
+import { fromBytes, fromText } from "../../base/byte_string.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import { FieldError, type FieldReader, type FieldValue } from "../fields.ts";
+import {
+  compilePath,
+  isNumber,
+  type JsonDocuments,
+  JsonLimitError,
+  JsonObject,
+  JsonPathError,
+  JsonTooLarge,
+  type JsonValue,
+  type JsonWork,
+  toDouble,
+} from "./documents/mod.ts";
+
+/** The heap that a value takes in a result, besides its text. */
+const VALUE_BYTES = 16;
+
+/** The reader of the values at a path. */
+export function compileJsonField(selector: string): FieldReader {
+  const path = withFieldErrors(() => compilePath(selector));
+  return ({ json }, entry) =>
+    withFieldErrors(() => {
+      const work = json.newWork(entry);
+      return path.values(json.of(entry).root, work)
+        .map((value) => fieldValueOf(json, value, work));
+    });
+}
+
+/** The copy counts against the budget, because a path can match one large value many times. */
+function fieldValueOf(
+  json: JsonDocuments,
+  value: JsonValue,
+  work: JsonWork,
+): FieldValue {
+  work.step();
+  work.hold(VALUE_BYTES);
+  if (Array.isArray(value)) {
+    return value.map((element) => fieldValueOf(json, element, work));
+  }
+  if (value instanceof JsonObject) {
+    const text = json.writer.write(value);
+    work.hold(text.length);
+    return { json: fromBytes(text) };
+  }
+  if (typeof value === "string") {
+    work.hold(value.length);
+    return fromText(value);
+  }
+  return isNumber(value) ? toDouble(value) : value;
+}
+
+function withFieldErrors<Result>(run: () => Result): Result {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof JsonPathError || error instanceof JsonLimitError) {
+      throw new FieldError(error.message);
+    }
+    throw error instanceof JsonTooLarge ? new OutOfMemory() : error;
+  }
+}

@@ -1,0 +1,44 @@
+/** JSON documents, whose trees are kept in JavaScript. */
+
+import { TYPE_JSON } from "../../core/mod.ts";
+import type { DataType } from "../data_type.ts";
+import { JSON_COMMANDS } from "./command_list.ts";
+import { jsonSavedBytes } from "./debug_object.ts";
+import { compileJsonField } from "./fields.ts";
+
+export const JSON_DOCUMENT: DataType = {
+  tag: TYPE_JSON,
+  name: "ReJSON-RL",
+  nouns: ["JSON document", "JSON documents"],
+  encodings: "raw",
+  eventClass: "module",
+  module: {
+    name: "ReJSON",
+    // RedisJSON 2.6 has the commands that AiKv has.
+    version: 20600,
+    isOptional: true,
+    valkeyName: "json",
+    typeNames: ["ReJSON-RL"],
+  },
+  oldestServer: undefined,
+  expiringElements: undefined,
+  isReplicatedAsText: true,
+  commands: JSON_COMMANDS,
+  groups: { json: "JSON" },
+  aclCategories: ["json"],
+  options: [],
+  followOptions: undefined,
+  compileField: compileJsonField,
+  sortSource: undefined,
+  copy: ({ services: { json } }, source, copyInCore) => {
+    json.offer(source);
+    const copy = copyInCore();
+    json.withdraw();
+    return copy;
+  },
+  emitNewerState: undefined,
+  savedBytes: jsonSavedBytes,
+  debugFields: undefined,
+  // Keys of objects have no order. RedisJSON adds nothing but the type.
+  digestBytes: ({ services: { json } }, entry) => json.digestText(entry),
+};
