@@ -15,6 +15,8 @@ import {
   type RespValue,
 } from "../_support/mod.ts";
 import { inCommonWords } from "./_newer.ts";
+import { DATA_TYPES } from "../../src/types/registry.ts";
+import { ACL_CATEGORIES } from "../../src/commands/spec.ts";
 
 const CATALOGUE = new Catalogue(
   COMMAND_TABLE.entries,
@@ -24,17 +26,20 @@ const CATALOGUE = new Catalogue(
 
 const REFERENCE_MAJOR = REFERENCE_VERSION.split(".").map(Number);
 
+const MODULE_TYPES = DATA_TYPES.filter(({ module }) => module?.isOptional);
+
 /**
- * Groups of commands that the reference has not: RedisJSON's, as it has no
- * modules, and those of AiKv's own store.
+ * Groups of commands that the reference has not: those of modules, as it loads
+ * none, and those of AiKv's own store.
  */
-export const OTHER_GROUPS: readonly string[] = ["json", "lsm"];
+export const OTHER_GROUPS: readonly string[] = [
+  ...MODULE_TYPES.flatMap(({ groups }) => Object.keys(groups)),
+  "lsm",
+];
 
 /** Categories that the reference has, too. */
-export const COMMON_CATEGORIES: readonly string[] = [
-  ...COMMAND_TABLE.categoryBits.keys(),
-]
-  .filter((category) => category !== "array" && category !== "json");
+export const COMMON_CATEGORIES: readonly string[] = ACL_CATEGORIES
+  .filter((category) => category !== "array");
 
 /** Full names of the commands that both servers have, in the same categories. */
 export const COMMON_COMMANDS: readonly string[] = COMMAND_TABLE.entries

@@ -70,12 +70,6 @@ const THROUGH_A_SERVER = {
   "src/pubsub/": "unit/commands/pubsub",
   "src/server/changes/": "unit/types/list/list_blocking",
   "src/persistence/snapshots/": "unit/persistence/node/save",
-  "src/types/array/": "unit/types/array/array",
-  "src/types/hash/": "unit/types/hash/hash",
-  "src/types/list/": "unit/types/list/list_effects",
-  "src/types/set/": "unit/types/set/set_effects",
-  "src/types/stream/": "unit/types/stream/stream_effects",
-  "src/types/zset/": "unit/types/zset/zset",
   "src/server/migrate_command/": "unit/commands/migrate",
   "src/replication/node/": "smoke/replication",
   "src/server/scripts/": "unit/commands/scripting",
@@ -107,7 +101,12 @@ Deno.test("the quick tier covers every subsystem", () => {
   );
   const missing = [...subsystems].filter((folder) =>
     !reached.values().some((path) => path.startsWith(folder)) &&
-    !quick.includes(`tests/${THROUGH_A_SERVER[folder]}_test.ts`)
+    !quick.includes(`tests/${THROUGH_A_SERVER[folder]}_test.ts`) &&
+    // A data type has its tests in the folder of the same name.
+    !(folder.startsWith("src/types/") &&
+      quick.some((path) =>
+        path.startsWith(folder.replace("src", "tests/unit"))
+      ))
   );
   assert.deepEqual(missing, []);
   for (const name of ["clients", "persistence", "replication", "cluster"]) {
