@@ -14,8 +14,8 @@ export const LOG_THRESHOLDS = [
 export type LogThreshold = typeof LOG_THRESHOLDS[number];
 
 /**
- * Parts of the server whose messages have a level of their own: its rooms, the
- * folders of `src/server`. `server` is all that is in none of them.
+ * Parts of the server whose messages have a level of their own: its
+ * subsystems. `server` is all that is in none of them.
  */
 export const LOG_SUBSYSTEMS = [
   "server",

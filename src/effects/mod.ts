@@ -77,7 +77,7 @@ export interface Sink {
   missed(): void;
 }
 
-/** The stream. Commands emit into it, the dispatcher closes batches. */
+/** The stream. Commands emit into it, the executor closes batches. */
 export class Effects {
   /** Whether there is any sink; without one nothing is encoded. */
   isRecording = false;

@@ -1,4 +1,4 @@
-/** The server: puts the rooms together, and does nothing itself. */
+/** The server: puts the modules together, and does nothing itself. */
 
 import type {
   AdjustableClock,
@@ -380,7 +380,7 @@ export class Server implements Services, ServerFigures {
     if (!followsMaster) localExpiries.clear();
   }
 
-  // ------------------------------------------------------- between the rooms
+  // ----------------------------------------------------- between the modules
 
   /** Stops running commands, or goes on with them. */
   halt(isHalted: boolean): void {

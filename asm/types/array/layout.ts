@@ -7,7 +7,7 @@
  * that grows to where values are. Words are values, or tell where they are
  * (word.ts).
  *
- *   an array       +0  tree of its slices, by number (stream/id_tree.ts)
+ *   an array       +0  tree of its slices, by number (structures/id_tree.ts)
  *                  +8  u64 index that ARINSERT or ARRING wrote last, or NOWHERE
  *                  +16 u32 values   +20 u32 bits of an index that are the place
  *   a slice        +0  u64 number, the index without those bits   +8 u64 0

@@ -1,6 +1,6 @@
 /**
  * The server as a node of a cluster: answers for its view of it, has it changed for
- * clients, and has the other rooms of the server follow.
+ * clients, and has the other modules of the server follow.
  */
 
 import { fromBytes } from "../../base/byte_string.ts";
