@@ -52,6 +52,9 @@ export class TypeOperations {
   /** Checks the invariants: 0, or a code for the one that is violated. */
   check!: (db: u32, entry: u32) => u32;
 
+  /** Derived: frees a value of at most `limit` elements in one indirect call; false if it has more. */
+  freeIfSmall!: (encoding: u32, value: u32, limit: u32) => bool;
+
   /** Optional: the RDB type to save instead of `rdbType` for a reader other than AiKv (FORM_*). */
   olderRdbType: ((rdbType: u32, form: u32) => u32) | null;
   /** Optional: whether that reader can hold a value that is saved at `saved` as `rdbType`. */
@@ -140,6 +143,11 @@ export function registerType<T>(tag: u32): TypeOperations {
     changetype<T>(0).copy(encoding, value);
   row.freeSome = (encoding: u32, value: u32, limit: u32): bool =>
     changetype<T>(0).freeSome(encoding, value, limit);
+  row.freeIfSmall = (encoding: u32, value: u32, limit: u32): bool => {
+    if (changetype<T>(0).length(encoding, value) > limit) return false;
+    while (changetype<T>(0).freeSome(encoding, value, limit));
+    return true;
+  };
   row.rdbType = (entry: u32): u32 => changetype<T>(0).rdbType(entry);
   row.save = (entry: u32, rdbType: u32): void =>
     changetype<T>(0).save(entry, rdbType);

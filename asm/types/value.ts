@@ -20,11 +20,6 @@ const FREE_STEP: u32 = 1024;
 let retired: u32 = 0;
 let retiredCount: u32 = 0;
 
-/** Elements of a value; 0 of a JSON document, which the host frees. */
-function valueLength(type: u32, encoding: u32, ptr: u32): u32 {
-  return operationsOf(type).length(encoding, ptr);
-}
-
 /** Frees a value now. */
 export function valueFree(type: u32, encoding: u32, ptr: u32): void {
   const operations = operationsOf(type);
@@ -33,9 +28,8 @@ export function valueFree(type: u32, encoding: u32, ptr: u32): void {
 
 /** Frees a value now if it is small, else a slice at a time. */
 export function valueDrop(type: u32, encoding: u32, ptr: u32): void {
-  const node = valueLength(type, encoding, ptr) > FREE_AT_ONCE_MAX
-    ? alloc(16)
-    : 0;
+  if (operationsOf(type).freeIfSmall(encoding, ptr, FREE_AT_ONCE_MAX)) return;
+  const node = alloc(16);
   if (node == 0) {
     valueFree(type, encoding, ptr);
     return;

@@ -37,6 +37,7 @@ export const QUICK: readonly string[] = [
 export const NOT_QUICK: readonly string[] = [
   // Slow.
   "unit/asm/types/bitmap",
+  "unit/asm/types/table",
   "unit/asm/resp/parser_fuzz",
   "unit/cluster/metadata_store/file_store",
   "unit/persistence/node/aof",
