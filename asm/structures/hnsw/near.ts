@@ -50,10 +50,10 @@ export function heapReplace(heap: u32, count: u32, value: u64): void {
     let other = load<u64>(heap + (below << 3));
     if (below + 1 < count) {
       const right = load<u64>(heap + (below << 3), 8);
-      if (right > other) {
-        other = right;
-        below++;
-      }
+      // Without a branch, because either child is as likely to be the greater.
+      const isRight = right > other;
+      other = select<u64>(right, other, isRight);
+      below += <u32>isRight;
     }
     if (other <= value) break;
     store<u64>(heap + (place << 3), other);

@@ -42,6 +42,8 @@ export const SEARCH_OUT_OF_MEMORY: u32 = 2;
 export class Search {
   /** The node that the caller is asked about, with its distance. */
   asked: u64;
+  /** The item of that node. */
+  askedItem: u32;
   graph: Graph;
   /** The greatest component of the query, if it is quantised to 8 bits. */
   queryRange: f32;
@@ -178,14 +180,11 @@ function isWorthKeeping(search: Search, near: u64): bool {
 @inline
 function offer(search: Search, near: u64): bool {
   const asks = search.asks;
-  if (asks) search.asked = near;
-  else keep(search, near);
+  if (asks) {
+    search.asked = near;
+    search.askedItem = nodeAt(search.graph, nearNode(near)).item;
+  } else keep(search, near);
   return asks;
-}
-
-/** The item of the node that the caller is asked about. */
-export function askedItem(search: Search): u32 {
-  return nodeAt(search.graph, nearNode(search.asked)).item;
 }
 
 /** The caller accepts the node that it was asked about. */

@@ -147,6 +147,8 @@ function shortProduct(graph: Graph, a: u32, b: u32): f32 {
   return even + odd;
 }
 
+// @ts-ignore: decorator
+@inline
 function product(graph: Graph, a: u32, b: u32): f32 {
   if (graph.dimension < SHORT) return shortProduct(graph, a, b);
   let x = f32x4.splat(0);
@@ -162,6 +164,8 @@ function product(graph: Graph, a: u32, b: u32): f32 {
     (f32x4.extract_lane(x, 2) + f32x4.extract_lane(x, 3));
 }
 
+// @ts-ignore: decorator
+@inline
 function product8(graph: Graph, a: u32, b: u32): i32 {
   let x = i32x4.splat(0);
   let y = i32x4.splat(0);
@@ -180,6 +184,8 @@ function product8(graph: Graph, a: u32, b: u32): i32 {
     (i32x4.extract_lane(x, 2) + i32x4.extract_lane(x, 3));
 }
 
+// @ts-ignore: decorator
+@inline
 function differing(graph: Graph, a: u32, b: u32): u32 {
   let bits: u64 = 0;
   for (const end = a + graph.vectorBytes; a < end; a += 16, b += 16) {
@@ -190,6 +196,8 @@ function differing(graph: Graph, a: u32, b: u32): u32 {
 }
 
 /** Distance of two vectors in stored form. */
+// @ts-ignore: decorator
+@inline
 export function distanceOf(
   graph: Graph,
   a: u32,

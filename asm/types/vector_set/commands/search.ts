@@ -10,7 +10,6 @@ import {
 } from "../../../resp/reply";
 import { nodeAt } from "../../../structures/hnsw/layout";
 import {
-  askedItem,
   descend,
   foundAt,
   foundDistance,
@@ -64,7 +63,7 @@ export function vectorSearchBegin(
 
 /** The attributes of the element that a search asks about; 0 if it has none. */
 function askedAttributes(search: u32): u32 {
-  return load<u32>(askedItem(changetype<Search>(search)), ELEMENT_ATTRIBUTES);
+  return load<u32>(changetype<Search>(search).askedItem, ELEMENT_ATTRIBUTES);
 }
 
 /** Goes on: SEARCH_DONE, SEARCH_ASK, or SEARCH_OUT_OF_MEMORY. */
