@@ -64,13 +64,6 @@ export const PERSISTENCE_OPTIONS = [
     validate: checkDbFilename,
   }),
   bool("rdbcompression", true, "Compress strings in RDB files with LZF."),
-  oneOf(
-    "json-export-format",
-    "aikv",
-    ["aikv", "redisjson"],
-    "Format of JSON documents in RDB files, `DUMP` payloads and replication. With `aikv`, a Redis replica receives them as strings. With `redisjson` they are RedisJSON values, which Redis can load only with that module.",
-    { since: "aikv" },
-  ),
   bool(
     "rdbchecksum",
     true,

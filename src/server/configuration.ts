@@ -88,10 +88,6 @@ export function followConfiguration(parts: ConfiguredParts): void {
   follow("rdbcompression", () => {
     x.rdbCompress(config.values.rdbcompression ? 1 : 0);
   });
-  follow("json-export-format", () => {
-    const isModule = config.values.jsonExportFormat === "redisjson";
-    x.rdbExportModuleDocuments(isModule ? 1 : 0);
-  });
   follow("latency-tracking", () => {
     parts.commandStats.isTracking = config.values.latencyTracking;
   });

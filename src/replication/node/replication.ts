@@ -47,6 +47,7 @@ import { DirectedReplication } from "./directed_replication.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { portOf } from "./replica_port.ts";
 import { serverFor } from "../../keyspace/mod.ts";
+import { EXPORT_FORMAT } from "../../types/json/options.ts";
 
 /** Parts of the server that replication uses. */
 export interface ReplicationParts extends FollowerParts {
@@ -220,7 +221,7 @@ export class Replication implements ReplicationControl {
 
   #followOptions(): void {
     const { config } = this.#parts;
-    config.onChange("json-export-format", () => {
+    config.onChange([EXPORT_FORMAT], () => {
       this.#replicas.resyncRedis("json-export-format has changed");
       return null;
     });

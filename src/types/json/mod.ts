@@ -5,6 +5,7 @@ import type { DataType } from "../data_type.ts";
 import { JSON_COMMANDS } from "./command_list.ts";
 import { jsonSavedBytes } from "./debug_object.ts";
 import { compileJsonField } from "./fields.ts";
+import { followJsonOptions, JSON_OPTIONS } from "./options.ts";
 
 export const JSON_DOCUMENT: DataType = {
   tag: TYPE_JSON,
@@ -26,8 +27,8 @@ export const JSON_DOCUMENT: DataType = {
   commands: JSON_COMMANDS,
   groups: { json: "JSON" },
   aclCategories: ["json"],
-  options: [],
-  followOptions: undefined,
+  options: JSON_OPTIONS,
+  followOptions: followJsonOptions,
   compileField: compileJsonField,
   sortSource: undefined,
   copy: ({ services: { json } }, source, copyInCore) => {

@@ -14,6 +14,7 @@ import type { Call } from "../../../commands/call.ts";
 import { recordValue } from "../../../commands/effects_by_slot.ts";
 import { isString } from "../../string/tag.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
+import { JSON_OPTIONS } from "../options.ts";
 
 /** Capability that says of a key that its string is a document. */
 const DOCUMENT_CAPABILITY = "json:";
@@ -50,7 +51,7 @@ export function documentKeys(call: Call): readonly number[] {
 
 function recordDocument(call: Call, key: number): void {
   const { services: { config, effects, json }, x, db } = call;
-  if (config.values.jsonExportFormat === "redisjson") {
+  if (config.valuesOf(JSON_OPTIONS).jsonExportFormat === "redisjson") {
     return recordValue(call, effects, key);
   }
   const entry = call.lookupWrite(key);
