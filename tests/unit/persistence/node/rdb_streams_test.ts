@@ -215,3 +215,46 @@ Deno.test("a stream to Redis 7.0 fails with the key's name if only the store kno
     (error) => error instanceof UnfitKey && error.db === 3 && error.key === "h",
   );
 });
+
+/** A command, the newest form that cannot hold its key, the oldest that can, and the reason. */
+const UNFIT_KEYS = [[
+  "ARSET k 0 v",
+  "valkey-9.0",
+  "redis-8.8",
+  "the data contains arrays, which require Redis 8.8",
+], [
+  "VADD k VALUES 2 1 0 e",
+  "redis-7.4",
+  "redis-8.8",
+  "the data contains vector sets, which require Redis 8.0",
+], [
+  "HSETEX k EX 100 FIELDS 1 f v",
+  "redis-7.0",
+  "valkey-9.0",
+  "the hash 'k' in database 0 has fields that expire, which Redis 7.0 does not support",
+], [
+  "SADDEX k EX 100 MEMBERS 1 m",
+  "redis-8.8",
+  "aikv",
+  "the set 'k' in database 0 has members that expire, which Redis cannot load in AiKv's format",
+]] as const;
+
+for (const [command, tooOld, oldest, message] of UNFIT_KEYS) {
+  Deno.test(`after ${command}, ${tooOld} is refused whether the key is in memory or on disk`, async () => {
+    const { test, client } = await withStore();
+    const { persistence } = test.server;
+    assert.equal(await client.send(command), ":1\r\n");
+    assert.equal(persistence.findUnfitKey(tooOld)?.message, message);
+    assert.equal(persistence.findUnfitKey(oldest), undefined);
+
+    await client.send("LSM CHECKPOINT");
+    while (test.server.appendOnly.isRewriting) await client.send("PING");
+    assert.equal(test.server.engine!.evictAll(), 1);
+    assert.equal(persistence.findUnfitKey(tooOld)?.message, undefined);
+    const stream = (form: StreamOptions["form"]) =>
+      persistence.startStream(new HeldSink(), { ...ALL, form }).done;
+    await assert.rejects(stream(tooOld), { name: "UnfitKey", message });
+    while (test.server.appendOnly.isRewriting) await client.send("PING");
+    await stream(oldest);
+  });
+}
