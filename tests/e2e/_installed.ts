@@ -23,7 +23,12 @@ export async function outputOf(
   return text;
 }
 
-async function checkCluster(bin: string, env: Environment): Promise<void> {
+/** Starts a cluster and migrates the server at `sourcePort` to it. */
+async function checkCluster(
+  bin: string,
+  env: Environment,
+  sourcePort: number,
+): Promise<void> {
   const directory = await temporaryDirectory();
   const cluster = (...args: string[]) =>
     outputOf([`${bin}/aikv-cluster`, ...args, "--dir", directory], { env });
@@ -33,7 +38,14 @@ async function checkCluster(bin: string, env: Environment): Promise<void> {
       ...["start", "--nodes", "2", "--port", `${port}`],
       ...["--bind", "127.0.0.1", "--daemonize", "yes"],
     );
+    // A migration to a cluster needs the WASM core, which reads the snapshot.
+    await outputOf([
+      `${bin}/aikv-follow`,
+      ...["--from", `redis://127.0.0.1:${sourcePort}`],
+      ...["--to", `redis://127.0.0.1:${port}`, "--until-synced"],
+    ], { env });
     using client = await RespClient.connect({ port });
+    assert.equal(await client.call("STRLEN", "key"), 6);
     // One key for each node.
     for (const key of ["a", "b"]) {
       assert.equal(await client.call("SET", key, "1"), "OK");
@@ -76,7 +88,7 @@ export async function checkPrograms(
   await Deno.truncate(snapshot, (await Deno.stat(snapshot)).size - 10);
   await assert.rejects(run("aikv-check", snapshot), { actual: 1 });
 
-  await checkCluster(bin, env);
+  await checkCluster(bin, env, target.port);
 }
 
 /** Has a script in `directory` use the library. */

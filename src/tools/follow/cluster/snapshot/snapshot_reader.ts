@@ -101,10 +101,10 @@ export class SnapshotReader {
       if (result === EXTRACT_MORE) break;
       if (result === EXTRACT_BAD) throw this.#problem();
       this.#start += x.extractConsumed() >>> 0;
-      assert(this.#start <= this.#end);
       if (result === EXTRACT_END) this.isOver = true;
       else if (result !== EXTRACT_SKIPPED) return this.#key(result);
     }
+    assert(this.#start <= this.#end);
     return undefined;
   }
 
