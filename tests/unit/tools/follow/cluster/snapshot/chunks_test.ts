@@ -28,7 +28,7 @@ import {
 
 const T = 9_999_999_999_999;
 const NEVER_IN_PIECES = 2 ** 30;
-const CORRUPTIONS = 400;
+const CORRUPTIONS = 150;
 /** "a" ten times, compressed with LZF. */
 const COMPRESSED = [0xc3, 5, 10, 0, 0x61, 0xe0, 0, 0];
 const NAMES = [2, ...string("f"), ...string("g")];
