@@ -151,6 +151,11 @@ export {
   VECTOR_F32,
   VECTOR_Q8,
 } from "./structures/hnsw/layout";
+export {
+  OBSERVED_HEAD_BYTES,
+  RESET_NONE,
+  RESET_RESCAN,
+} from "./keyspace/observed";
 
 // The LSM store.
 export {

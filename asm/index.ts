@@ -7,8 +7,10 @@ import { databasesInit } from "./keyspace/database";
 import { emittedInit } from "./structures/dict/dict_scan";
 import { effectsInit } from "./keyspace/effects_log";
 import { setHasSlots } from "./keyspace/key_hash";
+import { observedInit } from "./keyspace/observed";
 import { slotKeysInit } from "./keyspace/slot_keys";
 import { slotStatesInit } from "./keyspace/slot_states";
+import { subscriptionsInit } from "./keyspace/subscriptions";
 import { touchedInit } from "./keyspace/touched";
 import { undoInit } from "./keyspace/undo";
 import { rdbInit } from "./rdb/out";
@@ -23,7 +25,8 @@ export function coreInit(databases: u32, bySlots: bool): bool {
     return false;
   }
   return databasesInit(databases) && emittedInit() && undoInit() &&
-    touchedInit() && effectsInit() && rdbInit();
+    touchedInit() && subscriptionsInit() && observedInit() &&
+    effectsInit() && rdbInit();
 }
 
 export {
@@ -158,6 +161,7 @@ export {
   idleSeconds,
   setAccessPolicy,
   holdExpiry,
+  isReplaying,
   setClock,
   setNoTouch,
 } from "./keyspace/clock";
@@ -246,15 +250,27 @@ export { databaseBlessedUsage } from "./commands/blessed_usage";
 export { blessedRead, blessedWrite } from "./rdb/blessed";
 export { blessedReply } from "./commands/blessed";
 export {
-  changed as entryChanged,
   dirtyAdd,
   dirtyCount,
+  entryChanged,
   touchedData,
   touchedLength,
   touchedListen,
   touchedLost,
+  touchedObserve,
   touchedReset,
 } from "./keyspace/touched";
+export {
+  subscriptionAddPrefix, subscriptionAddType, subscriptionFree,
+  subscriptionNew, subscriptionsLink,
+} from "./keyspace/subscriptions";
+export {
+  observedAppend, observedBegin, observedHasResets, observedNext,
+  observedPending, observedTakeReset, observedTrim,
+} from "./keyspace/observed";
+export {
+  observedAppendEmitted, observedAppendStored, observedRead, observedRelease,
+} from "./commands/observers";
 export { sizesBegin, sizesCount } from "./keyspace/sizes";
 export { undoBegin, undoIsOpen, undoMark } from "./keyspace/undo";
 export { undoCommit, undoRollback } from "./keyspace/undo_apply";

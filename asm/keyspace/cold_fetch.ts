@@ -48,12 +48,7 @@ import { entryFree } from "./entry_value";
 import { evictDb, evictPickAny } from "./evict";
 import { setExpiry } from "./expiry";
 import { keyHash } from "./key_hash";
-import {
-  dirtyAdd,
-  touchedKey,
-  touchedLength,
-  touchedTakeBack,
-} from "./touched";
+import { dirtyAdd, touchedKey, touchedResume, touchedSuspend } from "./touched";
 import {
   UNDO_DISCARDED,
   undoOpen,
@@ -280,12 +275,11 @@ function document(db: u32, key: u32, length: u32, bytes: u32): u32 {
   const expires = (load<u8>(room, 1) & VALUE_EXPIRES) != 0;
   const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
   const whenMs = expires ? load<i64>(room, VALUE_HEAD_BYTES) : 0;
-  const noted = touchedLength();
+  const listening = touchedSuspend();
   let entry = hostFetchDocument(db, key, length, room + head, bytes - head);
+  if (entry != 0 && whenMs != 0) entry = setExpiry(db, entry, whenMs);
+  touchedResume(listening);
   if (entry == 0) return 0;
-  if (whenMs != 0) entry = setExpiry(db, entry, whenMs);
-  if (entry == 0) return 0;
-  touchedTakeBack(noted);
   dirtyAdd(-1);
   entrySetLru(entry, access);
   entrySetMarks(entry, 0);

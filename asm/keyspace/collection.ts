@@ -12,8 +12,8 @@ import {
   entryNew,
   entryType,
 } from "./entry";
-import { find, insertCounted, replace } from "./keyspace";
-import { touched } from "./touched";
+import { find, insertUntouched, replace } from "./keyspace";
+import { touched, touchedOver } from "./touched";
 import { undoReserve } from "./undo";
 
 /** Records the functions here may take. */
@@ -56,7 +56,7 @@ export function collectionNew(
   return insertOwned(db, entry, 0);
 }
 
-/** `insertCounted` that leaves the value alone when it fails. */
+/** `insert` that counts as so many changes, and leaves the value alone when it fails. */
 function insertOwned(db: u32, entry: u32, changes: u32): u32 {
   const body = entryBody(entry);
   const type = entryType(entry);
@@ -64,9 +64,10 @@ function insertOwned(db: u32, entry: u32, changes: u32): u32 {
   const ptr = load<u32>(body);
   const encoding = entryEncoding(entry);
   store<u8>(entry, <u8>(ENCODING_INT << 4));
-  if (!insertCounted(db, entry, changes)) return 0;
+  if (!insertUntouched(db, entry)) return 0;
   store<u8>(entry, <u8>(type | encoding << 4));
   store<u32>(body, ptr);
+  touched(db, entry, changes);
   return entry;
 }
 
@@ -88,7 +89,7 @@ export function collectionStore(
   const entry = newEntry(key, keyLength, type, encoding, ptr, old);
   if (entry == 0) return 0;
   if (old == 0) return insertOwned(db, entry, 1);
-  touched(db, entry, 1);
+  touchedOver(db, entry, old);
   replace(db, old, entry);
   return entry;
 }

@@ -20,6 +20,7 @@ import {
   expiresOverhead,
   expiresTrim,
 } from "./expires";
+import { observedReset, RESET_RESCAN } from "./observed";
 import { slotKeysRandomBelow } from "./slot_keys";
 import { hiddenOn, SLOT_HIDDEN } from "./slot_states";
 import { UNDO_SWAPPED, undoOpen, undoRecord, undoReserve } from "./undo";
@@ -150,6 +151,7 @@ export function databaseExpiresOverhead(db: u32): f64 {
 }
 
 export function databaseSwapRaw(a: u32, b: u32): void {
+  if (a == b) return;
   const dict = databaseDict(a);
   const expires = databaseExpires(a);
   databaseSet(a, databaseDict(b), databaseExpires(b));
@@ -160,6 +162,8 @@ export function databaseSwapRaw(a: u32, b: u32): void {
   const blessed = databaseBlessed(a);
   databaseSetBlessed(a, databaseBlessed(b));
   databaseSetBlessed(b, blessed);
+  observedReset(a, RESET_RESCAN);
+  observedReset(b, RESET_RESCAN);
 }
 
 /** Swaps two databases; false when out of memory. */

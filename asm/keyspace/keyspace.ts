@@ -69,7 +69,7 @@ import { keyHash } from "./key_hash";
 import { expiryGiven } from "./local_expiries";
 import { isStill, STILL_AT_ONCE, STILL_MS } from "./slot_states";
 import { snapshotKeep, snapshotOn } from "./snapshot";
-import { touched } from "./touched";
+import { touched, touchedForObservers, touchedOver } from "./touched";
 import {
   UNDO_ADDED,
   UNDO_MOVED,
@@ -182,11 +182,13 @@ export function lookup(db: u32, key: u32, length: u32, flags: u32): u32 {
  * hash. On failure the entry is freed.
  */
 export function insert(db: u32, entry: u32): bool {
-  return insertCounted(db, entry, 1);
+  if (!insertUntouched(db, entry)) return false;
+  touched(db, entry, 1);
+  return true;
 }
 
-/** `insert` that counts as so many changes. */
-export function insertCounted(db: u32, entry: u32, changes: u32): bool {
+/** `insert` whose caller calls `touched`. */
+export function insertUntouched(db: u32, entry: u32): bool {
   if (INVARIANTS) {
     const key = entryKey(entry);
     const length = entryKeyLength(entry);
@@ -212,7 +214,6 @@ export function insertCounted(db: u32, entry: u32, changes: u32): bool {
     else unbury(db, entry);
   }
   if (undoOpen) undoRecord(UNDO_ADDED, db, entry, 0, 0);
-  touched(db, entry, changes);
   return true;
 }
 
@@ -371,6 +372,7 @@ export function moveEntry(
   if (old != 0) {
     // Putting it in the old one's slot needs no memory.
     dictPutFound(moved);
+    touchedForObservers(toDb, old);
     if (coldOn) markChanged(moved, old);
     if (entryExpires(old)) expiresRemove(heap, old);
     fieldExpiresLeave(toDb, old);
@@ -424,7 +426,7 @@ export function copyEntry(
   }
   const old = find(toDb, entryKey(copy), keyLength);
   if (old == 0) return insert(toDb, copy) ? copy : 0;
-  touched(toDb, copy, 1);
+  touchedOver(toDb, copy, old);
   replace(toDb, old, copy);
   return copy;
 }

@@ -2,7 +2,7 @@
  * The log of touched keys: while somebody listens (WATCH, client tracking,
  * blocked clients), every primitive that changes a key notes it here, and the
  * host drains the log after each command. So no command handler has to say
- * which keys it modified.
+ * which keys it modified. The same calls feed the key observers (observed.ts).
  *
  *   record: u32 database, u32 key length, key bytes, padded to 4 bytes
  */
@@ -12,15 +12,20 @@ import {
   bufferNew,
   bufferReserve,
   bufferReset,
-  bufferSetLength,
   bufferTake,
 } from "../base/buffer";
 import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
-import { entryKey, entryKeyLength, newMarks } from "./entry";
+import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
+import { observedChange, observedRemoval } from "./observed";
+
+/** Bits of `listening`: this log, and that of the key observers. */
+const TOUCHED: u32 = 1;
+const OBSERVED: u32 = 2;
 
 let log: u32 = 0;
-let listening: bool = false;
+/** The logs that are kept. One word, so that a write tests for both with one branch. */
+let listening: u32 = 0;
 let lost: bool = false;
 /** Changes since start, as Redis's `server.dirty`. */
 export let dirty: f64 = 0;
@@ -31,7 +36,22 @@ export function touchedInit(): bool {
 }
 
 export function touchedListen(value: bool): void {
-  listening = value;
+  listening = value ? listening | TOUCHED : listening & ~TOUCHED;
+}
+
+export function touchedObserve(value: bool): void {
+  listening = value ? listening | OBSERVED : listening & ~OBSERVED;
+}
+
+/** Stops both logs; returns the argument for `touchedResume`. */
+export function touchedSuspend(): u32 {
+  const before = listening;
+  listening = 0;
+  return before;
+}
+
+export function touchedResume(before: u32): void {
+  listening = before;
 }
 
 export function dirtyAdd(changes: f64): void {
@@ -48,7 +68,30 @@ export function dirtyCount(): f64 {
 export function touched(db: u32, entry: u32, changes: u32): void {
   dirty += <f64>changes;
   changed(entry);
-  if (listening) note(db, entry);
+  if (listening) note(db, entry, entryType(entry));
+}
+
+/** `touched`, as one change, of an entry that replaces `old`, which may have another type. */
+// @ts-ignore: decorator
+@inline
+export function touchedOver(db: u32, entry: u32, old: u32): void {
+  dirty++;
+  changed(entry);
+  if (listening) note(db, entry, entryType(old));
+}
+
+/** Logs a key whose entry is about to get a value of `type`. It counts no change. */
+// @ts-ignore: decorator
+@inline
+export function touchedBefore(db: u32, entry: u32, type: u32): void {
+  if (listening) note(db, entry, type);
+}
+
+/** Logs a key for the observers only. */
+// @ts-ignore: decorator
+@inline
+export function touchedForObservers(db: u32, entry: u32): void {
+  if (listening & OBSERVED) observe(db, entry, entryType(entry));
 }
 
 /** Notes a change that concerns only the store and the order of eviction. */
@@ -59,14 +102,29 @@ export function changed(entry: u32): void {
   if (newMarks != 0) markChanged(entry, entry);
 }
 
-function note(db: u32, entry: u32): void {
-  noteKey(db, entryKey(entry), entryKeyLength(entry));
+/** Notes a change that WATCH does not see, such as one to a stream's consumer groups. */
+export function entryChanged(db: u32, entry: u32): void {
+  changed(entry);
+  touchedForObservers(db, entry);
+}
+
+function note(db: u32, entry: u32, otherType: u32): void {
+  if (listening & TOUCHED) noteKey(db, entryKey(entry), entryKeyLength(entry));
+  if (listening & OBSERVED) observe(db, entry, otherType);
+}
+
+// @ts-ignore: decorator
+@inline
+function observe(db: u32, entry: u32, otherType: u32): void {
+  const key = entryKey(entry);
+  observedChange(db, key, entryKeyLength(entry), entryType(entry), otherType);
 }
 
 /** Notes that a key is deleted that is not in memory. */
 export function touchedKey(db: u32, key: u32, length: u32): void {
   dirty++;
-  if (listening) noteKey(db, key, length);
+  if (listening & TOUCHED) noteKey(db, key, length);
+  if (listening & OBSERVED) observedRemoval(db, key, length);
 }
 
 function noteKey(db: u32, key: u32, length: u32): void {
@@ -80,11 +138,6 @@ function noteKey(db: u32, key: u32, length: u32): void {
   store<u32>(at, db);
   store<u32>(at, length, 4);
   memory.copy(at + 8, key, length);
-}
-
-/** Forgets what was noted since the log was so long. */
-export function touchedTakeBack(length: u32): void {
-  bufferSetLength(log, length);
 }
 
 export function touchedData(): u32 {

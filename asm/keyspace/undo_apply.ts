@@ -51,6 +51,7 @@ import { entryFree } from "./entry_value";
 import { expiresUpdate } from "./expires";
 import { fieldExpiresReserve, fieldExpiresSchedule } from "./field_expires";
 import { blessedDrop, databaseRetire } from "./flush";
+import { observedRewind } from "./observed";
 import {
   UNDO_ADDED,
   UNDO_BYTES,
@@ -263,6 +264,7 @@ export function undoRollback(mark: u32): bool {
     if (!undoOne(bufferData(undoLog) + offset)) ok = false;
   }
   memoryUseReserve(false);
+  observedRewind();
   bufferSetLength(undoLog, end);
   if (mark == 0) bufferReset(undoLog);
   else undoBegin();

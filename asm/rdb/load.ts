@@ -21,6 +21,7 @@ import { nowMs, setAccess } from "../keyspace/clock";
 import { coldOn } from "../keyspace/cold";
 import { databaseKeys, databasesCount } from "../keyspace/database";
 import { find } from "../keyspace/keyspace";
+import { observedRemoval } from "../keyspace/observed";
 import { setExpiry } from "../keyspace/expiry";
 import { isBlessedField } from "./blessed";
 import {
@@ -314,6 +315,8 @@ function readKey(type: u32): u32 {
   if (whenMs >= 0 && dropsExpired && whenMs < nowMs) {
     decodedDrop();
     tellExpired();
+    // The state that observers have saved in this file has the key.
+    observedRemoval(db, name, nameLength);
     expiredCount++;
     return LOAD_MORE;
   }

@@ -207,3 +207,10 @@ export const RETAINED_NAME_BYTES = 320;
 
 /** More empty databases than this do not fit in the core's heap. */
 export const DATABASES_MAX = 40_000_000;
+
+/** Keys that wait to be reported to a key observer again; with more, it is rebuilt. */
+export const OBSERVER_FAILED_KEYS_MAX = 16 * 1024;
+/** Pause before a key observer's failed keys, or its backfill, are tried again. */
+export const OBSERVER_RETRY_MS = 1000;
+/** The saved state of all key observers in one snapshot; it fits one entry of the LSM store. */
+export const OBSERVER_STATE_BYTES_MAX = 1000 * 1000 * 1000;

@@ -198,7 +198,7 @@ export class Call {
     if (
       entry !== 0 && (this.entry.flagBits & FLAG_BITS.write) !== 0 &&
       isStream(x, entry)
-    ) x.entryChanged(entry);
+    ) x.entryChanged(this.db, entry);
     return entry;
   }
 

@@ -35,6 +35,14 @@ export type {
 } from "./services/cluster.ts";
 export type { PubSubControl } from "./services/messages.ts";
 export type {
+  BackfillProgress,
+  KeyObserver,
+  KeySelection,
+  KeySubscription,
+  ObserverControl,
+  ObserverState,
+} from "./services/observers.ts";
+export type {
   MasterFigures,
   StreamFigures,
   SyncRequest,

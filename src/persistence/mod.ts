@@ -21,6 +21,7 @@ export type { CommandOutput, KeyFilter, LsmStatistics } from "./lsm/mod.ts";
 export { StoreUnreadable } from "../keyspace/mod.ts";
 
 export { blessedKeys } from "./snapshots/blessed.ts";
+export type { ObserverStates } from "./snapshots/observer_state.ts";
 export {
   FORMS,
   Snapshot,
@@ -55,6 +56,7 @@ export {
   Manifest,
   Provenance,
   sizeToLoad,
+  StateLines,
 } from "./aof/mod.ts";
 export type {
   AofFigures,

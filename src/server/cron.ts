@@ -1,7 +1,7 @@
 /**
  * Background work, `hz` times a second and in between: expiring, evicting,
- * resizing tables, freeing, closing idle clients, sampling rates. All of it in
- * slices of a millisecond, so that no command waits for it.
+ * resizing tables, freeing, backfills, closing idle clients, sampling rates. All of
+ * it in slices of a millisecond, so that no command waits for it.
  */
 
 import type { Clock } from "../base/interfaces.ts";
@@ -56,6 +56,7 @@ export interface CronParts {
   readonly turns: Turns;
   readonly pause: Pause;
   readonly tracking: Tracking;
+  readonly observers: { work(isTimeUp: () => boolean): boolean };
   readonly scripting: Scripting;
   readonly effects: Effects;
   readonly keyspace: Keyspace;
@@ -204,6 +205,7 @@ export class Cron {
       isBehind = this.#resize(isTimeUp) || isBehind;
     }
     isBehind = parts.core.x.epochsRenew(RESIZE_BATCH) !== 0 || isBehind;
+    isBehind = parts.observers.work(isTimeUp) || isBehind;
     parts.effects.close();
     parts.settleTouched(undefined);
     if (isBehind) this.#again();

@@ -36,6 +36,7 @@ import { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
 import { WallClock } from "../monitoring/stats/wall_clock.ts";
 import { Notifications, PubSub } from "../pubsub/mod.ts";
 import { BlockedKeys } from "./changes/blocking.ts";
+import { Observers } from "./changes/observers/mod.ts";
 import { Outcomes } from "./changes/outcomes.ts";
 import { TouchedKeys } from "./changes/touched.ts";
 import { Tracking } from "./changes/tracking.ts";
@@ -164,6 +165,7 @@ export class Server implements Services, ServerFigures {
   readonly watches: Watches;
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
+  readonly observers: Observers = new Observers(this);
 
   // Durability.
   readonly replyGate: ReplyGate;
@@ -395,9 +397,11 @@ export class Server implements Services, ServerFigures {
    * them; `current` is the client whose turn it is, if it is anybody's.
    */
   settleTouched(current: Client | undefined): void {
-    if (!this.touched.isActive) return;
-    this.touched.drain();
-    if (this.blocking.isReady) this.blocking.serve(current);
+    if (this.touched.isActive) {
+      this.touched.drain();
+      if (this.blocking.isReady) this.blocking.serve(current);
+    }
+    this.observers.settle();
   }
 
   /** After evicting, which began at `startMs` of the monotonic clock. */

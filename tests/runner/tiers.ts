@@ -26,6 +26,7 @@ export const QUICK: readonly string[] = [
   "property/lsm",
   "property/lsm_crash",
   "property/lsm_faults",
+  "property/observers",
   "property/script_commands",
   "property/set",
   "property/stream",

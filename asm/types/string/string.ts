@@ -39,7 +39,13 @@ import {
 import { find, insert, replace } from "../../keyspace/keyspace";
 import { fieldExpiresLeave } from "../../keyspace/field_expires";
 import { expiryGiven } from "../../keyspace/local_expiries";
-import { touched } from "../../keyspace/touched";
+import {
+  changed,
+  dirtyAdd,
+  touched,
+  touchedBefore,
+  touchedOver,
+} from "../../keyspace/touched";
 import { UNDO_INT, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
 import { TYPE_STRING } from "./tag";
 
@@ -202,8 +208,10 @@ function put(
     const bytes = entryBytes(keyLength, expires, shapeBody);
     if (blockBytes(bytes) == usableSize(old)) {
       fieldExpiresLeave(db, old);
+      touchedBefore(db, old, TYPE_STRING);
       overwrite(db, old, value, length, data, how, whenMs);
-      touched(db, old, 1);
+      dirtyAdd(1);
+      changed(old);
       return old;
     }
   }
@@ -228,7 +236,7 @@ function put(
   writeBody(entry, value, length, data);
   if (expires) entrySetWhen(entry, expiring ? whenMs : entryWhen(old));
   if (old == 0) return insert(db, entry) ? entry : 0;
-  touched(db, entry, 1);
+  touchedOver(db, entry, old);
   replace(db, old, entry);
   return entry;
 }

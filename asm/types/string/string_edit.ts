@@ -23,7 +23,7 @@ import {
 } from "../../keyspace/entry";
 import { keyHash } from "../../keyspace/key_hash";
 import { find, insert, replace } from "../../keyspace/keyspace";
-import { touched } from "../../keyspace/touched";
+import { touched, touchedOver } from "../../keyspace/touched";
 import {
   UNDO_BYTES,
   UNDO_GROWN,
@@ -234,7 +234,7 @@ export function stringSetBlock(
   store<u32>(body, data);
   store<u32>(body, length, 4);
   if (old == 0) return insert(db, entry) ? entry : 0;
-  touched(db, entry, 1);
+  touchedOver(db, entry, old);
   replace(db, old, entry);
   return entry;
 }

@@ -30,6 +30,7 @@ import type { CommandTable } from "../entries.ts";
 import type { Executor, ScriptControl } from "./execution.ts";
 import type { HotKeysControl } from "./hot_keys.ts";
 import type { PubSubControl } from "./messages.ts";
+import type { ObserverControl } from "./observers.ts";
 import type { ReplicationControl } from "./replication.ts";
 import type { MigrationControl } from "./migrate_command.ts";
 import type {
@@ -54,6 +55,7 @@ export interface Services<Call> {
   readonly blocking: Blocking<Call>;
   readonly pubsub: PubSubControl;
   readonly tracking: TrackingControl;
+  readonly observers: ObserverControl;
   readonly executor: Executor;
   readonly access: AccessControl;
   readonly scripting: ScriptControl<Call>;

@@ -10,13 +10,17 @@
  *                           history ID up to OFFSET, and its stream has selected
  *                           database DB; without an ID, the last one in the file
  *   #AIKV:VERSION:SEMANTICS AiKv's: the release that wrote what follows
+ *   #STATE:BASE64           AiKv's: a piece of the state of key observers, at the
+ *                           end of a base
  *
  * A checksum follows what it guards, so that an append-only file cut off
  * anywhere, or written on by a Redis, stays right.
  */
 
+import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { SIGNATURE } from "../../base/semantics.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
+import { piecesOf } from "../snapshots/observer_state.ts";
 
 /** Longest annotation, as Redis has it. */
 export const ANNOTATION_BYTES_MAX = 1024;
@@ -94,4 +98,40 @@ export function parseSignatureLine(line: string): Signature | undefined {
   return line.startsWith(SIGNATURE_PREFIX)
     ? parseSignature(line.slice(SIGNATURE_PREFIX.length))
     : undefined;
+}
+
+const STATE_PREFIX = "#STATE:";
+/** In Base64, with the prefix and the line's end, a piece fits an annotation. */
+const STATE_PIECE_BYTES = 750;
+
+/** The lines of a state of key observers, with their ends. */
+export function stateLines(state: Uint8Array): string {
+  let lines = "";
+  for (const piece of piecesOf(state, STATE_PIECE_BYTES)) {
+    lines += `${STATE_PREFIX}${btoa(fromBytes(piece))}\r\n`;
+  }
+  return lines;
+}
+
+/** Puts a state of key observers together from the annotations of a log. */
+export class StateLines {
+  readonly #pieces: Uint8Array[] = [];
+
+  /**
+   * Takes any annotation. Returns the state at the checksum behind it, unless that
+   * guards nothing: a repair may then have dropped commands.
+   */
+  read(line: string): Uint8Array | undefined {
+    if (!line.startsWith(STATE_PREFIX)) {
+      const pieces = this.#pieces.splice(0);
+      const isGuarded = pieces.length > 0 && parseChecksumLine(line)?.bytes;
+      return isGuarded ? concatenated(pieces) : undefined;
+    }
+    try {
+      this.#pieces.push(toBytes(atob(line.slice(STATE_PREFIX.length))));
+    } catch {
+      // Without this piece the state's lengths do not add up, and it is not used.
+    }
+    return undefined;
+  }
 }

@@ -11,13 +11,21 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
 import type { SnapshotFile } from "../rdb/save.ts";
 import { CopyBuffer } from "../snapshots/copy_buffer.ts";
+import { piecesOf } from "../snapshots/observer_state.ts";
 import type { Snapshot } from "../snapshots/snapshot.ts";
-import { checksumLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
+import {
+  checksumLine,
+  SIGNATURE_LINE,
+  stateLines,
+  timestampLine,
+} from "./annotation.ts";
 
 /** Written bytes after which the disk is told to begin. */
 const SYNC_BYTES = 4 * 1024 * 1024;
 /** Pending bytes that are worth a write. */
 const WRITE_BYTES_MIN = 64 * 1024;
+/** Bytes of the state of key observers for one write. */
+const STATE_WRITE_BYTES = 45_000;
 
 /** Dependencies of a file of commands under way. */
 export interface CommandFileOptions {
@@ -29,6 +37,8 @@ export interface CommandFileOptions {
   readonly stampSeconds: number | undefined;
   /** Code of libraries of functions. */
   readonly libraries: readonly Uint8Array[];
+  /** The state of key observers, asked at the point in time of the keys. */
+  observerState(): Uint8Array;
 }
 
 /** The command that makes a library. */
@@ -49,6 +59,7 @@ export class CommandFile implements SnapshotFile {
   readonly #file: OpenFile;
   /** Commands that bless keys, as it was at the point in time of the keys. */
   #blessed: Uint8Array | undefined = undefined;
+  #observerState: Uint8Array = new Uint8Array(0);
   #crc = 0;
   #bytes = 0;
   readonly #copy = new CopyBuffer();
@@ -69,6 +80,7 @@ export class CommandFile implements SnapshotFile {
 
   writeHeader(): void {
     this.#blessed = blessedKeys(this.#core, "commands");
+    this.#observerState = this.#options.observerState();
     const { libraries, stampSeconds } = this.#options;
     if (stampSeconds !== undefined) {
       this.#write(toBytes(timestampLine(stampSeconds)));
@@ -130,6 +142,9 @@ export class CommandFile implements SnapshotFile {
 
   writeEnd(): void {
     if (this.#blessed!.length > 0) this.#write(this.#blessed!);
+    for (const part of piecesOf(this.#observerState, STATE_WRITE_BYTES)) {
+      this.#write(toBytes(stateLines(part)));
+    }
     const crc = this.#crc;
     this.#file.write(toBytes(checksumLine({ crc, bytes: this.#bytes })));
   }

@@ -19,3 +19,4 @@ export type { LogRunner, RunFailure, RunStop } from "./log_reader.ts";
 export type { AofLog } from "./directory.ts";
 export { Manifest } from "./manifest.ts";
 export { Provenance, type UnsignedLog } from "./provenance.ts";
+export { StateLines } from "./annotation.ts";

@@ -14,6 +14,7 @@ import { Checkpoint } from "./checkpoint.ts";
 import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption } from "./errors.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
+import { StoredObserverState } from "./observer_state.ts";
 import { problemText } from "../rdb/problems.ts";
 import { SlotCounts } from "./slot_counts.ts";
 import { allTimesRange, serverKey, spaceRange } from "./spaces.ts";
@@ -34,6 +35,8 @@ export interface KeyStoreParts {
   readonly documents: Documents;
   /** Code of each library of functions. */
   savedLibraries(): Uint8Array[];
+  /** The state of key observers at this moment. */
+  observerState(): Uint8Array;
   /** Number of the log's file that is being written. */
   logSequence(): number;
   readonly whenSettled: (callback: () => void) => void;
@@ -55,6 +58,7 @@ export class KeyStore implements ColdStore {
   readonly store: LsmStore;
   /** For commands that look at all keys. */
   readonly stored: StoredKeys;
+  readonly observerState: StoredObserverState;
   readonly #parts: KeyStoreParts;
   readonly #core: Core;
   readonly #seed: string;
@@ -96,6 +100,7 @@ export class KeyStore implements ColdStore {
       store,
       (error) => this.#unreadable(error),
     );
+    this.observerState = new StoredObserverState(store);
     this.#due = new DueKeys(core, store, (error) => this.#unreadable(error));
     this.#slotCounts = core.hasSlots ? new SlotCounts(core, store) : undefined;
     const mark = decodeMark(store.mark);
@@ -182,6 +187,14 @@ export class KeyStore implements ColdStore {
     this.fetches++;
     if (monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
     return length;
+  }
+
+  /** Runs look-ups that are not a client's, and leaves them out of the counts of fetches. */
+  uncounted(lookUp: () => void): void {
+    const { fetches, slowFetches } = this;
+    lookUp();
+    this.fetches = fetches;
+    this.slowFetches = slowFetches;
   }
 
   /** Reads what a look-up of a key will need; undefined if that is all there. */
@@ -324,6 +337,9 @@ export class KeyStore implements ColdStore {
     batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
     batch.put(BLESSED, blessedKeys(this.#core, "rdb"));
     this.#slotCounts?.addTo(batch, this.#databasesWithKeys());
+    const isWhole = !this.isImporting && !this.isReplacing;
+    const state = isWhole ? this.#parts.observerState() : new Uint8Array(0);
+    this.observerState.addTo(batch, state);
   }
 
   /** Code of each library of functions that the store has. Throws `StoreUnreadable`. */

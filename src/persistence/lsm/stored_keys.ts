@@ -10,7 +10,12 @@ import {
   VALUE_HEAD_BYTES,
   VALUE_START_BYTES,
 } from "../../core/mod.ts";
-import type { ColdKey, ColdKeys } from "../../keyspace/mod.ts";
+import {
+  type ColdKey,
+  type ColdKeys,
+  OutOfMemory,
+} from "../../keyspace/mod.ts";
+import { LsmCorruption } from "./errors.ts";
 import type { Entry, Scan } from "./scan.ts";
 import {
   type KeyRange,
@@ -57,6 +62,15 @@ export interface FoundKeys {
   readonly names: readonly Uint8Array[];
   /** Where to go on; undefined at the end. */
   readonly next: number | undefined;
+}
+
+/** The result of a step of `StoredKeys.visit`. */
+export interface VisitedKeys {
+  readonly looked: number;
+  /** The place at which to continue; undefined at the end. */
+  readonly next: number | undefined;
+  /** Corrupt blocks were skipped. */
+  readonly isPartial: boolean;
 }
 
 /** See the top of the file. */
@@ -123,6 +137,50 @@ export class StoredKeys {
         names.push(entry.key.slice(NAME_AT));
       }
     }
+  }
+
+  /**
+   * Puts about `count` keys from a place on into the core, one at a time and with the
+   * beginning of its value, whether it still exists or not. Skips corrupt blocks, and
+   * throws `StoreUnreadable` if the disk fails.
+   */
+  visit(
+    db: number,
+    place: number,
+    count: number,
+    take: (namePtr: number, length: number, valuePtr: number) => void,
+  ): VisitedKeys {
+    let isPartial = false;
+    const onDamage = (error: Error): void => {
+      const unreadable = this.#unreadable(error);
+      if (!(error instanceof LsmCorruption)) throw unreadable;
+      isPartial = true;
+    };
+    using scan = this.#store.scan(VALUE_START_BYTES);
+    const { from, to } = this.#range(db, place, -1);
+    scan.seek(from, to);
+    let last = -1;
+    for (let looked = 0;; looked++) {
+      const entry = scan.nextReadable(onDamage);
+      if (entry === null) return { looked, next: undefined, isPartial };
+      const next = placeOf(entry.key);
+      if (looked >= count && next !== last) return { looked, next, isPartial };
+      last = next;
+      const length = entry.key.length - NAME_AT;
+      const ptr = this.#put(entry);
+      take(ptr, length, ptr + length);
+    }
+  }
+
+  /** Puts an entry's name and value into the scratch area. Throws `OutOfMemory`. */
+  #put({ key, value }: Entry): number {
+    const core = this.#core;
+    const length = key.length - NAME_AT;
+    const ptr = core.scratch(length + value.length) >>> 0;
+    if (ptr === 0) throw new OutOfMemory();
+    core.u8.set(key.subarray(NAME_AT), ptr);
+    core.u8.set(value, ptr + length);
+    return ptr;
   }
 
   /**
@@ -197,16 +255,13 @@ export class StoredKeys {
 
   #matches(
     db: number,
-    { key, value }: Entry,
+    entry: Entry,
     { patternPtr, patternLength, type }: KeyFilter,
     coldOnly: boolean,
   ): boolean {
-    const core = this.#core;
-    const length = key.length - NAME_AT;
-    const ptr = core.scratch(length + value.length) >>> 0;
-    core.u8.set(key.subarray(NAME_AT), ptr);
-    core.u8.set(value, ptr + length);
-    return core.x.storedMatches(
+    const length = entry.key.length - NAME_AT;
+    const ptr = this.#put(entry);
+    return this.#core.x.storedMatches(
       db,
       ptr,
       length,

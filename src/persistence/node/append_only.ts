@@ -27,10 +27,12 @@ import {
   type LoadResult,
   type LogRunner,
   Manifest,
+  type ObserverStates,
   Provenance,
   type ReplicationPosition,
   type RewriteStart,
   sizeToLoad,
+  StateLines,
   StoreUnreadable,
   type UnsignedLog,
 } from "../mod.ts";
@@ -67,6 +69,7 @@ export interface AppendOnlyParts {
   readonly keyspace: Keyspace;
   readonly lifecycle: Lifecycle;
   readonly watches: { touchDatabase(db: number): void };
+  readonly observers: ObserverStates;
   readonly turns: { tick(): void };
   readonly scripting: LibraryKeeper;
   readonly engine: LsmEngine | undefined;
@@ -445,7 +448,7 @@ export class AppendOnly implements AofControl {
   }
 
   async #loadInSlices(directory: AofDirectory): Promise<LoadResult> {
-    const { persistence } = this.#parts;
+    const { observers, persistence } = this.#parts;
     const total = sizeToLoad(directory);
     persistence.noteLoading(0, total);
     this.#parts.updateLane();
@@ -456,6 +459,7 @@ export class AppendOnly implements AofControl {
       let step = loading.next();
       while (!step.done) {
         persistence.noteLoading(step.value, total);
+        observers.settle();
         await new Promise<void>((resolve) =>
           this.#parts.afterWaitingEvents(resolve)
         );
@@ -469,6 +473,7 @@ export class AppendOnly implements AofControl {
       this.#provenance = undefined;
       this.#parts.effects.suspend(false);
       persistence.noteLoaded();
+      observers.endLoad();
       this.#parts.updateLane();
     }
   }
@@ -476,6 +481,8 @@ export class AppendOnly implements AofControl {
   #load(directory: AofDirectory): Generator<number, LoadResult> {
     const { core, config, clock, logRunner, persistence } = this.#parts;
     const provenance = this.#provenance = new Provenance(this.#log);
+    const stateLines = new StateLines();
+    this.#beginObservers(directory);
     return loadAof({
       core,
       clock,
@@ -492,9 +499,22 @@ export class AppendOnly implements AofControl {
         this.#flushAll();
         // The log is replayed again, over what the store has from before it.
         if (this.#hasStore && directory !== this.#other) this.#returnToStore();
+        this.#beginObservers(directory);
       },
-      onAnnotation: (line) => provenance.readAnnotation(line),
+      onAnnotation: (line) => {
+        provenance.readAnnotation(line);
+        const state = stateLines.read(line);
+        if (state !== undefined) this.#parts.observers.restore(state, 0);
+      },
     });
+  }
+
+  /** Key observers wait for the state in the log's base, or take that of the last checkpoint. */
+  #beginObservers(directory: AofDirectory): void {
+    const { engine, observers } = this.#parts;
+    observers.beginLoad();
+    if (!this.#hasStore || directory === this.#other) return;
+    observers.restore(engine!.keys.observerState.read(), 0);
   }
 
   #flushAll(): void {

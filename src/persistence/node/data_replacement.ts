@@ -162,7 +162,7 @@ export class DataReplacement {
       const { position, rest } = load;
       while (this.#isUnsettled) await this.#settle();
       this.#checkAborted();
-      if (this.#isAside) this.#swap();
+      if (this.#isAside) this.#swap(load);
       else await this.#parts.engine?.maintenance.endReplacement();
       return { kind: "loaded", position, rest };
     } catch (error) {
@@ -218,7 +218,7 @@ export class DataReplacement {
   }
 
   /** The new data take the place of the old ones, which are freed by and by. */
-  #swap(): void {
+  #swap(load: RdbLoad): void {
     const { core, keyspace, log, scripting, watches } = this.#parts;
     log.storage.notice(
       "MASTER <-> REPLICA sync: Swapping active DB with loaded DB",
@@ -231,6 +231,8 @@ export class DataReplacement {
     }
     core.x.sparesSwap();
     scripting.libraries.become(this.#libraries);
+    this.#parts.observers.beginLoad();
+    this.#loading.restoreObservers(load);
     this.#parts.tracking.flushed();
     core.x.sparesEnd();
     log.storage.notice(

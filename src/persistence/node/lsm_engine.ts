@@ -32,6 +32,7 @@ import {
   KeyStore,
   type LsmEnvironment,
   LsmStore,
+  type ObserverStates,
   type SaveParts,
 } from "../mod.ts";
 import { HeldClients } from "../../server/clients/held_clients.ts";
@@ -89,6 +90,7 @@ export interface LsmEngineParts {
   readonly debug: { readonly activeExpire: boolean };
   readonly turns: { readonly nowMs: number };
   readonly scripting: LibraryKeeper;
+  readonly observers: ObserverStates;
   readonly appendOnly: CheckpointLog;
   readonly persistence: { readonly isLoading: boolean; saveParts(): SaveParts };
   /** The engine, once it is open. */
@@ -180,6 +182,7 @@ export class LsmEngine implements StorageEngine {
       keyspace,
       documents: json,
       savedLibraries: () => scripting.savedLibraries(),
+      observerState: () => parts.observers.save(),
       logSequence: () => appendOnly.logSequence,
       whenSettled: parts.whenSettled,
       warn: (message) => log.storage.warning(message),

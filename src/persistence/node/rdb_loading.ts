@@ -13,6 +13,7 @@ import type { JsonDocuments } from "../../types/json/documents/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import {
   fileSource,
+  type ObserverStates,
   RdbError,
   RdbLoad,
   type RdbLoadOptions,
@@ -48,6 +49,7 @@ export interface LoadingParts {
   /** Keys past their time stay until the master removes them. */
   readonly followsMaster: boolean;
   readonly touched: { unheard<T>(change: () => T): T };
+  readonly observers: ObserverStates;
   /** Loading closes the fast lane. */
   updateLane(): void;
   readonly afterWaitingEvents: (callback: () => void) => void;
@@ -70,6 +72,8 @@ export class RdbLoading {
   #load: RdbLoad | undefined = undefined;
   /** Clients are served other data meanwhile. */
   #isAside = false;
+  /** Keys go to the spare databases, which observers do not see. */
+  #isSpare = false;
   #loadStartSeconds = 0;
   /** An append-only file being loaded. */
   #logLoading: LoadProgress | undefined = undefined;
@@ -128,6 +132,7 @@ export class RdbLoading {
     const { config: { values }, json, log, scripting } = this.#parts;
     return {
       documents: json,
+      keepsObserverState: true,
       replaces,
       dropsExpired: !this.#parts.followsMaster,
       checks: values.rdbchecksum,
@@ -158,6 +163,8 @@ export class RdbLoading {
     });
     this.#load = load;
     this.#isAside = isAside;
+    this.#isSpare = options.isSpare === true;
+    if (!this.#isSpare) this.#parts.observers.beginLoad();
     this.#loadStartSeconds = this.#nowSeconds();
     this.#parts.updateLane();
     return load;
@@ -170,14 +177,22 @@ export class RdbLoading {
     load.close();
     this.#load = undefined;
     this.#isAside = false;
+    this.#isSpare = false;
+    this.#parts.observers.endLoad();
     this.#progress.end();
     if (isChanged) this.#onLoaded();
     this.#parts.updateLane();
   }
 
+  /** The databases hold what has been loaded: observers continue from the file's state. */
+  restoreObservers(load: RdbLoad): void {
+    this.#parts.observers.restore(load.takeObserverState(), load.expiredKeys);
+  }
+
   #noteLoaded(load: RdbLoad): void {
     this.#parts.effects.close();
     this.position = load.position;
+    if (!this.#isSpare) this.restoreObservers(load);
     this.#parts.log.storage.notice(
       `Done loading RDB, keys loaded: ${load.loadedKeys}, keys expired: ${load.expiredKeys}, empty keys skipped: ${load.emptyKeys}.`,
     );

@@ -17,6 +17,7 @@ import {
   type CommandOutput,
   declareTypeForms,
   type FrameOptions,
+  type ObserverStates,
   RdbFile,
   type RdbFileOptions,
   type RdbForm,
@@ -46,6 +47,7 @@ export interface SnapshotWriterParts {
   readonly clock: Clock;
   readonly json: JsonDocuments;
   readonly scripting: LibraryKeeper;
+  readonly observers: ObserverStates;
   readonly engine: LsmEngine | undefined;
   readonly lifecycle: { readonly processId: number };
   readonly stats: { backgroundSaves: number };
@@ -109,9 +111,11 @@ export class SnapshotWriter {
   startStream(sink: RdbSink, options: StreamOptions): Background {
     const { form, content, slots, onFixed } = options;
     const frame = this.#frameOptions(false, form, onFixed);
-    const { header } = frame;
+    const { header, observerState } = frame;
+    const isWhole = form === "aikv" && content === "all" && slots === undefined;
     const stream = new RdbStream(this.#parts.core, sink, {
       ...frame,
+      observerState: isWhole ? observerState : undefined,
       header: content === "nothing" || slots !== undefined
         ? { ...header, libraries: [] }
         : header,
@@ -231,6 +235,7 @@ export class SnapshotWriter {
       syncsIncrementally,
       stampSeconds: values.aofTimestampEnabled ? this.#nowSeconds() : undefined,
       libraries: scripting.savedLibraries(),
+      observerState: () => this.#parts.observers.save(),
     });
   }
 
@@ -254,6 +259,7 @@ export class SnapshotWriter {
         onFixed(position);
         return position;
       },
+      observerState: () => this.#parts.observers.save(),
     };
   }
 

@@ -9,6 +9,7 @@ import {
 } from "../../core/mod.ts";
 import { SIGNATURE, SIGNATURE_AUX } from "../../base/semantics.ts";
 import { REDIS_VERSION } from "../../base/version.ts";
+import { piecesOf } from "../snapshots/observer_state.ts";
 import type { RdbForm } from "../snapshots/snapshot.ts";
 
 /**
@@ -124,6 +125,20 @@ export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
       .add(...lengthBytes(header.volatileKeys[db]));
   }
   return bytes.join();
+}
+
+/** Name of the AUX fields that hold the state of key observers. */
+export const OBSERVER_STATE_AUX = "observer-state";
+const OBSERVER_STATE_PIECE_BYTES = 32 * 1024;
+
+/** The state of key observers as AUX fields, one for each piece. */
+export function* observerStateFields(
+  state: Uint8Array,
+): Generator<Uint8Array<ArrayBuffer>> {
+  const name = new TextEncoder().encode(OBSERVER_STATE_AUX);
+  for (const piece of piecesOf(state, OBSERVER_STATE_PIECE_BYTES)) {
+    yield new Bytes().add(OPCODE_AUX).string(name).string(piece).join();
+  }
 }
 
 /** The bytes in front of a database's keys. */

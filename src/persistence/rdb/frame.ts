@@ -11,6 +11,7 @@ import {
   checksumBytes,
   END_BYTES,
   headerBytes,
+  observerStateFields,
   type RdbHeader,
   type ReplicationPosition,
 } from "./bytes.ts";
@@ -29,6 +30,8 @@ export interface FrameOptions {
   readonly header: Omit<RdbHeader, keyof KeyCounts | "form" | "replication">;
   /** Asked once, at the point in time that the data are of. */
   position(): ReplicationPosition | undefined;
+  /** The state of key observers, asked at the same time; absent if none is written. */
+  readonly observerState?: () => Uint8Array;
 }
 
 /** Destination of records that come from the LSM store. */
@@ -77,6 +80,7 @@ export async function takePieces(
 interface FixedMoment {
   readonly position: ReplicationPosition | undefined;
   readonly blessed: Uint8Array<ArrayBuffer>;
+  readonly observerState: Uint8Array;
 }
 
 /** See the top of the file. Bytes count for the checksum in the order of the calls. */
@@ -96,6 +100,7 @@ export class RdbFrame {
     this.#fixed = {
       position: this.#options.position(),
       blessed: blessedKeys(this.#core, "rdb"),
+      observerState: this.#options.observerState?.() ?? new Uint8Array(0),
     };
   }
 
@@ -128,8 +133,10 @@ export class RdbFrame {
 
   /** The last bytes. */
   end(): Uint8Array<ArrayBuffer> {
-    const end = this.own(concatenated([this.#fixed!.blessed, END_BYTES]));
+    const { blessed, observerState } = this.#fixed!;
+    const parts = [blessed, ...observerStateFields(observerState), END_BYTES];
+    for (const part of parts) this.own(part);
     const checksum = checksumBytes(this.#options.hasChecksum ? this.#crc : 0n);
-    return concatenated([end, checksum]);
+    return concatenated([...parts, checksum]);
   }
 }

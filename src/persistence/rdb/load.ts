@@ -3,6 +3,7 @@
  * memory; the core puts the keys into the databases (asm/rdb/load.ts).
  */
 
+import { concatenated } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { moduleTypeName } from "../../base/rdb_names.ts";
 import {
@@ -24,7 +25,7 @@ import {
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Documents } from "../snapshots/snapshot.ts";
-import type { ReplicationPosition } from "./bytes.ts";
+import { OBSERVER_STATE_AUX, type ReplicationPosition } from "./bytes.ts";
 import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
 import { RecordSegments } from "./record_segments.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
@@ -89,6 +90,8 @@ export interface RdbLoadOptions {
   readonly dropsExpired: boolean;
   /** Keys go to the spare databases, which must be there. */
   readonly isSpare?: boolean;
+  /** The state of key observers is kept for `takeObserverState`. */
+  readonly keepsObserverState?: boolean;
   /** `rdbchecksum` */
   readonly checks: boolean;
   readonly documents: Documents;
@@ -123,6 +126,7 @@ export class RdbLoad {
   #recounted = 0;
   #usedMemoryBytes = 0;
   #isAofBase = false;
+  readonly #observerPieces: Uint8Array[] = [];
   readonly #replication: {
     id: string | undefined;
     offset: number | undefined;
@@ -175,6 +179,11 @@ export class RdbLoad {
     return id === undefined || offset === undefined
       ? undefined
       : { id, offset, db };
+  }
+
+  /** After the last step: the state of key observers; empty if the file has none. */
+  takeObserverState(): Uint8Array {
+    return concatenated(this.#observerPieces.splice(0));
   }
 
   /** The last step ended because the source has nothing yet: another is of use when it has. */
@@ -262,7 +271,10 @@ export class RdbLoad {
       throw new RdbError(lastProblemText(core), this.#offset, key);
     }
     if (result === LOAD_DOCUMENT) this.#storeDocument(name);
-    else if (result === LOAD_AUX) {
+    else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
+      if (!this.#options.keepsObserverState) return;
+      this.#observerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
+    } else if (result === LOAD_AUX) {
       this.#hearAux(name, core.text(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_FUNCTION) {
       const code = core.bytes(x.rdbText(), x.rdbTextLength());

@@ -34,6 +34,7 @@ export interface TurnParts {
   readonly hotKeys: { readonly isOn: boolean; beginTurn(): void };
   readonly pause: Pause;
   readonly tracking: Tracking;
+  readonly observers: { settle(): void };
   readonly replication: { noteWritten(client: Client): void };
   readonly stats: ServerStats;
   readonly commandStats: CommandStats;
@@ -131,6 +132,7 @@ export class Turns {
     client.lastCommand = table.entries[lane.lastCommandId];
     this.#accountLane(client);
     this.closeEffects(client);
+    this.#parts.observers.settle();
   }
 
   /** Hands over what a client has changed, and notes how far it is for WAIT. */

@@ -14,6 +14,7 @@
  *     });
  */
 
+import type { Server } from "../../../src/server/server.ts";
 import { SeededRandom, testSeed } from "../random.ts";
 import { type Machine, SimulatedNetwork } from "./network.ts";
 import { SimulatedServer } from "./server.ts";
@@ -37,6 +38,10 @@ export class World {
   readonly operator: Machine;
   readonly store: SimulatedStore;
   readonly servers: SimulatedServer[] = [];
+  /** The commands of its servers, if they are not the usual ones. */
+  table: Server["table"] | undefined = undefined;
+  /** Called with each new process of any server, before it loads its data. */
+  onCreated: (server: Server) => void = () => {};
   readonly #lastEvents: string[] = [];
   #history = 0x811c9dc5;
 

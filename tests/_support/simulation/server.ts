@@ -65,6 +65,9 @@ export interface ServerWorld {
   readonly operator: Machine;
   /** Where nodes of a cluster agree. */
   readonly store: SimulatedStore;
+  /** The commands of its servers, if they are not the usual ones. */
+  readonly table?: ServerParts["table"];
+  onCreated(server: Server): void;
   note(event: string): void;
 }
 
@@ -199,6 +202,7 @@ export class SimulatedServer implements Clock {
       exit: (code) => this.#exit(actor, code),
     });
     const server = new Server(this.#parts(config, core, actor, lifecycle));
+    this.#world.onCreated(server);
     if (config.values.storageEngine === "lsm") {
       await this.#openStore(server).catch((error) => {
         this.#note(`The LSM store cannot be opened: ${error.message}`);
@@ -266,7 +270,7 @@ export class SimulatedServer implements Clock {
     return {
       core,
       config,
-      table: TABLE,
+      table: this.#world.table ?? TABLE,
       log: collectingLog((message) => this.#note(message)),
       clock: this,
       random: this.#random(),

@@ -1,0 +1,226 @@
+/**
+ * Key observers (docs/internals/decisions/0060-key-observers.md). The core logs the
+ * keys that match a subscription (asm/keyspace/observed.ts). This module drains that
+ * log, runs the backfills, and passes saved state to and from snapshots.
+ */
+
+import { OBSERVER_STATE_BYTES_MAX } from "../../../base/limits.ts";
+import type {
+  KeyObserver,
+  KeySelection,
+  KeySubscription,
+  ObserverControl,
+} from "../../../commands/services.ts";
+import { OBSERVED_HEAD_BYTES } from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import type { Logs } from "../../../monitoring/log/log.ts";
+import type { KeyStore, ObserverStates } from "../../../persistence/mod.ts";
+import { decodeState, encodeState } from "./saved_state.ts";
+import { Subscription, type SubscriptionParts } from "./subscription.ts";
+
+/** Parts of the server that the observers use. */
+export interface ObserverParts extends SubscriptionParts {
+  readonly log: Logs;
+  readonly engine: { readonly keys: KeyStore } | undefined;
+}
+
+/**
+ * The stage of a load. During `snapshot` nothing is logged or reported. During `log`,
+ * the commands behind the snapshot are reported to the observers that were restored.
+ */
+type LoadStage = "snapshot" | "log" | undefined;
+
+/** The subscriptions of a server. */
+export class Observers implements ObserverControl, ObserverStates {
+  readonly #parts: ObserverParts;
+  /** By the IDs that the log uses, which are never reused. */
+  readonly #subscriptions = new Map<number, Subscription>();
+  #lastId = 0;
+  #loadStage: LoadStage = undefined;
+  #isDraining = false;
+
+  constructor(parts: ObserverParts) {
+    this.#parts = parts;
+  }
+
+  subscribe(
+    name: string,
+    selection: KeySelection,
+    observer: KeyObserver,
+  ): KeySubscription {
+    for (const other of this.#subscriptions.values()) {
+      if (other.name === name) throw new Error(`two key observers are ${name}`);
+    }
+    const id = ++this.#lastId;
+    const own = new Subscription(this.#parts, id, name, selection, observer);
+    this.#subscriptions.set(id, own);
+    if (this.#loadStage === undefined) own.resume();
+    this.#updateLogging();
+    return {
+      get progress() {
+        return own.progress;
+      },
+      finishBackfill: () => this.#finishBackfill(id),
+      close: () => this.#close(id),
+    };
+  }
+
+  #close(id: number): void {
+    this.#subscriptions.get(id)?.close();
+    this.#subscriptions.delete(id);
+    if (this.#subscriptions.size === 0) this.#parts.core.x.observedTrim();
+    this.#updateLogging();
+  }
+
+  /** Whether changes are logged and reported. */
+  get #isLogging(): boolean {
+    return this.#subscriptions.size > 0 && this.#loadStage !== "snapshot";
+  }
+
+  #updateLogging(): void {
+    this.#parts.core.x.touchedObserve(this.#isLogging ? 1 : 0);
+  }
+
+  // ---------------------------------------------------------------- draining
+
+  /** Drains after a command or a turn, unless its changes may still be rolled back. */
+  settle(): void {
+    if (this.#subscriptions.size === 0) return;
+    if (this.#parts.core.x.undoIsOpen() === 0) this.drain();
+  }
+
+  drain(): void {
+    const { core: { x }, engine } = this.#parts;
+    if (!this.#isLogging || this.#isDraining || !x.observedPending()) return;
+    this.#isDraining = true;
+    // Observers see what is stored, whatever the time.
+    const wasHeld = x.isReplaying();
+    x.holdExpiry(1);
+    try {
+      if (engine === undefined) this.#reportAll();
+      else engine.keys.uncounted(() => this.#reportAll());
+    } finally {
+      x.holdExpiry(wasHeld);
+      this.#isDraining = false;
+    }
+  }
+
+  #reportAll(): void {
+    const { core } = this.#parts;
+    const { x } = core;
+    const subscriptions = this.#subscriptions;
+    if (x.observedHasResets()) {
+      for (const each of subscriptions.values()) each.followReset();
+    }
+    for (let record: number; (record = x.observedNext()) !== 0;) {
+      subscriptions.get(core.load32(record))
+        ?.report(record + OBSERVED_HEAD_BYTES, core.load32(record + 4));
+    }
+    x.observedTrim();
+  }
+
+  // ---------------------------------------------------------------- backfill
+
+  /** A time slice of the cron: retries and backfills, oldest first. True while there is more. */
+  work(isTimeUp: () => boolean): boolean {
+    if (!this.#isLogging) return false;
+    const nowMs = this.#parts.clock.monotonicMs();
+    this.drain();
+    for (const each of this.#subscriptions.values()) {
+      if (this.#advance(each, nowMs, isTimeUp)) return true;
+    }
+    return false;
+  }
+
+  /** True if the time was up first. Failures are retried if they are due at `nowMs`. */
+  #advance(
+    subscription: Subscription,
+    nowMs: number,
+    isTimeUp: () => boolean,
+  ): boolean {
+    subscription.retryFailed(nowMs);
+    for (;;) {
+      const hasStepped = subscription.stepBackfill(nowMs);
+      this.drain();
+      if (!hasStepped) return false;
+      if (isTimeUp()) return true;
+    }
+  }
+
+  #finishBackfill(id: number): boolean {
+    const subscription = this.#subscriptions.get(id);
+    if (subscription === undefined) return false;
+    this.drain();
+    this.#advance(subscription, Infinity, () => false);
+    return subscription.progress.isComplete;
+  }
+
+  // ------------------------------------------------------ saving and loading
+
+  #keyCount(): number {
+    const { keyspace } = this.#parts;
+    let count = 0;
+    for (let db = 0; db < keyspace.databases; db++) count += keyspace.size(db);
+    return count;
+  }
+
+  save(): Uint8Array<ArrayBuffer> {
+    this.drain();
+    const states = new Map<string, Uint8Array>();
+    let freeBytes = OBSERVER_STATE_BYTES_MAX;
+    for (const each of this.#subscriptions.values()) {
+      const state = this.#stateOf(each, freeBytes);
+      if (state === undefined) continue;
+      states.set(each.identity!, state);
+      freeBytes -= state.length;
+    }
+    if (states.size === 0) return new Uint8Array(0);
+    return encodeState({ keyCount: this.#keyCount(), states });
+  }
+
+  #stateOf(each: Subscription, bytesMax: number): Uint8Array | undefined {
+    try {
+      const state = each.save();
+      if (state === undefined || state.length <= bytesMax) return state;
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+    }
+    this.#parts.log.storage.warning(
+      `The state of ${each.name} is too large to save; it is rebuilt when this snapshot is loaded`,
+    );
+    return undefined;
+  }
+
+  beginLoad(): void {
+    for (const each of this.#subscriptions.values()) each.suspend();
+    this.#parts.core.x.observedTrim();
+    this.#loadStage = "snapshot";
+    this.#updateLogging();
+  }
+
+  restore(bytes: Uint8Array, skippedKeys: number): void {
+    if (this.#loadStage !== "snapshot" || bytes.length === 0) return;
+    const saved = decodeState(bytes);
+    // The count differs if the snapshot was merged with other data, or edited.
+    const isOfData = saved?.keyCount === this.#keyCount() + skippedKeys;
+    for (const each of this.#subscriptions.values()) {
+      const { identity } = each;
+      if (identity === undefined) continue;
+      const state = isOfData ? saved.states.get(identity) : undefined;
+      if (state !== undefined && each.restore(state)) continue;
+      this.#parts.log.storage.notice(
+        `The snapshot has no usable state of ${each.name}; rebuilding it`,
+      );
+    }
+    this.#loadStage = "log";
+    this.#updateLogging();
+    this.drain();
+  }
+
+  endLoad(): void {
+    this.#loadStage = undefined;
+    for (const each of this.#subscriptions.values()) each.resume();
+    this.#updateLogging();
+    this.drain();
+  }
+}

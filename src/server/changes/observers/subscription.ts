@@ -1,0 +1,235 @@
+/** One observer's subscription: its filter in the core, its backfill and its failed keys. */
+
+import {
+  OBSERVER_FAILED_KEYS_MAX,
+  OBSERVER_RETRY_MS,
+} from "../../../base/limits.ts";
+import type {
+  BackfillProgress,
+  KeyObserver,
+  KeySelection,
+} from "../../../commands/services.ts";
+import { type Core, RESET_NONE, RESET_RESCAN } from "../../../core/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../../keyspace/mod.ts";
+import { Backfill, type BackfillParts } from "./backfill.ts";
+
+/** A backfill waits while this many keys have failed, so that it does not add to them. */
+const BACKFILL_FAILED_KEYS_MAX = OBSERVER_FAILED_KEYS_MAX / 16;
+const TYPE_NUMBER_MAX = 255;
+
+/** Parts of the server that a subscription uses. */
+export interface SubscriptionParts extends BackfillParts {
+  readonly clock: { monotonicMs(): number };
+}
+
+/** Whether an error is a lack of memory or a failed read, either of which may pass. */
+function isResourceFailure(error: unknown): boolean {
+  return error instanceof OutOfMemory || error instanceof StoreUnreadable;
+}
+
+/** Creates the filter in the core and returns its address. Throws `OutOfMemory`. */
+function createFilter(core: Core, id: number, selection: KeySelection): number {
+  const { x } = core;
+  const address = x.subscriptionNew(id, selection.db);
+  if (address === 0) throw new OutOfMemory();
+  for (const type of selection.types) x.subscriptionAddType(address, type);
+  for (const prefix of selection.prefixes) {
+    const ptr = core.putText(prefix);
+    if (ptr !== 0 && x.subscriptionAddPrefix(address, ptr, prefix.length)) {
+      continue;
+    }
+    x.subscriptionFree(address);
+    throw new OutOfMemory();
+  }
+  x.subscriptionsLink();
+  x.observedBegin(address);
+  return address;
+}
+
+function assertValid(selection: KeySelection, databases: number): void {
+  const { db, prefixes, types } = selection;
+  const isUpTo = (value: number, max: number): boolean =>
+    Number.isInteger(value) && value >= 0 && value <= max;
+  if (
+    isUpTo(db, databases - 1) && prefixes.length > 0 &&
+    types.every((type) => isUpTo(type, TYPE_NUMBER_MAX))
+  ) return;
+  throw new RangeError(`invalid key selection: ${JSON.stringify(selection)}`);
+}
+
+/** Passes the keys of the log to an observer, and keeps track of those that it lacks. */
+export class Subscription {
+  readonly name: string;
+  readonly #parts: SubscriptionParts;
+  readonly #selection: KeySelection;
+  readonly #observer: KeyObserver;
+  readonly #address: number;
+  /** The observer is empty and hears nothing until its state is restored or loading ends. */
+  #isSuspended = true;
+  /** The last backfill; undefined if none was needed. */
+  #backfill: Backfill | undefined = undefined;
+  /** Keys whose last report failed. */
+  readonly #failed = new Set<string>();
+  /** Earliest times of the next attempts after a failure, on the monotonic clock. */
+  #retryKeysMs = 0;
+  #retryBackfillMs = 0;
+
+  /** The subscription begins suspended. Throws `OutOfMemory`. */
+  constructor(
+    parts: SubscriptionParts,
+    id: number,
+    name: string,
+    selection: KeySelection,
+    observer: KeyObserver,
+  ) {
+    assertValid(selection, parts.keyspace.databases);
+    this.name = name;
+    this.#parts = parts;
+    this.#selection = selection;
+    this.#observer = observer;
+    this.#address = createFilter(parts.core, id, selection);
+    this.#takeReset();
+  }
+
+  /** Frees the filter. */
+  close(): void {
+    this.#parts.core.x.subscriptionFree(this.#address);
+  }
+
+  get progress(): BackfillProgress {
+    const fraction = this.#isSuspended ? 0 : this.#backfill?.fraction ?? 1;
+    const failedKeys = this.#failed.size;
+    const hasSkippedBlocks = this.#backfill?.hasSkippedBlocks === true;
+    const isComplete = fraction === 1 && failedKeys === 0 && !hasSkippedBlocks;
+    return { isComplete, fraction, failedKeys, hasSkippedBlocks };
+  }
+
+  // ----------------------------------------------------------------- changes
+
+  #takeReset(): number {
+    return this.#parts.core.x.observedTakeReset(this.#address);
+  }
+
+  /** Empties the observer if its whole database has changed. */
+  followReset(): void {
+    const reset = this.#takeReset();
+    if (reset === RESET_NONE || this.#isSuspended) return;
+    this.#empty();
+    if (reset === RESET_RESCAN) this.#startBackfill();
+  }
+
+  #empty(): void {
+    this.#observer.reset();
+    this.#failed.clear();
+    this.#backfill = undefined;
+  }
+
+  #startBackfill(): void {
+    const { db } = this.#selection;
+    this.#backfill = new Backfill(this.#parts, db, this.#address);
+  }
+
+  /** Reads a key of the log and reports it. */
+  report(keyPtr: number, keyLength: number): void {
+    if (this.#isSuspended) return;
+    const { core } = this.#parts;
+    const key = core.text(keyPtr, keyLength);
+    try {
+      const entry = core.x.observedRead(this.#address, keyPtr, keyLength);
+      this.#observer.changed(key, entry);
+      if (this.#failed.size > 0) this.#failed.delete(key);
+    } catch (error) {
+      if (!isResourceFailure(error)) throw error;
+      this.#noteFailed(key);
+    } finally {
+      core.x.observedRelease();
+    }
+  }
+
+  #noteFailed(key: string): void {
+    if (this.#failed.size === 0) this.#retryKeysMs = this.#retryMs();
+    if (this.#failed.add(key).size <= OBSERVER_FAILED_KEYS_MAX) return;
+    this.#empty();
+    this.#startBackfill();
+  }
+
+  #retryMs(): number {
+    return this.#parts.clock.monotonicMs() + OBSERVER_RETRY_MS;
+  }
+
+  // --------------------------------------------------------- background work
+
+  /** Logs the failed keys again if that is due at `nowMs`; a drain follows. */
+  retryFailed(nowMs: number): void {
+    if (this.#failed.size === 0 || nowMs < this.#retryKeysMs) return;
+    this.#retryKeysMs = this.#retryMs();
+    const { core } = this.#parts;
+    for (const key of this.#failed) {
+      const ptr = core.putText(key);
+      if (ptr === 0 || !core.x.observedAppend(this.#address, ptr, key.length)) {
+        return;
+      }
+    }
+  }
+
+  /** Logs some keys of the backfill; a drain follows. False if it has ended or must wait. */
+  stepBackfill(nowMs: number): boolean {
+    const backfill = this.#backfill;
+    if (
+      backfill === undefined || backfill.isDone ||
+      nowMs < this.#retryBackfillMs ||
+      this.#failed.size >= BACKFILL_FAILED_KEYS_MAX
+    ) return false;
+    try {
+      backfill.step();
+      return true;
+    } catch (error) {
+      if (!isResourceFailure(error)) throw error;
+      this.#retryBackfillMs = this.#retryMs();
+      return false;
+    }
+  }
+
+  // ------------------------------------------------------ saving and loading
+
+  /** Everything that saved state must agree with; undefined if the observer saves none. */
+  get identity(): string | undefined {
+    const { state } = this.#observer;
+    if (state === undefined) return undefined;
+    const { db, prefixes, types } = this.#selection;
+    return JSON.stringify([this.name, state.version, db, prefixes, types]);
+  }
+
+  /** The observer's state; undefined if it is incomplete. Throws `OutOfMemory`. */
+  save(): Uint8Array | undefined {
+    return this.progress.isComplete ? this.#observer.state?.save() : undefined;
+  }
+
+  /** Empties the observer, because all data is about to be loaded. */
+  suspend(): void {
+    this.#takeReset();
+    if (!this.#isSuspended) this.#empty();
+    this.#isSuspended = true;
+  }
+
+  /** Continues from saved state; false if that is unusable. */
+  restore(bytes: Uint8Array): boolean {
+    // The log must have every key that the loader has left out.
+    if (this.#takeReset() === RESET_RESCAN) return false;
+    try {
+      this.#isSuspended = !this.#observer.state!.load(bytes);
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+    }
+    if (this.#isSuspended) this.#observer.reset();
+    return !this.#isSuspended;
+  }
+
+  /** Continues with a backfill, unless state has been restored. */
+  resume(): void {
+    if (!this.#isSuspended) return;
+    this.#isSuspended = false;
+    this.#takeReset();
+    this.#startBackfill();
+  }
+}
