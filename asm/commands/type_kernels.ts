@@ -12,7 +12,7 @@ import { KERNEL_COUNT } from "./kernels";
 export const KERNELS_MAX: u32 = 256;
 
 @unmanaged
-class TypeKernel {
+export class TypeKernel {
   run!: () => bool;
   /** The command's name in lower case, a literal. */
   name!: string;

@@ -7,7 +7,7 @@
  *   tag.ts         TYPE_<TYPE>, a free tag (keyspace/entry.ts), and encodings of its own
  *   constants.ts   numbers for the host, which build.ts writes to `wasm/constants.ts`
  *   exports.ts     functions for the host
- *   operations.ts  an `@unmanaged` class without fields that has a method for each required
+ *   operations.ts  an exported `@unmanaged` class without fields, with a method for each required
  *                  operation of `TypeOperations`, and a function that calls `registerType`
  *
  * That function also sets the optional operations, declares what `load` reads

@@ -11,7 +11,7 @@ import { writeArray } from "./rewrite";
 import { ENCODING_SLICED_ARRAY, TYPE_ARRAY } from "./tag";
 
 @unmanaged
-class ArrayOperations {
+export class ArrayOperations {
   length(encoding: u32, value: u32): u32 {
     return arrayLengthOf(encoding, value);
   }

@@ -37,7 +37,7 @@ import { writeHash } from "./rewrite";
 import { TYPE_HASH } from "./tag";
 
 @unmanaged
-class HashOperations {
+export class HashOperations {
   length(encoding: u32, value: u32): u32 {
     return hashLength(encoding, value);
   }

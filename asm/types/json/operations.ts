@@ -14,7 +14,7 @@ import {
 import { TYPE_JSON } from "./tag";
 
 @unmanaged
-class JsonOperations {
+export class JsonOperations {
   length(_encoding: u32, _value: u32): u32 {
     return 0;
   }

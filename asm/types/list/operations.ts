@@ -24,7 +24,7 @@ import { writeList } from "./rewrite";
 import { TYPE_LIST } from "./tag";
 
 @unmanaged
-class ListOperations {
+export class ListOperations {
   length(encoding: u32, value: u32): u32 {
     return listLength(encoding, value);
   }

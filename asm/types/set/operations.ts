@@ -25,7 +25,7 @@ import { writeSet } from "./rewrite";
 import { TYPE_SET } from "./tag";
 
 @unmanaged
-class SetOperations {
+export class SetOperations {
   length(encoding: u32, value: u32): u32 {
     return setLength(encoding, value);
   }

@@ -18,7 +18,7 @@ import { writeStream } from "./rewrite";
 import { ENCODING_STREAM, TYPE_STREAM } from "./tag";
 
 @unmanaged
-class StreamOperations {
+export class StreamOperations {
   length(encoding: u32, value: u32): u32 {
     return streamLength(encoding, value);
   }

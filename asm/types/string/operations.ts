@@ -18,7 +18,7 @@ import { stringLength, stringView, stringViewLength } from "./string";
 import { TYPE_STRING } from "./tag";
 
 @unmanaged
-class StringOperations {
+export class StringOperations {
   length(_encoding: u32, value: u32): u32 {
     return stringLength(value);
   }

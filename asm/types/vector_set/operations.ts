@@ -20,7 +20,7 @@ import {
 import { TYPE_VECTOR_SET } from "./tag";
 
 @unmanaged
-class VectorSetOperations {
+export class VectorSetOperations {
   length(_encoding: u32, value: u32): u32 {
     return vectorSetLength(value);
   }

@@ -23,7 +23,7 @@ import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 import { walkFrom, walkLength, walkNext, walkPtr } from "./walk";
 
 @unmanaged
-class ZsetOperations {
+export class ZsetOperations {
   length(encoding: u32, value: u32): u32 {
     return zsetLength(encoding, value);
   }

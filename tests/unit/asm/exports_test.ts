@@ -56,3 +56,28 @@ Deno.test("TypeScript uses every constant of the core that is generated for it",
     .filter((name) => !inServer.has(name) && !name.startsWith("KERNEL_"));
   assert.deepEqual(unused, []);
 });
+
+/** The names that a file of re-exports or constants gives to the host. */
+function exportedNames(path: string): string[] {
+  const { withStrings } = stripSource(Deno.readTextFileSync(ROOT + path));
+  return [...withStrings.matchAll(/^export (?:\{([^}]*)\}|\w+ (\w+))/gm)]
+    .flatMap(([, list, name]) => list?.match(/\w+(?=\s*(?:,|$))/g) ?? [name]);
+}
+
+// The compiler would silently keep one of the two.
+Deno.test("no two types export a function or a constant under the same name", () => {
+  const folders = [...Deno.readDirSync(`${ROOT}asm/types`)]
+    .filter((entry) => entry.isDirectory);
+  const names = [
+    "asm/index.ts",
+    "asm/constants.ts",
+    ...folders.flatMap(({ name }) => [
+      `asm/types/${name}/exports.ts`,
+      `asm/types/${name}/constants.ts`,
+    ]),
+  ].flatMap(exportedNames);
+  assert.ok(
+    names.includes("TYPE_LIST") && names.includes("STRING_ADD_OVERFLOW"),
+  );
+  assert.deepEqual([...countWords(names)].filter(([, count]) => count > 1), []);
+});
