@@ -39,6 +39,7 @@ export {
   memoryDataFree,
   memoryDataMax,
   memoryExternal,
+  memoryFailAfter,
   memoryHeadroom,
   memoryInit,
   memoryLimitPages,

@@ -6,7 +6,8 @@ import { stripSource } from "../_source_text.ts";
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
 /** Exports through which tests make memory scarce, or look at the state of the core. */
-const FOR_TESTS = /^(?:memoryLimitPages|nextExpiry|stringViewPtr|\w+Check)$/;
+const FOR_TESTS =
+  /^(?:memoryLimitPages|memoryFailAfter|nextExpiry|stringViewPtr|\w+Check)$/;
 
 /** All words in some folders, comments left out: templates hold code, too. */
 function wordsOf(folders: readonly string[], skipped: RegExp): string[] {
