@@ -26,3 +26,14 @@ export function allOrNone(call: Call, change: () => number): number {
   if (!isNested) x.undoCommit();
   return result;
 }
+
+/**
+ * Like `allOrNone`, but without the cost of an undo log while there is ample memory
+ * for the command's arguments.
+ */
+export function allOrNoneIfScarce(call: Call, change: () => number): number {
+  if (call.x.hashSetMayFail(0) !== 0) return allOrNone(call, change);
+  const result = change();
+  if (result < 0) throw new OutOfMemory();
+  return result;
+}

@@ -346,7 +346,10 @@ function readGroup(stream: u32, type: u32): void {
     // Those that were given back have had their turn.
     if (load<u32>(one, PENDING_TURN) != 0) continue;
     if (pendingConsumer(one) == 0) {
-      return problemNote(PROBLEM_PENDING_UNASSIGNED);
+      // `deliveryAdd` drops all turns when it runs out of memory.
+      const areDropped = load<u32>(group, GROUP_UNOWNED) != 0 &&
+        load<u32>(group, GROUP_TURN) == 0;
+      return problemNote(areDropped ? PROBLEM_MEMORY : PROBLEM_PENDING_UNASSIGNED);
     }
     if (!deliveryAdd(group, one)) return problemNote(PROBLEM_MEMORY);
   }

@@ -1,6 +1,7 @@
 /** Values as bytes: DUMP and RESTORE. */
 
 import { toText } from "../../base/byte_string.ts";
+import { allOrNoneIfScarce } from "../_all_or_none.ts";
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
@@ -186,7 +187,8 @@ function restoreHandler(call: Call): void {
   const keyPtr = call.argPtr(1);
   const keyLength = call.argLength(1);
   const oldType = keyspace.typeOf(old);
-  store(call, decoded, whenMs, options);
+  // The expiry is set after the value, and may need memory of its own.
+  allOrNoneIfScarce(call, () => store(call, decoded, whenMs, options) ? 0 : -1);
   keyspace.notify("new", "new", call.db, keyPtr, keyLength);
   call.notify("generic", "restore", 1);
   keyspace.notifyReplaced(oldType, call.db, keyPtr, keyLength);
@@ -199,24 +201,32 @@ function restoreHandler(call: Call): void {
 /** Contents of a payload: a document, or what the core keeps for `restoreStore`. */
 type Decoded = { readonly root: JsonValue } | "value";
 
+/** Stores the contents of a payload; false when out of memory. */
 function store(
   call: Call,
   decoded: Decoded,
   whenMs: bigint,
   { idleSeconds, frequency }: RestoreOptions,
-): void {
-  const { db, keyspace, services: { json }, x } = call;
+): boolean {
+  const { db, services: { json }, x } = call;
   const keyPtr = call.argPtr(1);
   const keyLength = call.argLength(1);
   if (decoded === "value") {
-    keyspace.need(
-      x.restoreStore(db, keyPtr, keyLength, whenMs, idleSeconds, frequency),
-    );
-  } else {
+    return x.restoreStore(
+      db,
+      keyPtr,
+      keyLength,
+      whenMs,
+      idleSeconds,
+      frequency,
+    ) !== 0;
+  }
+  try {
     const entry = json.store(db, keyPtr, keyLength, decoded.root);
-    keyspace.need(
-      x.restoreDocument(db, entry, whenMs, idleSeconds, frequency),
-    );
+    return x.restoreDocument(db, entry, whenMs, idleSeconds, frequency) !== 0;
+  } catch (error) {
+    if (error instanceof OutOfMemory) return false;
+    throw error;
   }
 }
 

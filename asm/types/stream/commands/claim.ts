@@ -199,6 +199,7 @@ export function streamClaim(
   }
   const header = replyDeferred();
   let claimed: u32 = 0;
+  let isDone = true;
   for (let i = FIRST_ID_ARGUMENT; i <= lastArgument; i++) {
     idParse(ID, argPtr(i), argLength(i));
     let pending = pendingFind(group, load<u64>(ID), load<u64>(ID, 8));
@@ -216,7 +217,8 @@ export function streamClaim(
     if (pending != 0 && !isIdle(pending, minIdleMs)) continue;
     pending = claim(group, pending);
     if (pending == 0) {
-      if (undoOpen || claimed == 0) return false;
+      // What has changed so far, such as a new consumer, is still propagated.
+      isDone = !undoOpen && claimed != 0;
       break;
     }
     claimed++;
@@ -235,7 +237,7 @@ export function streamClaim(
     effectActive(db, KEY_ARGUMENT, GROUP_ARGUMENT, claimant);
   }
   replyDeferredArray(header, claimed);
-  return true;
+  return isDone;
 }
 
 // ----------------------------------------------------------------- XAUTOCLAIM
@@ -301,8 +303,9 @@ export function streamAutoClaim(
       store<u64>(ID, ms);
       store<u64>(ID, seq, 8);
       if (claim(group, pending) == 0) {
-        if (undoOpen || claimed == 0) return false;
-        break;
+        if (!undoOpen && claimed != 0) break;
+        noteClaimed(db, claimed != 0);
+        return false;
       }
       claimed++;
       count--;

@@ -11,6 +11,7 @@ import {
   TYPE_HASH,
 } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
+import { allOrNoneIfScarce } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -201,14 +202,18 @@ function hexpireGeneric(call: Call, baseMs: bigint, unitMs: bigint): void {
   call.reply.array(expiry.fields.count);
   const updated: number[] = [];
   const deleted: number[] = [];
-  for (const index of indexesOf(expiry.fields)) {
-    const result = expireField(call, entry, index, expiry);
-    if (result === EXPIRE_DONE) updated.push(index);
-    else if (result === EXPIRE_DELETED) {
-      deleted.push(index);
-      call.rewrite([effects.remove, call.effectArg(1), call.effectArg(index)]);
+  allOrNoneIfScarce(call, () => {
+    for (const index of indexesOf(expiry.fields)) {
+      const result = expireField(call, entry, index, expiry);
+      if (result === EXPIRE_OUT_OF_MEMORY) return -1;
+      if (result === EXPIRE_DONE) updated.push(index);
+      else if (result === EXPIRE_DELETED) deleted.push(index);
+      call.reply.integer(result);
     }
-    call.reply.integer(result);
+    return 0;
+  });
+  for (const index of deleted) {
+    call.rewrite([effects.remove, call.effectArg(1), call.effectArg(index)]);
   }
   if (updated.length > 0) propagate(call, expiry, updated);
   // The time is over for all fields or for none.
@@ -252,7 +257,7 @@ function expireField(
   index: number,
   { whenMs, conditions }: Expiry,
 ): number {
-  const result = call.x.hashExpireField(
+  return call.x.hashExpireField(
     call.db,
     entry,
     call.argPtr(index),
@@ -260,8 +265,6 @@ function expireField(
     whenMs,
     conditions,
   );
-  if (result === EXPIRE_OUT_OF_MEMORY) call.keyspace.need(0);
-  return result;
 }
 
 /** The time goes out absolute, for the fields it was set for. */

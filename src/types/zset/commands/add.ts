@@ -10,6 +10,7 @@ import {
   ZSET_XX,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { allOrNoneIfScarce } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -132,6 +133,19 @@ function checkOptions(call: Call, options: number, first: number): boolean {
   return false;
 }
 
+/** Adds several members, or none of them. Throws OutOfMemory. */
+function addMany(
+  call: Call,
+  entry: number,
+  first: number,
+  options: number,
+): number {
+  return allOrNoneIfScarce(
+    call,
+    () => call.x.zaddRun(call.db, entry, first, options) || -1,
+  );
+}
+
 function add(call: Call, given: number): void {
   const { reply, x } = call;
   let options = given;
@@ -150,7 +164,9 @@ function add(call: Call, given: number): void {
   }
   const entry = call.lookupWriteOf(1, TYPE_ZSET);
   if (entry === WRONG) return;
-  const result = x.zaddRun(call.db, entry, first, options);
+  const result = call.argc - first === 2
+    ? x.zaddRun(call.db, entry, first, options)
+    : addMany(call, entry, first, options);
   if (result === RUN_NAN) {
     reply.error("ERR resulting score is not a number (NaN)");
     return;
