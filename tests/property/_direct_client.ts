@@ -1,21 +1,25 @@
 /** Commands given to a server in this process without a socket between: fast, and at once. */
 
+import assert from "node:assert/strict";
 import type { Connection } from "../../src/server/clients/connection.ts";
 import type { Server } from "../../src/server/server.ts";
-import { TestServer } from "../unit/commands/server_harness.ts";
+import {
+  type TestServer,
+  TestStream,
+} from "../unit/commands/server_harness.ts";
 
 /** A client whose commands run when they are given. */
-export class DirectClient {
-  readonly test: TestServer;
+export class DirectClient<Host extends { server: Server } = TestServer> {
+  readonly test: Host;
   readonly server: Server;
   readonly #connection: Connection;
   #arguments = 0;
   #argumentBytes = 0;
 
-  constructor(test: TestServer) {
+  constructor(test: Host) {
     this.test = test;
     this.server = test.server;
-    test.connect();
+    this.server.clients.accept(new TestStream("127.0.0.1:39999"));
     this.#connection = [...this.server.clients.connections.values()].at(-1)!;
   }
 
@@ -57,6 +61,7 @@ export class DirectClient {
     if (bytes > this.#argumentBytes) {
       this.#argumentBytes = Math.max(bytes, 1 << 20);
       this.#arguments = x.resize(this.#arguments, this.#argumentBytes);
+      assert(this.#arguments !== 0, "no memory for the arguments");
     }
     let at = this.#arguments >>> 0;
     x.frameClear();

@@ -42,6 +42,8 @@ export class World {
   table: Server["table"] | undefined = undefined;
   /** Called with each new process of any server, before it loads its data. */
   onCreated: (server: Server) => void = () => {};
+  /** The build of the core for servers that start from here on. */
+  build: "aikv" | "aikv_invariants" = "aikv";
   readonly #lastEvents: string[] = [];
   #history = 0x811c9dc5;
 

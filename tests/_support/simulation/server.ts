@@ -68,6 +68,8 @@ export interface ServerWorld {
   /** The commands of its servers, if they are not the usual ones. */
   readonly table?: ServerParts["table"];
   onCreated(server: Server): void;
+  /** The build of the core that servers run. */
+  readonly build: string;
   note(event: string): void;
 }
 
@@ -156,7 +158,7 @@ export class SimulatedServer implements Clock {
     const seed = new Uint8Array(this.#world.random.bytes(24));
     const { databases, clusterEnabled } = config.values;
     const core = await time.outside(() =>
-      Core.start(moduleOf("aikv"), databases, seed, clusterEnabled)
+      Core.start(moduleOf(this.#world.build), databases, seed, clusterEnabled)
     );
     core.x.memoryLimitPages(this.heapPages);
     let isReady = false;

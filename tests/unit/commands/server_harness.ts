@@ -24,7 +24,7 @@ export interface Batch {
 }
 
 /** A socket whose other end is the test. */
-class TestStream {
+export class TestStream {
   readonly descriptor = 0;
   readonly isUnix = false;
   readonly isLoopback = true;

@@ -113,5 +113,6 @@ export const fixture: Fixture = {
   ],
 
   acceptsOtherTypes: ["json.mget"],
+  wrongTypeError: /^Existing key has wrong Redis type$/,
   show: (run, key) => run("JSON.GET", key),
 };

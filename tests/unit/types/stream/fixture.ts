@@ -197,6 +197,20 @@ export const fixture: Fixture = {
     `XINFO CONSUMERS ${key} g0`,
   ],
 
+  // Only changes to the entries count, not those to groups or settings.
+  unwatched: [
+    ...["xack", "xackdel", "xnack", "xclaim", "xautoclaim", "xreadgroup"],
+    ...["xgroup|create", "xgroup|destroy", "xgroup|setid", "xsetid"],
+    ...[
+      "xgroup|createconsumer",
+      "xgroup|delconsumer",
+      "xcfgset",
+      "xidmprecord",
+    ],
+  ],
+  // These create their consumer first.
+  partialWrites: ["xclaim", "xautoclaim"],
+  notDumped: /"active-time","-?\d+"/g,
   lowThresholds: { "stream-node-max-entries": "3" },
   show: (run, key) =>
     withoutIncidental(run("XINFO", "STREAM", key, "FULL", "COUNT", "0")),

@@ -146,7 +146,6 @@ export const fixture: Fixture = {
     `BITCOUNT ${key}`,
     `BITPOS ${key} 1`,
     `BITFIELD_RO ${key} GET u8 0`,
-    `PFCOUNT ${key}`,
   ],
 
   acceptsOtherTypes: [...[
@@ -159,6 +158,8 @@ export const fixture: Fixture = {
     "msetex",
     "mget",
   ]],
+  wrongTypeError:
+    /^WRONGTYPE |must contain string values|should be of string type/,
   lowThresholds: { "hll-sparse-max-bytes": "500" },
   show: (run, key) => run("GET", key),
 };

@@ -30,7 +30,10 @@ export interface Sample {
 export interface Fixture {
   /** What `TYPE` replies. */
   readonly type: string;
-  /** At least one per encoding. They should hold elements that `writes` name. */
+  /**
+   * At least one per encoding. The first is small and plain. They should hold
+   * elements that `writes` name.
+   */
   readonly samples: readonly Sample[];
   /** Together with `extraWrites`, they produce every write command of the type. */
   readonly writes: readonly Maker[];
@@ -42,6 +45,12 @@ export interface Fixture {
   readonly acceptsOtherTypes?: readonly string[];
   /** The error for a key of another type, if it does not start with `WRONGTYPE`. */
   readonly wrongTypeError?: RegExp;
+  /** Commands, in lower case, whose changes do not abort a transaction that watches the key. */
+  readonly unwatched?: readonly string[];
+  /** Commands, in lower case, that keep and propagate what they did before memory ran out. */
+  readonly partialWrites?: readonly string[];
+  /** The parts of what `show` gives, as JSON, that a DUMP payload has no place for. */
+  readonly notDumped?: RegExp;
   /** Options that make small values take the encodings of large ones. */
   readonly lowThresholds?: Readonly<Record<string, string>>;
   /** Reads all of a value. Equal values give equal results, whatever their encoding. */

@@ -1,7 +1,7 @@
 /** The fixtures of all types, found by the name of their file. */
 
 import { existsSync } from "node:fs";
-import type { Fixture } from "./_fixture.ts";
+import type { Fixture, Reply } from "./_fixture.ts";
 
 /** A fixture with the name of its folder. */
 export interface NamedFixture extends Fixture {
@@ -20,3 +20,10 @@ export const FIXTURES: readonly NamedFixture[] = await Promise.all(
       folder,
     })),
 );
+
+/** The fixture of the type that `TYPE` has replied. */
+export function fixtureOf(type: Reply): NamedFixture {
+  const fixture = FIXTURES.find((each) => each.type === type);
+  if (fixture === undefined) throw new Error(`no fixture for the type ${type}`);
+  return fixture;
+}

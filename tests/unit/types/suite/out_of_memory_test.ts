@@ -1,0 +1,82 @@
+/**
+ * Writes of every type run out of memory at each of their allocations in turn.
+ * A write then fails and changes nothing, or it does without the allocation.
+ */
+
+import assert from "node:assert/strict";
+import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { FailingPair } from "./_allocation_failures.ts";
+import { entryOf, randomWrites } from "./_commands.ts";
+import type { Command, Fixture } from "./_fixture.ts";
+import { FIXTURES } from "./_fixtures.ts";
+import { settingsOf } from "./_node.ts";
+
+/** Declares a test that runs `work` twice or more with the same seed, to find leaks. */
+function testPair(
+  name: string,
+  work: (pair: FailingPair, fixture: Fixture, random: SeededRandom) => void,
+): void {
+  for (const fixture of FIXTURES) {
+    Deno.test(`${fixture.folder}: ${name}`, async () => {
+      for (const settings of settingsOf(fixture)) {
+        const pair = await FailingPair.start(settings);
+        pair.node.assertNoLeak("a failed command", () => {
+          work(pair, fixture, new SeededRandom(testSeed()));
+        });
+        assert(pair.failures > 0, "no command ran out of memory");
+      }
+    });
+  }
+}
+
+testPair(
+  "a write that runs out of memory changes nothing and leaks nothing",
+  (pair, fixture, random) => {
+    const exhaust = (write: Command): void =>
+      pair.exhaust(
+        write,
+        fixture.partialWrites?.includes(entryOf(write).fullName),
+      );
+    for (let round = 0; round < scaled(1); round++) {
+      pair.node.run("FLUSHALL");
+      for (const write of randomWrites(random, fixture, ["new"])) {
+        exhaust(write);
+        pair.node.run("DEL", "new");
+      }
+      pair.node.populate(fixture);
+      randomWrites(random, fixture).forEach(exhaust);
+    }
+  },
+);
+
+testPair(
+  "COPY and RESTORE that run out of memory change nothing and leak nothing",
+  (pair, { samples }) => {
+    const { node } = pair;
+    node.run("FLUSHALL");
+    for (const sample of samples) {
+      node.create(sample, "source");
+      node.run("PEXPIRE", "source", "90000");
+      const payload = node.run("DUMP", "source") as string;
+      for (
+        const command of [["COPY", "source", "copy", "REPLACE"], [
+          "RESTORE",
+          "copy",
+          "90000",
+          payload,
+          "REPLACE",
+        ]]
+      ) {
+        node.run("SET", "copy", "old");
+        pair.exhaust(command);
+        const [source, copy] = node.run(
+          "DEBUG",
+          "DIGEST-VALUE",
+          "source",
+          "copy",
+        ) as string[];
+        assert.equal(copy, source, `${command[0]}: ${sample.name}`);
+      }
+    }
+  },
+);

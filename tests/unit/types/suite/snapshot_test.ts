@@ -1,0 +1,156 @@
+/** RDB snapshots and rewritten append-only files hold every type. */
+
+import assert from "node:assert/strict";
+import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
+import { fileSource, Snapshots } from "../../../../src/persistence/mod.ts";
+import {
+  checksumBytes,
+  END_BYTES,
+  headerBytes,
+} from "../../../../src/persistence/rdb/bytes.ts";
+import { MemoryFiles } from "../../../_support/memory_files.ts";
+import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { restart } from "../../../_support/simulation/small_heap.ts";
+import { loadOf } from "../../persistence/rdb/_load.ts";
+import { randomWrites, sampleKey } from "./_commands.ts";
+import { FIXTURES } from "./_fixtures.ts";
+import { LocalNode, settingsOf } from "./_node.ts";
+import {
+  ENGINES,
+  nodeOf,
+  pipeline,
+  populate,
+  simulateEachType,
+  write,
+} from "./_simulated.ts";
+
+type Format = "rdb" | "commands";
+
+/** Takes a snapshot in the smallest steps, and calls `between` before each. */
+function save(
+  { server }: LocalNode,
+  format: Format,
+  between: () => void,
+): string {
+  const snapshot = new Snapshots(server.core, server.json, 16).begin(
+    format,
+    "none",
+  );
+  const header = headerBytes({
+    createdSeconds: 1,
+    usedMemoryBytes: 1,
+    isAofBase: false,
+    libraries: [],
+    databaseKeys: snapshot.databaseKeys,
+    volatileKeys: snapshot.volatileKeys,
+  });
+  let text = "";
+  for (let hasMore = true; hasMore;) {
+    between();
+    hasMore = snapshot.step(() => true, 1);
+    text += fromBytes(snapshot.pending());
+    snapshot.drop();
+  }
+  snapshot.close();
+  if (format === "commands") return text;
+  return fromBytes(header) + text + fromBytes(END_BYTES) +
+    fromBytes(checksumBytes(0n));
+}
+
+function load(node: LocalNode, format: Format, text: string): void {
+  node.run("FLUSHALL");
+  if (format === "commands") return node.replay(text);
+  const files = new MemoryFiles();
+  files.put("dump.rdb", toBytes(text));
+  const loading = loadOf(node.test, fileSource(files, "dump.rdb"));
+  while (loading.step(() => true));
+  loading.close();
+}
+
+for (const fixture of FIXTURES) {
+  for (const format of ["rdb", "commands"] as const) {
+    Deno.test(`${fixture.folder}: a snapshot as ${format} holds the values as they were when it began`, async () => {
+      const random = new SeededRandom(testSeed());
+      for (const settings of settingsOf(fixture)) {
+        const node = await LocalNode.start(settings);
+        const other = await LocalNode.start();
+        for (let round = 0; round < scaled(2); round++) {
+          node.populate(fixture);
+          if (round % 2 === 1) {
+            for (const each of randomWrites(random, fixture)) node.step(each);
+          }
+          const expected = node.state();
+          const writes = random.shuffle([
+            ...randomWrites(random, fixture),
+            ["UNLINK", sampleKey(random.integer(0, fixture.samples.length))],
+          ]);
+          const text = save(node, format, () => {
+            for (const each of writes.splice(0, random.integer(0, 6))) {
+              node.step(each);
+            }
+          });
+          load(other, format, text);
+          assert.deepEqual(other.state(), expected, `round ${round}`);
+        }
+      }
+    });
+  }
+}
+
+simulateEachType(
+  "a restart loads the RDB file that BGSAVE wrote during writes",
+  async (world, fixture) => {
+    const server = await world.start("server", ENGINES.memory);
+    await populate(server, fixture);
+    const expected = nodeOf(server).state();
+    await pipeline(server, [
+      ["BGSAVE"],
+      ...randomWrites(world.random, fixture),
+    ]);
+    await world.until(
+      "BGSAVE has ended",
+      () => !server.server!.persistence.isSavingInBackground,
+    );
+    await restart(server);
+    assert.deepEqual(nodeOf(server).state(), expected);
+  },
+);
+
+simulateEachType(
+  "a restart loads the append-only file, before and after rewrites during writes",
+  async (world, fixture) => {
+    const server = await world.start(
+      "server",
+      `${ENGINES.memory}appendonly yes\nappendfsync always\n`,
+    );
+    for (const preamble of [undefined, "yes", "no"]) {
+      await populate(server, fixture);
+      if (preamble === undefined) await write(world, server, fixture);
+      else {
+        await server.call("CONFIG", "SET", "aof-use-rdb-preamble", preamble);
+        await pipeline(server, [
+          ["BGREWRITEAOF"],
+          ...randomWrites(world.random, fixture),
+        ]);
+        await world.until(
+          "the rewrite has ended",
+          () => !server.server!.appendOnly.isRewriting,
+        );
+        const bases = [...server.files.contents.keys()].filter((path) =>
+          path.includes(".base.")
+        );
+        assert.match(
+          bases.sort().at(-1)!,
+          preamble === "yes" ? /2\.base\.rdb$/ : /3\.base\.aof$/,
+        );
+      }
+      const expected = nodeOf(server).state();
+      await restart(server);
+      assert.deepEqual(
+        nodeOf(server).state(),
+        expected,
+        `preamble ${preamble}`,
+      );
+    }
+  },
+);
