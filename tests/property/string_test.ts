@@ -1,7 +1,8 @@
 /** Conditional changes of strings beside a map, through random commands. */
 import assert from "node:assert/strict";
 import { SeededRandom } from "../_support/mod.ts";
-import { StringServer } from "../unit/types/string/string_harness.ts";
+import { NOW_MS, type TypeServer } from "../unit/types/_type_server.ts";
+import { snapshot, startStrings } from "../unit/types/string/_strings.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 const KEYS = ["a", "b", "c"];
@@ -17,12 +18,12 @@ interface Held {
 
 /** The strings, and what they are to be. */
 class Both {
-  readonly server: StringServer;
+  readonly server: TypeServer;
   readonly #held = new Map<string, Held>();
   readonly #random: SeededRandom;
   #nowMs = 0;
 
-  constructor(server: StringServer, random: SeededRandom) {
+  constructor(server: TypeServer, random: SeededRandom) {
     this.server = server;
     this.#random = random;
   }
@@ -69,7 +70,7 @@ class Both {
       [["KEEPTTL"], held?.expiryMs],
       [["EX", String(ms / 1000)], at],
       [["PX", String(ms)], at],
-      [["PXAT", String(this.server.nowMs + at)], at],
+      [["PXAT", String(NOW_MS + at)], at],
     ]);
   }
 
@@ -173,7 +174,7 @@ class Both {
   }
 
   #check(): void {
-    const found = [...this.server.snapshot(KEYS)].map(([key, text]) =>
+    const found = [...snapshot(this.server, KEYS)].map(([key, text]) =>
       `${key} ${text.slice(text.indexOf(" ") + 1)}`
     );
     const wanted = KEYS.filter((key) => this.#held.has(key)).map((key) => {
@@ -190,7 +191,7 @@ function bulk(value: string | undefined): string {
 }
 
 Deno.test("strings change when, and only when, their condition holds", async () => {
-  const server = await StringServer.start();
+  const server = await startStrings();
   withSeed((random) => {
     const both = new Both(server, random);
     for (let i = operations(5_000); i > 0; i--) both.change();

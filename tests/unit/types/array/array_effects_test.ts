@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { fromBytes } from "../../../../src/base/byte_string.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { TestServer } from "../../commands/server_harness.ts";
+import { TypeServer } from "../_type_server.ts";
 
 /** Commands, each with whether it is propagated, and its events. */
 const CHANGES: readonly [string, boolean, ...string[]][] = [
@@ -24,18 +25,16 @@ const CHANGES: readonly [string, boolean, ...string[]][] = [
 ];
 
 Deno.test("what changes an array is propagated as it came, with its events", async () => {
-  const server = await TestServer.start();
-  const seen: string[] = [];
-  server.server.keyspace.addListener({
-    event: (eventClass, event) => seen.push(`${eventClass} ${event}`),
-  });
-  server.server.updateLane();
-  const client = server.connect();
+  const server = await TypeServer.start();
   for (const [command, isPropagated, ...events] of CHANGES) {
-    assert.ok(!(await client.send(command)).startsWith("-"), command);
-    const effects = server.takeBatches().flatMap((batch) => batch.effects);
-    assert.deepEqual(effects, isPropagated ? [`0 ${command}`] : [], command);
-    assert.deepEqual(seen.splice(0), events, command);
+    const outcome = server.run(command);
+    assert.doesNotMatch(outcome.reply, /^-/, command);
+    assert.deepEqual(outcome.effects, isPropagated ? [command] : [], command);
+    assert.deepEqual(
+      outcome.events,
+      events.map((event) => `${event} a`),
+      command,
+    );
   }
 });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { check, HashServer, LISTPACK_ENTRIES } from "./hash_harness.ts";
+import { check, expireDue, LISTPACK_ENTRIES, startHashes } from "./_hashes.ts";
 
 const NOW = 1_700_000_000_000;
 const CREATED = ["new new h", "hash hset h"];
@@ -288,33 +288,33 @@ check("commands that read the whole hash pass over what is past its time", [
 
 Deno.test("the cron removes fields in the order they expire, a hash's in one go", async () => {
   for (const entries of LISTPACK_ENTRIES) {
-    const server = await HashServer.start(entries);
-    await server.run("HSET h a 1 b 2 c 3");
-    await server.run("HSET i a 1");
-    await server.run("HPEXPIRE h 20 FIELDS 1 a");
-    await server.run("HPEXPIRE h 10 FIELDS 1 b");
-    await server.run("HPEXPIRE i 15 FIELDS 1 a");
-    assert.deepEqual(server.expireDue(), { effects: [], events: [], dirty: 0 });
-    await server.elapse(21);
-    assert.deepEqual(server.expireDue(), {
+    const server = await startHashes(entries);
+    server.run("HSET h a 1 b 2 c 3");
+    server.run("HSET i a 1");
+    server.run("HPEXPIRE h 20 FIELDS 1 a");
+    server.run("HPEXPIRE h 10 FIELDS 1 b");
+    server.run("HPEXPIRE i 15 FIELDS 1 a");
+    assert.deepEqual(expireDue(server), { effects: [], events: [], dirty: 0 });
+    server.elapse(21);
+    assert.deepEqual(expireDue(server), {
       effects: ["HDEL h b", "HDEL h a", "HDEL i a"],
       events: ["hash hexpired h", "hash hexpired i", "generic del i"],
       dirty: 0,
     });
-    assert.equal(await server.reply("HGETALL h"), "*2 c 3");
-    assert.equal(await server.reply("EXISTS i"), ":0");
-    assert.match(await server.reply("INFO stats"), /expired_subkeys:3/);
+    assert.equal(server.reply("HGETALL h"), "*2 c 3");
+    assert.equal(server.reply("EXISTS i"), ":0");
+    assert.match(server.reply("INFO stats"), /expired_subkeys:3/);
   }
 });
 
 Deno.test("a failed transaction's watcher hears of a field that expired", async () => {
-  const server = await HashServer.start();
-  await server.run("HSET h a 1 b 2");
-  await server.run("HPEXPIRE h 10 FIELDS 1 a");
-  await server.run("WATCH h");
-  await server.elapse(11);
-  await server.run("HGET h a");
-  await server.run("MULTI");
-  await server.run("HLEN h");
-  assert.equal((await server.run("EXEC")).reply, "*-1\r\n");
+  const server = await startHashes();
+  server.run("HSET h a 1 b 2");
+  server.run("HPEXPIRE h 10 FIELDS 1 a");
+  server.run("WATCH h");
+  server.elapse(11);
+  server.run("HGET h a");
+  server.run("MULTI");
+  server.run("HLEN h");
+  assert.equal((server.run("EXEC")).reply, "*-1\r\n");
 });

@@ -1,6 +1,6 @@
 /** HEXPIRE, HGETDEL, HGETEX and HSETEX, as Redis 8.8 and Valkey 9.1 answer them. */
 
-import { check } from "./hash_harness.ts";
+import { check } from "./_hashes.ts";
 import { checkFacts, type Fact } from "../../commands/reply_facts.ts";
 
 const NOW = 1_700_000_000_000;

@@ -4,16 +4,17 @@
  */
 
 import assert from "node:assert/strict";
-import { JsonServer, type Said } from "./json_harness.ts";
+import type { PlainValue } from "../../../_support/mod.ts";
+import { TypeServer } from "../_type_server.ts";
 
 /** A command line and what it replies. */
-type Fact = readonly [line: string, reply: Said];
+type Fact = readonly [line: string, reply: PlainValue];
 
 async function check(facts: readonly Fact[], protocol = 2): Promise<void> {
-  const server = await JsonServer.start();
-  if (protocol === 3) await server.run("HELLO 3");
+  const server = await TypeServer.start();
+  if (protocol === 3) await server.ask("HELLO 3");
   for (const [line, reply] of facts) {
-    assert.deepEqual(await server.run(line), reply, line);
+    assert.deepEqual(await server.ask(line), reply, line);
   }
 }
 
@@ -601,8 +602,8 @@ Deno.test("filters select as the documentation of paths says", () =>
   ]));
 
 Deno.test("a key of another type is refused by every command", async () => {
-  const server = await JsonServer.start();
-  await server.run("HSET hash a 1");
+  const server = await TypeServer.start();
+  await server.ask("HSET hash a 1");
   for (
     const line of [
       ...["ARRAPPEND hash $ 1", "ARRPOP hash $", "ARRINDEX hash $ 1"],
@@ -613,21 +614,21 @@ Deno.test("a key of another type is refused by every command", async () => {
       ...["DEBUG MEMORY hash $", "RESP hash $", "SET hash $ 1", "TYPE hash $"],
       ...["MSET hash $ 1", "MERGE hash $ 1", "GET hash $"],
     ]
-  ) assert.equal(await server.run(`JSON.${line}`), WRONG_KEY, line);
-  assert.deepEqual(await server.run("JSON.MGET hash $"), [null]);
-  await server.run("JSON.SET doc $ 1");
+  ) assert.equal(await server.ask(`JSON.${line}`), WRONG_KEY, line);
+  assert.deepEqual(await server.ask("JSON.MGET hash $"), [null]);
+  await server.ask("JSON.SET doc $ 1");
   assert.equal(
-    await server.run("GET doc"),
+    await server.ask("GET doc"),
     "(error) WRONGTYPE Operation against a key holding the wrong kind of value",
   );
 });
 
 Deno.test("text that is not UTF-8 is refused", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   const bad = Uint8Array.of(0x22, 0x80, 0x61, 0x22);
   assert.equal(
     await server.call("JSON.SET", "k", "$", bad),
     "(error) Couldn't parse as UTF-8 string",
   );
-  assert.equal(await server.run("EXISTS k"), 0);
+  assert.equal(await server.ask("EXISTS k"), 0);
 });

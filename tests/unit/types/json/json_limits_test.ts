@@ -1,20 +1,21 @@
 /** Few bytes of a request that would take hours or more memory than there is: an error, and the document stays as it was. */
 
 import assert from "node:assert/strict";
-import { JsonServer, type Said } from "./json_harness.ts";
+import type { PlainValue } from "../../../_support/mod.ts";
+import { TypeServer } from "../_type_server.ts";
 
 const TOO_LONG = "(error) ERR path is too expensive to evaluate";
 const NO_MEMORY =
   "(error) OOM command not allowed when used memory > 'maxmemory'.";
 
 /** Bytes that all documents count. */
-const bytesOf = ({ server }: JsonServer) => server.core.x.jsonTotalBytes();
+const bytesOf = ({ server }: TypeServer) => server.core.x.jsonTotalBytes();
 const nested = (levels: number) => "[".repeat(levels) + "]".repeat(levels);
 const list = (element: string, count: number) =>
   `[${new Array(count).fill(element).join(",")}]`;
 
 Deno.test("a path whose unions or descents multiply ends in an error", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   await server.call("JSON.SET", "j", "$", nested(100));
   for (
     const path of [
@@ -38,7 +39,7 @@ Deno.test("a path whose unions or descents multiply ends in an error", async () 
 });
 
 Deno.test("a regular expression takes time that is linear in the text", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   const text = "a".repeat(40);
   await server.call("JSON.SET", "j", "$", JSON.stringify([`${text}!`, text]));
   for (
@@ -66,7 +67,7 @@ Deno.test("a regular expression takes time that is linear in the text", async ()
 });
 
 Deno.test("a value that many places would hold is refused before it is copied", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   const places = 30_000;
   const big = list("12345678", 100_000);
   const refused = async (element: string, ...commands: string[][]) => {
@@ -99,11 +100,11 @@ Deno.test("a value that many places would hold is refused before it is copied", 
 });
 
 Deno.test("a large value that a path names thousands of times is not replied as often", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   await server.call("JSON.SET", "n", "$", `[${list("1", 1_000_000)}]`);
   await server.call("JSON.SET", "s", "$", `["${"x".repeat(10_000_000)}"]`);
   const path = `$[${new Array(5000).fill(0).join(",")}]`;
-  const isRefused = (said: Said, command: string) =>
+  const isRefused = (said: PlainValue, command: string) =>
     assert.ok(said === TOO_LONG || said === NO_MEMORY, `${command}: ${said}`);
   for (const key of ["n", "s"]) {
     for (
@@ -124,7 +125,7 @@ Deno.test("a large value that a path names thousands of times is not replied as 
 });
 
 Deno.test("paths, options and words of any length are refused by their length", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   await server.call("JSON.SET", "j", "$", '{"a":"x"}');
   const long = "a".repeat(1_000_000);
   for (
@@ -156,7 +157,7 @@ Deno.test("paths, options and words of any length are refused by their length", 
 });
 
 Deno.test("a key may be as long as a text, and is written as a string is", async () => {
-  const server = await JsonServer.start();
+  const server = await TypeServer.start();
   const key = "\\u0001".repeat(100_000);
   await server.call("JSON.SET", "j", "$", `{"${key}":1}`);
   assert.equal(await server.call("JSON.GET", "j"), `{"${key}":1}`);

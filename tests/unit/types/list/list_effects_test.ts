@@ -1,43 +1,5 @@
 /** What list commands propagate, the events they cause, and the changes they count. */
-import assert from "node:assert/strict";
-import { TestServer } from "../../commands/server_harness.ts";
-
-interface Case {
-  readonly given?: readonly string[];
-  readonly command: string;
-  readonly reply: string;
-  readonly effects: readonly string[];
-  readonly events: readonly string[];
-  /** What it adds to `rdb_changes_since_last_save`. */
-  readonly changes: number;
-}
-
-function check(name: string, cases: readonly Case[]): void {
-  Deno.test(name, async () => {
-    for (const { given, command, reply, effects, events, changes } of cases) {
-      const server = await TestServer.start();
-      const { keyspace } = server.server;
-      const seen: string[] = [];
-      keyspace.addListener({
-        event: (eventClass, event, _db, key) =>
-          seen.push(`${eventClass} ${event} ${key}`),
-      });
-      // As the server does it: a listener closes the fast lane.
-      server.server.updateLane();
-      const client = server.connect();
-      for (const setup of given ?? []) await client.send(setup);
-      server.takeBatches();
-      seen.length = 0;
-      const dirty = keyspace.core.x.dirtyCount();
-      assert.equal(await client.send(command), reply, command);
-      const propagated = server.takeBatches().flatMap((batch) => batch.effects);
-      const expected = effects.map((effect) => `0 ${effect}`);
-      assert.deepEqual(propagated, expected, command);
-      assert.deepEqual(seen, events, command);
-      assert.equal(keyspace.core.x.dirtyCount() - dirty, changes, command);
-    }
-  });
-}
+import { checkOutcomes as check } from "../_type_server.ts";
 
 check("pushes propagate as they came, if they find a list", [
   {
@@ -45,7 +7,7 @@ check("pushes propagate as they came, if they find a list", [
     reply: ":2\r\n",
     effects: ["LPUSH l a b"],
     events: ["new new l", "list lpush l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a"],
@@ -53,14 +15,14 @@ check("pushes propagate as they came, if they find a list", [
     reply: ":2\r\n",
     effects: ["RPUSH l b"],
     events: ["list rpush l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     command: "LPUSHX l a",
     reply: ":0\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
   {
     given: ["RPUSH l a"],
@@ -68,7 +30,7 @@ check("pushes propagate as they came, if they find a list", [
     reply: ":3\r\n",
     effects: ["RPUSHX l b c"],
     events: ["list rpush l"],
-    changes: 2,
+    dirty: 2,
   },
 ]);
 
@@ -79,7 +41,7 @@ check("pops propagate as they came, and delete an empty list", [
     reply: "$1\r\na\r\n",
     effects: ["LPOP l"],
     events: ["list lpop l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a"],
@@ -87,7 +49,7 @@ check("pops propagate as they came, and delete an empty list", [
     reply: "$1\r\na\r\n",
     effects: ["RPOP l"],
     events: ["list rpop l", "generic del l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a b c"],
@@ -95,7 +57,7 @@ check("pops propagate as they came, and delete an empty list", [
     reply: "*2\r\n$1\r\nc\r\n$1\r\nb\r\n",
     effects: ["RPOP l 2"],
     events: ["list rpop l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a b"],
@@ -103,14 +65,14 @@ check("pops propagate as they came, and delete an empty list", [
     reply: "*0\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
   {
     command: "LPOP l 1",
     reply: "*-1\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
 ]);
 
@@ -121,7 +83,7 @@ check("what is popped from one of many keys propagates as a plain pop", [
     reply: "*2\r\n$1\r\nm\r\n*3\r\n$1\r\nc\r\n$1\r\nb\r\n$1\r\na\r\n",
     effects: ["RPOP m 3"],
     events: ["list rpop m", "generic del m"],
-    changes: 3,
+    dirty: 3,
   },
   {
     given: ["RPUSH m a b"],
@@ -129,7 +91,7 @@ check("what is popped from one of many keys propagates as a plain pop", [
     reply: "*2\r\n$1\r\nm\r\n*1\r\n$1\r\na\r\n",
     effects: ["LPOP m 1"],
     events: ["list lpop m"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH m a b"],
@@ -137,14 +99,14 @@ check("what is popped from one of many keys propagates as a plain pop", [
     reply: "*2\r\n$1\r\nm\r\n$1\r\nb\r\n",
     effects: ["RPOP m"],
     events: ["list rpop m"],
-    changes: 1,
+    dirty: 1,
   },
   {
     command: "LMPOP 2 l m RIGHT",
     reply: "*-1\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
 ]);
 
@@ -155,7 +117,7 @@ check("an element that moves is pushed and popped", [
     reply: "$1\r\na\r\n",
     effects: ["LMOVE l m LEFT RIGHT"],
     events: ["new new m", "list rpush m", "list lpop l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a", "RPUSH m b"],
@@ -163,7 +125,7 @@ check("an element that moves is pushed and popped", [
     reply: "$1\r\na\r\n",
     effects: ["RPOPLPUSH l m"],
     events: ["list lpush m", "list rpop l", "generic del l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a"],
@@ -171,7 +133,7 @@ check("an element that moves is pushed and popped", [
     reply: "$1\r\na\r\n",
     effects: ["LMOVE l l right left"],
     events: ["list lpush l", "list rpop l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a b"],
@@ -179,7 +141,7 @@ check("an element that moves is pushed and popped", [
     reply: "$1\r\nb\r\n",
     effects: ["RPOPLPUSH l m"],
     events: ["new new m", "list lpush m", "list rpop l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a b c"],
@@ -187,7 +149,7 @@ check("an element that moves is pushed and popped", [
     reply: "*2\r\n$1\r\nb\r\n$1\r\na\r\n",
     effects: ["LMOVEM l m LEFT LEFT COUNT 2 OBO"],
     events: ["new new m", "list lpush m", "list lpop l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a b", "RPUSH m c"],
@@ -195,7 +157,7 @@ check("an element that moves is pushed and popped", [
     reply: "*2\r\n$1\r\na\r\n$1\r\nb\r\n",
     effects: ["LMOVEM l m RIGHT left EXACTLY 2 OBO"],
     events: ["list lpush m", "list rpop l", "generic del l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a b"],
@@ -203,7 +165,7 @@ check("an element that moves is pushed and popped", [
     reply: "*-1\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
   {
     given: ["RPUSH l a", "SET m v"],
@@ -212,7 +174,7 @@ check("an element that moves is pushed and popped", [
       "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
 ]);
 
@@ -223,7 +185,7 @@ check("edits propagate as they came, if they change anything", [
     reply: "+OK\r\n",
     effects: ["LSET l -1 c"],
     events: ["list lset l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a b"],
@@ -231,7 +193,7 @@ check("edits propagate as they came, if they change anything", [
     reply: ":3\r\n",
     effects: ["LINSERT l AFTER a x"],
     events: ["list linsert l"],
-    changes: 1,
+    dirty: 1,
   },
   {
     given: ["RPUSH l a b"],
@@ -239,7 +201,7 @@ check("edits propagate as they came, if they change anything", [
     reply: ":-1\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
   {
     given: ["RPUSH l a b a"],
@@ -247,7 +209,7 @@ check("edits propagate as they came, if they change anything", [
     reply: ":2\r\n",
     effects: ["LREM l 0 a"],
     events: ["list lrem l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a a"],
@@ -255,7 +217,7 @@ check("edits propagate as they came, if they change anything", [
     reply: ":2\r\n",
     effects: ["LREM l -5 a"],
     events: ["list lrem l", "generic del l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a"],
@@ -263,7 +225,7 @@ check("edits propagate as they came, if they change anything", [
     reply: ":0\r\n",
     effects: [],
     events: [],
-    changes: 0,
+    dirty: 0,
   },
   {
     given: ["RPUSH l a b c d"],
@@ -271,7 +233,7 @@ check("edits propagate as they came, if they change anything", [
     reply: "+OK\r\n",
     effects: ["LTRIM l 1 -2"],
     events: ["list ltrim l"],
-    changes: 2,
+    dirty: 2,
   },
   {
     given: ["RPUSH l a b"],
@@ -279,7 +241,7 @@ check("edits propagate as they came, if they change anything", [
     reply: "+OK\r\n",
     effects: [],
     events: ["list ltrim l"],
-    changes: 0,
+    dirty: 0,
   },
   {
     given: ["RPUSH l a b"],
@@ -287,6 +249,6 @@ check("edits propagate as they came, if they change anything", [
     reply: "+OK\r\n",
     effects: ["LTRIM l 5 10"],
     events: ["list ltrim l", "generic del l"],
-    changes: 2,
+    dirty: 2,
   },
 ]);

@@ -1,49 +1,9 @@
 /** What set commands propagate, and the events they cause. */
 import assert from "node:assert/strict";
-import { TestServer } from "../../commands/server_harness.ts";
-import { usualEvents } from "../../commands/usual_events.ts";
-
-interface Case {
-  readonly given?: readonly string[];
-  readonly command: string;
-  readonly reply: string;
-  readonly effects: readonly string[];
-  readonly events: readonly string[];
-}
-
-async function start(): Promise<
-  { server: TestServer; events: string[] }
-> {
-  const server = await TestServer.start();
-  const events: string[] = [];
-  server.server.keyspace.addListener(
-    usualEvents((eventClass, event, _db, key) =>
-      void events.push(`${eventClass} ${event} ${key}`)
-    ),
-  );
-  // As the server does it: a listener closes the fast lane.
-  server.server.updateLane();
-  return { server, events };
-}
+import { type Case, checkOutcomes, TypeServer } from "../_type_server.ts";
 
 function check(name: string, cases: readonly Case[]): void {
-  Deno.test(name, async () => {
-    for (const { given, command, reply, effects, events } of cases) {
-      const { server, events: seen } = await start();
-      const client = server.connect();
-      for (const setup of given ?? []) await client.send(setup);
-      server.takeBatches();
-      seen.length = 0;
-      assert.equal(await client.send(command), reply, command);
-      const propagated = server.takeBatches().flatMap((batch) => batch.effects);
-      assert.deepEqual(
-        propagated,
-        effects.map((effect) => `0 ${effect}`),
-        command,
-      );
-      assert.deepEqual(seen, events, command);
-    }
-  });
+  checkOutcomes(name, cases, { events: "usual" });
 }
 
 check("SADD and SREM propagate as they came, if they change anything", [
@@ -187,12 +147,12 @@ check("what is stored is propagated as it came", [
 for (const [way, count] of [["few", 3], ["most", 28]] as const) {
   Deno.test(`SPOP of ${way} members propagates an SREM for each`, async () => {
     for (const prefix of ["", "m"]) {
-      const { server, events } = await start();
-      const client = server.connect();
+      const server = await TypeServer.start();
+      const client = server.harness.connect();
       const members = Array.from({ length: 30 }, (_, i) => `${prefix}${i}`);
       await client.send(`SADD s ${members.join(" ")}`);
       server.takeBatches();
-      events.length = 0;
+      server.takeEvents();
       const reply = await client.send(`SPOP s ${count}`);
       const popped = reply.split("\r\n").filter((line) =>
         !/^[*$]/.test(line) && line !== ""
@@ -204,7 +164,7 @@ for (const [way, count] of [["few", 3], ["most", 28]] as const) {
         batches[0].effects,
         popped.map((member) => `0 SREM s ${member}`),
       );
-      assert.deepEqual(events, ["set spop s"]);
+      assert.deepEqual(server.takeEvents(), ["set spop s"]);
       assert.equal(await client.send("SCARD s"), `:${30 - count}\r\n`);
       const left = await client.send(`SMISMEMBER s ${popped.join(" ")}`);
       assert.equal(left.includes(":1"), false);

@@ -1,49 +1,7 @@
 /** What stream commands propagate, and the events they cause. */
 import assert from "node:assert/strict";
 import { TestServer } from "../../commands/server_harness.ts";
-
-const NOW = 1_700_000_000_000;
-
-interface Case {
-  readonly given?: readonly string[];
-  readonly command: string;
-  readonly effects: readonly string[];
-  readonly events?: readonly string[];
-}
-
-function check(
-  name: string,
-  cases: readonly Case[],
-  settings: Readonly<Record<string, string>> = {},
-): void {
-  Deno.test(name, async () => {
-    for (const { given, command, effects, events } of cases) {
-      const server = await TestServer.start(settings);
-      const seen: string[] = [];
-      server.server.keyspace.addListener({
-        event: (eventClass, event, _db, key) =>
-          seen.push(`${eventClass} ${event} ${key}`),
-      });
-      // As the server does it: a listener closes the fast lane.
-      server.server.updateLane();
-      const client = server.connect();
-      for (const setup of given ?? []) {
-        assert.ok(!(await client.send(setup)).startsWith("-"), setup);
-      }
-      server.takeBatches();
-      seen.length = 0;
-      const reply = await client.send(command);
-      assert.ok(!reply.startsWith("-"), `${command}: ${reply}`);
-      const propagated = server.takeBatches().flatMap((batch) => batch.effects);
-      assert.deepEqual(
-        propagated,
-        effects.map((effect) => `0 ${effect}`),
-        command,
-      );
-      if (events !== undefined) assert.deepEqual(seen, events, command);
-    }
-  });
-}
+import { checkOutcomes as check, NOW_MS as NOW } from "../_type_server.ts";
 
 const ADDED = ["stream xadd s"];
 const THREE = ["XADD s 1-1 f a", "XADD s 1-2 f b", "XADD s 2-1 f c"];
@@ -119,7 +77,7 @@ check("XADD and XTRIM propagate approximate trimming as exact", [
     effects: ["XTRIM s MAXLEN = 1"],
     events: ["stream xtrim s"],
   },
-], { "stream-node-max-entries": "2" });
+], { settings: [{ "stream-node-max-entries": "2" }] });
 
 check("XDEL, XSETID and XACK propagate as they came if they change anything", [
   {
@@ -346,6 +304,7 @@ check("XREADGROUP propagates what has become pending", [
   {
     given: READ,
     command: "XREADGROUP GROUP g c STREAMS s 0",
+    dirty: 0,
     effects: [claimed("c", "1-1", "1-2", 2), claimed("c", "1-2", "1-2", 2)],
     events: [],
   },

@@ -4,8 +4,8 @@
  */
 
 import assert from "node:assert/strict";
-import { toPlain } from "../../../_support/mod.ts";
-import { JsonServer, type Said, said } from "../json/json_harness.ts";
+import { type PlainValue, toPlain } from "../../../_support/mod.ts";
+import { said, TypeServer } from "../_type_server.ts";
 import { checkServer, type Fact } from "../../commands/reply_facts.ts";
 
 /** Integers beyond 2^53 as JSON reads them. */
@@ -206,7 +206,7 @@ const FACTS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-function written(value: Said): string {
+function written(value: PlainValue): string {
   return JSON.stringify(value, asNumber);
 }
 
@@ -217,9 +217,9 @@ for (const [name, lines] of Object.entries(FACTS)) {
     return [command, written(JSON.parse(reply))];
   });
   Deno.test(title, async () => {
-    const server = await JsonServer.start();
+    const server = await TypeServer.start();
     for (const [command, reply] of facts) {
-      assert.equal(written(await server.run(command)), reply, command);
+      assert.equal(written(await server.ask(command)), reply, command);
     }
   });
   checkServer(

@@ -1,28 +1,11 @@
 import assert from "node:assert/strict";
-import { StringServer } from "./string_harness.ts";
-
-interface Case {
-  readonly given?: readonly string[];
-  readonly command: string;
-  readonly reply: string;
-  readonly events?: readonly string[];
-  /** Changes counted; the command is propagated as it came if there are any. */
-  readonly dirty?: number;
-}
+import { type Case, checkOutcomes } from "../_type_server.ts";
+import { snapshot, startStrings } from "./_strings.ts";
 
 function check(name: string, cases: readonly Case[]): void {
-  Deno.test(name, async () => {
-    for (const { given, command, reply, events, dirty } of cases) {
-      const server = await StringServer.start();
-      for (const setup of given ?? []) server.run(...setup.split(" "));
-      const outcome = server.run(...command.split(" "));
-      assert.deepEqual(outcome, {
-        reply,
-        effects: dirty === undefined ? [] : [command],
-        events: events ?? [],
-        dirty: dirty ?? 0,
-      }, command);
-    }
+  checkOutcomes(name, cases, {
+    events: "usual",
+    defaults: { dirty: 0, events: [] },
   });
 }
 
@@ -95,7 +78,7 @@ check("BITFIELD counts the writes that changed something", [
 
 Deno.test("a BITFIELD that fails but made its string longer is propagated", async () => {
   // Redis leaves the string longer, too, but keeps that to itself.
-  const server = await StringServer.start();
+  const server = await startStrings();
   const command = ["BITFIELD", "k", "OVERFLOW", "FAIL", "SET", "u2", "8", "9"];
   const { reply, effects, events } = server.run(...command);
   assert.equal(reply, "*1\r\n$-1\r\n");
@@ -216,7 +199,7 @@ check("PFDEBUG propagates when it makes a value dense", [
 ]);
 
 Deno.test("expiry stays when bits or elements change, and goes with BITOP", async () => {
-  const server = await StringServer.start();
+  const server = await startStrings();
   const keys = ["k", "h"];
   server.run("SETEX", "k", "10", "abc");
   server.run("PFADD", "h", "a");
@@ -226,17 +209,17 @@ Deno.test("expiry stays when bits or elements change, and goes with BITOP", asyn
   server.run("PFADD", "h", "b", "c");
   server.run("PFMERGE", "h", "other");
   server.run("PFDEBUG", "TODENSE", "h");
-  for (const state of server.snapshot(keys).values()) {
+  for (const state of snapshot(server, keys).values()) {
     assert.match(state, / after 10000 ms /);
   }
   server.run("BITOP", "NOT", "k", "k");
-  assert.match(server.snapshot(["k"]).get("k")!, / never /);
+  assert.match(snapshot(server, ["k"]).get("k")!, / never /);
 });
 
 Deno.test("PFSELFTEST finds nothing wrong", async () => {
-  const server = await StringServer.start();
+  const server = await startStrings();
   server.run("PFADD", "k", "x");
-  const used = server.core.x.memoryUsed();
+  const used = server.server.core.x.memoryUsed();
   assert.equal(server.run("PFSELFTEST").reply, "+OK\r\n");
-  assert.equal(server.core.x.memoryUsed(), used);
+  assert.equal(server.server.core.x.memoryUsed(), used);
 });

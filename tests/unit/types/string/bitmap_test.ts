@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { checkFacts } from "../../commands/reply_facts.ts";
-import { StringServer } from "./string_harness.ts";
+import { startStrings } from "./_strings.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 
 const OK = "+OK\r\n";
@@ -44,8 +44,8 @@ Deno.test("what bits are set in is raw from then on, as in Redis", async () => {
 });
 
 Deno.test("MEMORY USAGE of a bitmap and a HyperLogLog counts every byte they take", async () => {
-  const server = await StringServer.start();
-  const { core } = server;
+  const server = await startStrings();
+  const { core } = server.server;
   const { x } = core;
   server.run("PFADD", "other", "a");
   const check = (...command: string[]) => {

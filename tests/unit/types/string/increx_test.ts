@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { checkFacts } from "../../commands/reply_facts.ts";
 import { TestServer } from "../../commands/server_harness.ts";
-import { checkOutcomes, NOW_MS } from "./string_harness.ts";
+import { NOW_MS } from "../_type_server.ts";
+import { check } from "./_strings.ts";
 
 const SYNTAX = "-ERR syntax error";
 const NO_INTEGER = "is not an integer or out of range";
@@ -153,7 +154,7 @@ checkFacts("INCREX refuses what it cannot mean, in the order of its checks", [
 const FIVE = [["SET", "k", "5"]];
 const EXPIRING = [["SET", "k", "5", "EX", "100"]];
 
-checkOutcomes("INCREX propagates the value and the expiry that it arrives at", [
+check("INCREX propagates the value and the expiry that it arrives at", [
   {
     command: ["INCREX", "k", "EX", "60", "ENX"],
     reply: "*2\r\n:1\r\n:1\r\n",

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { checkFacts } from "../../commands/reply_facts.ts";
-import { checkOutcomes, NOW_MS, StringServer } from "./string_harness.ts";
+import { NOW_MS } from "../_type_server.ts";
+import { check, limitMemory, snapshot, startStrings } from "./_strings.ts";
 
 const SYNTAX = "-ERR syntax error";
 const NO_COUNT = "-ERR invalid numkeys value or out of range";
@@ -73,7 +74,7 @@ checkFacts("MSETEX refuses what it cannot mean", [
   ],
 ]);
 
-checkOutcomes("MSETEX propagates what it amounts to, key by key", [
+check("MSETEX propagates what it amounts to, key by key", [
   {
     given: [["SET", "b", "old"]],
     command: ["MSETEX", "2", "a", "1", "b", "2", "EX", "10"],
@@ -102,11 +103,11 @@ checkOutcomes("MSETEX propagates what it amounts to, key by key", [
 ]);
 
 Deno.test("MSETEX that runs out of memory changes nothing", async () => {
-  const server = await StringServer.start();
+  const server = await startStrings();
   server.run("SET", "a", "1", "EX", "10");
-  const before = server.snapshot(["a", "b"]);
+  const before = snapshot(server, ["a", "b"]);
   const long = "y".repeat(1_000_000);
-  server.limitMemory(1_500_000);
+  limitMemory(server, 1_500_000);
   const outcome = server.run("MSETEX", "2", "a", "2", "b", long, "EX", "99");
   assert.deepEqual(outcome, {
     reply: "-OOM command not allowed when used memory > 'maxmemory'.\r\n",
@@ -114,5 +115,5 @@ Deno.test("MSETEX that runs out of memory changes nothing", async () => {
     events: [],
     dirty: 0,
   });
-  assert.deepEqual(server.snapshot(["a", "b"]), before);
+  assert.deepEqual(snapshot(server, ["a", "b"]), before);
 });

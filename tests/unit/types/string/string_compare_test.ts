@@ -1,7 +1,8 @@
 /** Changes on the condition that a value is what one thinks. */
 
 import { checkFacts } from "../../commands/reply_facts.ts";
-import { checkOutcomes, NOW_MS } from "./string_harness.ts";
+import { NOW_MS } from "../_type_server.ts";
+import { check } from "./_strings.ts";
 
 const NULL = "$-1";
 const SYNTAX = "-ERR syntax error";
@@ -155,7 +156,7 @@ checkFacts("key rights follow from what the options do", [
 ]);
 
 // Replicas and logs may be read by a server that knows none of these options.
-checkOutcomes("conditional changes propagate as plain ones", [
+check("conditional changes propagate as plain ones", [
   {
     given: [["SET", "k", "v"]],
     command: ["SET", "k", "w", "IFEQ", "v", "GET"],

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
-import { checkOutcomes, NOW_MS, StringServer } from "./string_harness.ts";
+import { NOW_MS } from "../_type_server.ts";
+import { check, startStrings } from "./_strings.ts";
 
 const OK = "+OK\r\n";
 const NULL = "$-1\r\n";
 
 const CREATED = ["new new k", "string set k"];
 
-checkOutcomes("SET propagates as it came unless it gives a time or reads", [
+check("SET propagates as it came unless it gives a time or reads", [
   {
     command: ["SET", "k", "v"],
     reply: OK,
@@ -66,7 +67,7 @@ checkOutcomes("SET propagates as it came unless it gives a time or reads", [
   },
 ]);
 
-checkOutcomes("SETEX, PSETEX, SETNX and GETSET propagate what they amount to", [
+check("SETEX, PSETEX, SETNX and GETSET propagate what they amount to", [
   {
     command: ["SETEX", "k", "1", "v"],
     reply: OK,
@@ -101,7 +102,7 @@ checkOutcomes("SETEX, PSETEX, SETNX and GETSET propagate what they amount to", [
   },
 ]);
 
-checkOutcomes("GETEX and GETDEL propagate only what they change", [
+check("GETEX and GETDEL propagate only what they change", [
   {
     given: [["SET", "k", "v"]],
     command: ["GETEX", "k"],
@@ -152,7 +153,7 @@ checkOutcomes("GETEX and GETDEL propagate only what they change", [
   },
 ]);
 
-checkOutcomes("numbers and parts propagate so that every replica agrees", [
+check("numbers and parts propagate so that every replica agrees", [
   {
     command: ["INCR", "k"],
     reply: ":1\r\n",
@@ -195,7 +196,7 @@ checkOutcomes("numbers and parts propagate so that every replica agrees", [
   },
 ]);
 
-checkOutcomes("MSET and MSETNX tell of every key, in order", [
+check("MSET and MSETNX tell of every key, in order", [
   {
     given: [["SET", "b", "0"]],
     command: ["MSET", "a", "1", "b", "2", "a", "3"],
@@ -219,7 +220,7 @@ checkOutcomes("MSET and MSETNX tell of every key, in order", [
 ]);
 
 Deno.test("a key past its time is deleted before the command that meets it", async () => {
-  const server = await StringServer.start();
+  const server = await startStrings();
   server.run("PSETEX", "k", "10", "v");
   server.setTime(11);
   const outcome = server.run("APPEND", "k", "w");

@@ -1,7 +1,7 @@
 /** What becomes of changes of vector sets: effects, events, and what clients track. */
 
 import assert from "node:assert/strict";
-import { TestServer } from "../../commands/server_harness.ts";
+import { TypeServer } from "../_type_server.ts";
 
 /** Commands, each with whether it is propagated, and its events. */
 const CHANGES: readonly [string, boolean, ...string[]][] = [
@@ -20,18 +20,16 @@ const CHANGES: readonly [string, boolean, ...string[]][] = [
 ];
 
 Deno.test("what changes a vector set is propagated as it came, with the events of Redis", async () => {
-  const server = await TestServer.start();
-  const seen: string[] = [];
-  server.server.keyspace.addListener({
-    event: (eventClass, event) => seen.push(`${eventClass} ${event}`),
-  });
-  server.server.updateLane();
-  const client = server.connect();
+  const server = await TypeServer.start();
   for (const [command, isPropagated, ...events] of CHANGES) {
-    assert.ok(!(await client.send(command)).startsWith("-"), command);
-    const effects = server.takeBatches().flatMap((batch) => batch.effects);
-    assert.deepEqual(effects, isPropagated ? [`0 ${command}`] : [], command);
-    assert.deepEqual(seen.splice(0), events, command);
+    const outcome = server.run(command);
+    assert.doesNotMatch(outcome.reply, /^-/, command);
+    assert.deepEqual(outcome.effects, isPropagated ? [command] : [], command);
+    assert.deepEqual(
+      outcome.events,
+      events.map((event) => `${event} v`),
+      command,
+    );
   }
-  assert.equal(await client.send("EXISTS v"), ":1\r\n");
+  assert.equal(server.run("EXISTS v").reply, ":1\r\n");
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { TestServer } from "../../commands/server_harness.ts";
-import { usualEvents } from "../../commands/usual_events.ts";
+import { TypeServer } from "../_type_server.ts";
 
 /** What the commands propagate, one line an effect. */
 async function effectsOf(
@@ -176,16 +176,7 @@ Deno.test("nobody waits within a transaction", async () => {
 });
 
 Deno.test("sorted set commands tell of what they did", async () => {
-  const server = await TestServer.start();
-  const events: string[] = [];
-  server.server.keyspace.addListener(
-    usualEvents((eventClass, event, _db, key) =>
-      void events.push(`${eventClass} ${event} ${key}`)
-    ),
-  );
-  // As the server does it: a listener closes the fast lane.
-  server.server.updateLane();
-  const client = server.connect();
+  const server = await TypeServer.start({}, "usual");
   const cases: readonly (readonly [command: string, events: string])[] = [
     ["ZADD z 1 a 2 b 3 c", "new new z, zset zadd z"],
     ["ZADD z 1 a", ""],
@@ -213,8 +204,6 @@ Deno.test("sorted set commands tell of what they did", async () => {
     ["GEORADIUS g 9 9 1 m STORE h", "generic del h"],
   ];
   for (const [command, expected] of cases) {
-    events.length = 0;
-    await client.send(command);
-    assert.equal(events.join(", "), expected, command);
+    assert.equal(server.run(command).events.join(", "), expected, command);
   }
 });
