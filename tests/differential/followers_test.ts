@@ -18,7 +18,7 @@ import {
   toPlain,
 } from "../_support/mod.ts";
 import { latestTest, startLatest } from "../_support/latest.ts";
-import { randomCommand } from "../property/_script_commands.ts";
+import { randomCommandForRedis } from "../property/_script_commands.ts";
 
 const COMMANDS = scaled(2000);
 const AGREEMENT_MS_MAX = 30_000;
@@ -32,7 +32,7 @@ const OPTIONS = [
  * Data that no Redis has, or of which digests differ, and what leaves little to
  * compare. Redis looks at every index of an array for its digest.
  */
-const LEFT_OUT = /^(JSON|SP?EXPIRE|SADDEX|GEOADD|SELECT|FLUSH|AR.* \d{8})/;
+const LEFT_OUT = /^(SP?EXPIRE|SADDEX|GEOADD|SELECT|FLUSH|AR.* \d{8})/;
 /** Data that Redis 7.0 cannot hold. */
 const LATER_DATA = /^(AR|VADD|HP?EXPIRE|HGETEX|HSETEX.* PX)/;
 
@@ -69,7 +69,7 @@ async function follow(redis: TestServer, leftOut?: RegExp): Promise<void> {
   const all = [writer, passer, reader];
   await awaitAgreement(all);
   for (let sent = 0; sent < COMMANDS;) {
-    const command = randomCommand(random);
+    const command = randomCommandForRedis(random);
     const line = command.join(" ");
     if (LEFT_OUT.test(line) || leftOut?.test(line)) continue;
     await writer.send(...command);

@@ -23,7 +23,7 @@ import {
   testSeed,
   type TestServer,
 } from "../_support/mod.ts";
-import { randomCommand } from "../property/_script_commands.ts";
+import { randomCommandForRedis } from "../property/_script_commands.ts";
 
 const COMMANDS = scaled(2000);
 const OPTIONS = ["--repl-diskless-sync-delay", "0"];
@@ -33,7 +33,7 @@ const OPTIONS = ["--repl-diskless-sync-delay", "0"];
  * older words and so moves `max-deleted-entry-id`.
  */
 const LEFT_OUT =
-  /^(JSON|SP?EXPIRE|SADDEX|FLUSH|AR.* \d{8}|XIDMPRECORD|X(ADD|TRIM).* ACKED)/;
+  /^(SP?EXPIRE|SADDEX|FLUSH|AR.* \d{8}|XIDMPRECORD|X(ADD|TRIM).* ACKED)/;
 const NOT_IN_VALKEY = /^(AR|VADD|XNACK)/;
 /** What Redis and Valkey do not propagate in full to their own replicas, either. */
 const NOT_PROPAGATED = /^(XCLAIM|XAUTOCLAIM|XREADGROUP|VADD)/;
@@ -74,7 +74,7 @@ async function compare(
   };
   await replicate(master, replica);
   for (let sent = 1; sent <= COMMANDS;) {
-    const command = randomCommand(random);
+    const command = randomCommandForRedis(random);
     const line = command.join(" ");
     if (LEFT_OUT.test(line) || leftOut?.test(line)) continue;
     if (kind === "valkey" && NOT_IN_VALKEY.test(line)) continue;

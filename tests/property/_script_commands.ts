@@ -1,8 +1,13 @@
 /** Random commands over all types, as scripts may call them. */
 
+import { DATA_TYPES } from "../../src/types/registry.ts";
 import type { SeededRandom } from "../_support/mod.ts";
 import { Draw, type Maker } from "../unit/types/suite/_fixture.ts";
-import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
+import {
+  fixtureOf,
+  FIXTURES,
+  type NamedFixture,
+} from "../unit/types/suite/_fixtures.ts";
 
 const KEYS: readonly Maker[] = [
   (r) => ["DEL", ...r.many(r.key)],
@@ -37,12 +42,28 @@ function key(random: SeededRandom, folder?: string): string {
   return `${isAny ? random.pick(FOLDERS) : folder}:${random.integer(0, 3)}`;
 }
 
-/** A command that may write; it may also be refused, or find nothing to do. */
-export function randomCommand(random: SeededRandom): string[] {
+/** A write of one of some types, or now and then one to keys of any type. */
+function commandOf(
+  random: SeededRandom,
+  fixtures: readonly NamedFixture[],
+): string[] {
   const isRare = random.chance(1 / 60);
-  const fixture = random.pick([...FIXTURES, undefined]);
+  const fixture = random.pick([...fixtures, undefined]);
   const make = random.pick(isRare ? RARE : fixture?.writes ?? KEYS);
   return make(
     new Draw(random, (folder = fixture?.folder) => key(random, folder)),
   );
+}
+
+/** A command that may write; it may also be refused, or find nothing to do. */
+export function randomCommand(random: SeededRandom): string[] {
+  return commandOf(random, FIXTURES);
+}
+
+const WITHOUT_MODULES = DATA_TYPES.filter(({ module }) => !module?.isOptional)
+  .map(({ name }) => fixtureOf(name));
+
+/** The same, without the types for which a Redis needs a module. */
+export function randomCommandForRedis(random: SeededRandom): string[] {
+  return commandOf(random, WITHOUT_MODULES);
 }

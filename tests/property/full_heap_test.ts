@@ -14,6 +14,7 @@ import {
   startSmall,
 } from "../_support/simulation/small_heap.ts";
 import { startCluster } from "../unit/cluster/node/_nodes.ts";
+import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 
 const HEAP_MIB = 16;
 const LOGGING = "appendonly yes\nauto-aof-rewrite-percentage 0\nsave ''\n";
@@ -45,6 +46,11 @@ function randomWrite(random, serial: number): string[] {
     () => ["XADD", key("x"), `${serial}-1`, "f", text()],
     () => ["ARSET", key("a"), String(serial * 200), ...many((name) => [name])],
     () => ["JSON.SET", `{b}j${serial}`, "$", `"${text(1000)}"`],
+    () => [
+      ...random.pick(random.pick(FIXTURES).samples).commands(
+        `{b}f${serial}`,
+      )[0],
+    ],
     () => ["SUNIONSTORE", key("e"), key("e"), key("e")],
     () => ["COPY", key("l"), `{b}c${serial}`],
     () => ["PEXPIREAT", key("h"), "9000000000000"],

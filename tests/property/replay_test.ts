@@ -52,10 +52,10 @@ async function untilLasting(
   client: DirectClient,
 ): Promise<void> {
   const isDue = (text: string) => {
-    const leftMs = Number(text.slice(1)) - test.nowMs;
+    const leftMs = Number(text) - test.nowMs;
     return leftMs >= 0 && leftMs <= LOOKS_MS;
   };
-  while (stateOf(client).join("\n").match(/:\d{13}/g)?.some(isDue)) {
+  while (stateOf(client).join("\n").match(/\b\d{13}\b/g)?.some(isDue)) {
     await elapse(test, LOOKS_MS);
   }
 }

@@ -20,6 +20,9 @@ import {
   type TestClient,
   TestServer,
 } from "../unit/commands/server_harness.ts";
+import { Draw } from "../unit/types/suite/_fixture.ts";
+import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
+import { DirectClient } from "./_direct_client.ts";
 import { DATABASES, loadFile, randomWrite } from "./_writes.ts";
 
 const ROUNDS = scaled(12, "AIKV_PROPERTY_ROUNDS");
@@ -35,6 +38,18 @@ const SETTINGS = {
 
 async function digestOf(client: TestClient): Promise<string> {
   return (await client.send("DEBUG DIGEST")).slice(1).trim();
+}
+
+/** Runs a write of any type's fixture, on one of about `keys` keys. */
+function writeAnyType(
+  client: DirectClient,
+  random: SeededRandom,
+  keys: number,
+): void {
+  const { folder: own, writes } = random.pick(FIXTURES);
+  const key = (folder: string = own): string =>
+    `${folder}:${random.integer(0, Math.ceil(keys / FIXTURES.length))}`;
+  client.run(...random.pick(writes)(new Draw(random, key)));
 }
 
 /** Serialises with `during` called between the steps; the whole file. */
@@ -74,6 +89,7 @@ Deno.test("a snapshot is what the data were when it began, whatever happens mean
     const server = await TestServer.start(SETTINGS);
     const client = server.connect();
     const reader = server.connect();
+    const direct = new DirectClient(server);
     server.server.keyspace.isExpiryPaused = true;
     for (let round = 0; round < ROUNDS; round++) {
       const keys = random.pick([10, 100, 400]);
@@ -85,6 +101,9 @@ Deno.test("a snapshot is what the data were when it began, whatever happens mean
         // An empty piece would end the connection.
         if (commands > 0) await client.send(...all);
         assert.equal(client.isClosed, false);
+        for (let i = 0; i < commands; i += 3) {
+          writeAnyType(direct, random, keys);
+        }
       };
       await change(keys * 10);
       const expected = await digestOf(reader);
