@@ -82,6 +82,7 @@ Deno.test("every source file is reachable from the program, the build or a test"
     ["npm/server.ts", "npm/start.ts", "npm/polyfills.ts"].includes(path) ||
     path === "src/bin/io_worker.ts" ||
     /^asm\/types\/\w+\/constants\.ts$/.test(path) ||
+    /^tests\/unit\/types\/\w+\/fixture\.ts$/.test(path) ||
     /_(?:test|bench)\.ts$/.test(path) || allText.includes(path) ||
     // A script that is run by hand says how at its top.
     sources.get(path)!.text.includes(`deno run --allow-all ${path}`)

@@ -217,7 +217,7 @@ export function streamClaim(
     if (pending != 0 && !isIdle(pending, minIdleMs)) continue;
     pending = claim(group, pending);
     if (pending == 0) {
-      // What has changed so far, such as a new consumer, is still propagated.
+      // The changes so far, such as a new consumer, are still propagated.
       isDone = !undoOpen && claimed != 0;
       break;
     }
