@@ -83,6 +83,16 @@ export class TestStream {
 
 type OptionNameOf = Parameters<Config["assign"]>[0];
 
+const modules = new Map<string, WebAssembly.Module>();
+
+async function moduleOf(build: string): Promise<WebAssembly.Module> {
+  if (!modules.has(build)) {
+    const url = new URL(`../../../wasm/${build}.wasm`, import.meta.url);
+    modules.set(build, new WebAssembly.Module(await Deno.readFile(url)));
+  }
+  return modules.get(build)!;
+}
+
 /** Lets everything that is due happen. */
 function settle(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, 0));
@@ -218,10 +228,8 @@ export class TestServer {
     build: "aikv_invariants" | "aikv" = "aikv_invariants",
   ): Promise<TestServer> {
     await leaveStartDirectory();
-    const url = new URL(`../../../wasm/${build}.wasm`, import.meta.url);
-    const module = new WebAssembly.Module(await Deno.readFile(url));
     const core = await Core.start(
-      module,
+      await moduleOf(build),
       16,
       new Uint8Array(24),
       settings["cluster-enabled"] === "yes",

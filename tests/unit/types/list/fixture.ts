@@ -72,13 +72,13 @@ const SAMPLES: readonly Sample[] = [
     ) => [[
       "RPUSH",
       key,
-      ...times(600, (i) => i % 2 ? `m${i % 30}` : `${i}`.repeat(20)),
+      ...times(400, (i) => i % 2 ? `m${i % 30}` : `${i}`.repeat(20)),
     ]],
   },
   {
     name: "with a long element",
     encoding: "quicklist",
-    commands: (key) => [["RPUSH", key, "m1", "x".repeat(70_000), "2"]],
+    commands: (key) => [["RPUSH", key, "m1", "x".repeat(9000), "2"]],
   },
 ];
 

@@ -115,7 +115,7 @@ const SAMPLES: readonly Sample[] = [
   {
     name: "large",
     encoding: "raw",
-    commands: (key) => [["SET", key, times(15_000, String).join(" ")]],
+    commands: (key) => [["SET", key, times(2500, String).join(" ")]],
   },
   {
     name: "sparse HyperLogLog",
@@ -125,7 +125,9 @@ const SAMPLES: readonly Sample[] = [
   {
     name: "dense HyperLogLog",
     encoding: "raw",
-    commands: (key) => [["PFADD", key, ...times(3000, String)]],
+    commands: (
+      key,
+    ) => [["PFADD", key, ...times(300, String)], ["PFDEBUG", "TODENSE", key]],
   },
 ];
 

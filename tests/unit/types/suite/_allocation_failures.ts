@@ -41,6 +41,11 @@ export class FailingPair {
     const keys = keysOf(command);
     this.#replay();
     const before = node.state(keys);
+    const dump = (): string =>
+      keys.map((key) =>
+        `${node.run("PEXPIRETIME", key)} ${node.run("DUMP", key)}`
+      ).join();
+    const dumped = dump();
     for (
       let allowed = 0;;
       allowed += allowed < EXHAUSTIVE_MAX ? 1 : allowed >> 1
@@ -64,6 +69,8 @@ export class FailingPair {
       this.failures++;
       if (mayBePartial) this.#replay();
       assert.equal(node.takeEffects(), "", what);
+      // Equal payloads are quicker to compare, but a value may have several.
+      if (!mayBePartial && dump() === dumped) continue;
       assert.deepEqual(
         node.state(keys),
         mayBePartial ? this.replica.state(keys) : before,

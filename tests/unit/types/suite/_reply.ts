@@ -17,7 +17,11 @@ export function parseReplies(text: string): Reply[] {
     if (kind === "+" || kind === ":") return line;
     const length = Number(line);
     if (length < 0) return null;
-    if (kind === "*") return Array.from({ length }, next);
+    if (kind === "*") {
+      const items: Reply[] = [];
+      while (items.length < length) items.push(next());
+      return items;
+    }
     at += length + 2;
     return text.slice(end + 2, at - 2);
   };

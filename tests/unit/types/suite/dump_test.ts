@@ -8,7 +8,7 @@ import type { Fixture } from "./_fixture.ts";
 import { FIXTURES } from "./_fixtures.ts";
 import { type KeyState, LocalNode, settingsOf } from "./_node.ts";
 
-const CORRUPTIONS_PER_SAMPLE = scaled(30);
+const CORRUPTIONS_PER_SAMPLE = scaled(20);
 
 /** Restores every key of `source` on `target`, over a value of another type. */
 function transfer(

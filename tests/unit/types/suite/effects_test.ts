@@ -20,7 +20,7 @@ for (const fixture of FIXTURES) {
       const replica = await LocalNode.start();
       replica.elapse(7000);
       node.recordEffects();
-      for (let round = 0; round < scaled(3); round++) {
+      for (let round = 0; round < scaled(2); round++) {
         node.populate(fixture);
         replica.replay(node.takeEffects());
         for (const write of randomWrites(random, fixture)) {

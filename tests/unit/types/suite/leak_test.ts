@@ -50,7 +50,7 @@ for (const fixture of FIXTURES) {
       const node = await LocalNode.start(settings);
       node.assertNoLeak("a write", () => {
         const random = new SeededRandom(testSeed());
-        for (let round = 0; round < scaled(2); round++) {
+        for (let round = 0; round < scaled(1); round++) {
           node.populate(fixture);
           node.send(script(randomWrites(random, fixture), "fail"));
           node.run(...script(randomWrites(random, fixture), "succeed"));

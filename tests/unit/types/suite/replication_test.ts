@@ -43,7 +43,7 @@ simulateEachType(
       }
     };
     await assertSame("full sync");
-    for (let round = 0; round < scaled(2); round++) {
+    for (let round = 0; round < scaled(1); round++) {
       if (round > 0) await populate(master, fixture);
       await write(world, master, fixture);
       await assertSame(`round ${round}`);

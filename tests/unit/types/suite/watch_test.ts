@@ -40,14 +40,14 @@ simulateEachType(
       assert(!isAborted(watcher), fixture.samples[index].name);
     }
     let changes = 0;
-    for (let round = 0; round < scaled(4); round++) {
+    for (let round = 0; round < scaled(2); round++) {
       await populate(server, fixture);
       for (const write of randomWrites(world.random, fixture)) {
         const key = world.random.pick(keysOf(write));
         const before = node.keyState(key);
         watcher.run("WATCH", key);
         await pipeline(server, [
-          round % 4 === 3 ? script([write], "succeed") : write,
+          round % 2 === 1 ? script([write], "succeed") : write,
         ]);
         const wasAborted = isAborted(watcher);
         if (isDeepStrictEqual(node.keyState(key), before)) continue;

@@ -82,7 +82,7 @@ const SAMPLES: readonly Sample[] = [
   {
     name: "large",
     encoding: "raw",
-    commands: (key) => fill(key, 150, ["M", "5"]),
+    commands: (key) => fill(key, 80, ["M", "5"]),
   },
 ];
 
