@@ -5,7 +5,6 @@ import {
   ID_GIVEN,
   ID_OPEN_SEQUENCE,
   REFERENCES_KEEP,
-  REFERENCES_NONE,
   STREAM_ADD_EXHAUSTED,
   STREAM_ADD_NOT_ABOVE,
   STREAM_ADD_TOO_LARGE,
@@ -464,7 +463,7 @@ function trim(call: Call, stream: number, trimming: Trimming): number {
  * How much approximate trimming removes depends on the nodes, so it goes out as
  * exact trimming to what is left. (LIMIT is for approximate trimming only, and
  * is left out.) With ACKED, what is left need not be the newest entries: only
- * their number tells.
+ * their number tells. With DELREF, the first node may begin with trimmed entries.
  */
 function propagate(
   call: Call,
@@ -476,7 +475,7 @@ function propagate(
 ): void {
   const { x } = call;
   let left: string | number = x.streamCount(stream);
-  const byLength = strategy === "maxlen" || references === REFERENCES_NONE;
+  const byLength = strategy === "maxlen" || references !== REFERENCES_KEEP;
   if (!byLength) {
     x.streamIdFirst(stream);
     left = idText(call);

@@ -139,6 +139,13 @@ check("XTRIM that keeps what is referred to propagates how many are left", [
     events: ["stream xtrim s"],
   },
   {
+    // The trimmed entries stay in their node, marked as deleted.
+    given: READ,
+    command: "XTRIM s MINID ~ 2 DELREF",
+    effects: ["XTRIM s MAXLEN = 1 DELREF"],
+    events: ["stream xtrim s"],
+  },
+  {
     // The first entry that is left is not where it was trimmed.
     given: [...READ, "XACK s g 1-2"],
     command: "XTRIM s MINID ~ 2 ACKED LIMIT 100",
