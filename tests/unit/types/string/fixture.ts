@@ -57,7 +57,7 @@ const bit = (r: Draw): string =>
   String(r.pick([0, 7, 8, 351, 352, 9000, 300_000]));
 
 const elements = (r: Draw): string[] =>
-  times(r.pick([1, 3, 10, 400]), () => `element:${r.below(5000)}`);
+  times(r.pick([1, 3, 10, 400, 2000]), () => `element:${r.below(5000)}`);
 
 const EXTRA_WRITES: readonly Maker[] = [
   (
@@ -75,6 +75,7 @@ const EXTRA_WRITES: readonly Maker[] = [
   (r) => [r.pick(["MSET", "MSETNX"]), r.key(), long(r), r.key(), r.number()],
   (r) => ["MSETEX", "2", r.key(), long(r), r.key(), long(r), "PX", r.ms()],
   (r) => ["GETEX", r.key(), "PERSIST"],
+  (r) => ["DELIFEQ", r.key(), r.pick(["", "-12345"])],
   (r) => ["SETBIT", r.key(), bit(r), r.count(2)],
   (
     r,
@@ -162,6 +163,5 @@ export const fixture: Fixture = {
   ]],
   wrongTypeError:
     /^WRONGTYPE |must contain string values|should be of string type/,
-  lowThresholds: { "hll-sparse-max-bytes": "500" },
   show: (run, key) => run("GET", key),
 };

@@ -51,7 +51,7 @@ export interface Fixture {
   readonly partialWrites?: readonly string[];
   /** The parts of what `show` gives, as JSON, that a DUMP payload has no place for. */
   readonly notDumped?: RegExp;
-  /** Options that make small values take the encodings of large ones. */
+  /** Options that make small values take the encodings of large ones, and change no value. */
   readonly lowThresholds?: Readonly<Record<string, string>>;
   /** Reads all of a value. Equal values give equal results, whatever their encoding. */
   readonly show: (run: Run, key: string) => Reply;

@@ -6,7 +6,7 @@ import { randomWrites, sampleKey } from "./_commands.ts";
 import { restoreCorrupt } from "./_corruption.ts";
 import type { Fixture } from "./_fixture.ts";
 import { FIXTURES } from "./_fixtures.ts";
-import { type KeyState, LocalNode, settingsOf } from "./_node.ts";
+import { type KeyState, LocalNode } from "./_node.ts";
 
 const CORRUPTIONS_PER_SAMPLE = scaled(20);
 
@@ -36,9 +36,10 @@ function transfer(
 for (const fixture of FIXTURES) {
   Deno.test(`${fixture.folder}: RESTORE gives the value that was dumped`, async () => {
     const random = new SeededRandom(testSeed());
-    const nodes = await Promise.all(settingsOf(fixture).map(LocalNode.start));
-    const uncompressed = await LocalNode.start({ rdbcompression: "no" });
-    const all = [...nodes, uncompressed];
+    const all = [
+      await LocalNode.start(),
+      await LocalNode.start({ ...fixture.lowThresholds, rdbcompression: "no" }),
+    ];
     for (const [index, source] of all.entries()) {
       const target = all[(index + 1) % all.length];
       source.populate(fixture);

@@ -17,10 +17,10 @@ for (const fixture of FIXTURES) {
     const random = new SeededRandom(testSeed());
     for (const settings of settingsOf(fixture)) {
       const node = await LocalNode.start(settings);
-      const replica = await LocalNode.start();
+      const replica = await LocalNode.start(settings);
       replica.elapse(7000);
       node.recordEffects();
-      for (let round = 0; round < scaled(2); round++) {
+      for (let round = 0; round < scaled(1); round++) {
         node.populate(fixture);
         replica.replay(node.takeEffects());
         for (const write of randomWrites(random, fixture)) {

@@ -7,14 +7,9 @@ import type {
 } from "../../../_support/simulation/mod.ts";
 import { checkpoint } from "../../../property/_damaged_store.ts";
 import { startCluster } from "../../cluster/node/_nodes.ts";
-import { TAG } from "./_commands.ts";
-import {
-  ENGINES,
-  nodeOf,
-  populate,
-  simulateEachType,
-  write,
-} from "./_simulated.ts";
+import { randomWrites, TAG } from "./_commands.ts";
+import type { Fixture } from "./_fixture.ts";
+import { ENGINES, nodeOf, populate, simulateEachType } from "./_simulated.ts";
 
 /** Waits until the slot has moved, and nothing of it is left at the source. */
 async function untilMoved(
@@ -30,28 +25,44 @@ async function untilMoved(
   );
 }
 
+/** Moves the samples to the second node, and back while they are written to. */
+async function moveAndReturn(
+  world: World,
+  [first, second]: readonly SimulatedServer[],
+  fixture: Fixture,
+): Promise<void> {
+  const slot = await first.call("CLUSTER", "KEYSLOT", TAG) as number;
+  await populate(first, fixture);
+  const samples = nodeOf(first).state();
+  if (first.server!.engine !== undefined) {
+    await checkpoint(world, first);
+    await first.call("LSM", "EVICT");
+  }
+  await second.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+  await untilMoved(world, first, second);
+  assert.deepEqual(nodeOf(second).state(), samples);
+
+  await first.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+  // The writes follow the arrival of the first key, so they are not in the snapshot.
+  const { x } = first.server!.core;
+  assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+  for (const write of randomWrites(world.random, fixture)) {
+    nodeOf(second).step(write);
+  }
+  const written = nodeOf(second).state();
+  assert.notDeepEqual(written, samples);
+  await untilMoved(world, second, first);
+  assert.deepEqual(nodeOf(first).state(), written);
+}
+
 for (const [engine, settings] of Object.entries(ENGINES)) {
   simulateEachType(
     `values and the writes to them move with their slot (${engine})`,
-    async (world, fixture) => {
-      const [first, second] = await startCluster(world, 2, settings);
-      const slot = await first.call("CLUSTER", "KEYSLOT", TAG) as number;
-      await populate(first, fixture);
-      const samples = nodeOf(first).state();
-      if (engine === "lsm") {
-        await checkpoint(world, first);
-        await first.call("LSM", "EVICT");
-      }
-      await second.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
-      await untilMoved(world, first, second);
-      assert.deepEqual(nodeOf(second).state(), samples);
-
-      // The slot moves back. The writes run once its snapshot has begun.
-      await first.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
-      await write(world, second, fixture);
-      const written = nodeOf(second).state();
-      await untilMoved(world, second, first);
-      assert.deepEqual(nodeOf(first).state(), written);
-    },
+    async (world, fixture) =>
+      await moveAndReturn(
+        world,
+        await startCluster(world, 2, settings),
+        fixture,
+      ),
   );
 }

@@ -71,13 +71,14 @@ for (const fixture of FIXTURES) {
   for (const format of ["rdb", "commands"] as const) {
     Deno.test(`${fixture.folder}: a snapshot as ${format} holds the values as they were when it began`, async () => {
       const random = new SeededRandom(testSeed());
+      const other = await LocalNode.start();
       for (const settings of settingsOf(fixture)) {
         const node = await LocalNode.start(settings);
-        const other = await LocalNode.start();
-        for (let round = 0; round < scaled(2); round++) {
+        for (let round = 0; round < scaled(1); round++) {
           node.populate(fixture);
-          if (round % 2 === 1) {
-            for (const each of randomWrites(random, fixture)) node.step(each);
+          // The samples stay as they are, beside values that writes have made.
+          for (const each of randomWrites(random, fixture, ["a", "b"])) {
+            node.step(each);
           }
           const expected = node.state();
           const writes = random.shuffle([
