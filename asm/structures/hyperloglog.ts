@@ -18,6 +18,7 @@
  * trusts them: runs are followed no further than the string goes, and registers
  * no further than there are.
  */
+import { murmurHash64A } from "../base/murmur";
 
 export const REGISTERS: u32 = 16384;
 const REGISTER_BITS: u32 = 6;
@@ -77,36 +78,13 @@ export function dropCached(ptr: u32): void {
 
 // --------------------------------------------------------------------- hash
 
-/** MurmurHash64A, as Redis seeds it. */
-function murmur(ptr: u32, length: u32): u64 {
-  const factor: u64 = 0xc6a4a7935bd1e995;
-  let hash = HASH_SEED ^ <u64>length * factor;
-  const end = ptr + (length & ~7);
-  for (; ptr != end; ptr += 8) {
-    let word = load<u64>(ptr) * factor;
-    word ^= word >> 47;
-    hash = (hash ^ word * factor) * factor;
-  }
-  const left = length & 7;
-  if (left != 0) {
-    let word: u64 = 0;
-    for (let i: u32 = 0; i < left; i++) {
-      word |= <u64>load<u8>(ptr + i) << <u64>(i << 3);
-    }
-    hash = (hash ^ word) * factor;
-  }
-  hash ^= hash >> 47;
-  hash *= factor;
-  return hash ^ hash >> 47;
-}
-
 /** The register of the last element looked at, and what it would hold. */
 export let elementIndex: u32 = 0;
 export let elementValue: u32 = 0;
 
 /** Sets `elementIndex` and `elementValue`. */
 export function lookAt(ptr: u32, length: u32): void {
-  const hash = murmur(ptr, length);
+  const hash = murmurHash64A(ptr, length, HASH_SEED);
   elementIndex = <u32>hash & REGISTERS - 1;
   const pattern = hash >> INDEX_BITS | <u64>1 << PATTERN_BITS;
   elementValue = <u32>ctz(pattern) + 1;
