@@ -54,6 +54,8 @@ export const PROBLEM_TEMPLATE: u32 = 45;
 export const PROBLEM_BITMAP: u32 = 46;
 export const PROBLEM_BITMAP_LENGTH: u32 = 47;
 export const PROBLEM_MEMBER_EXPIRY: u32 = 48;
+/** A value of a module type that is built in is corrupt. */
+export const PROBLEM_MODULE_CORRUPT: u32 = 49;
 
 export let problem: u32 = 0;
 let subject: u64 = 0;

@@ -63,6 +63,7 @@ const TEXTS: readonly string[] = [
   "Bitmap integrity check failed.",
   "A bitmap of more than 512 MiB, which AiKv cannot hold as a string",
   "Invalid expiry of a set member",
+  "Module value integrity check failed.",
 ];
 
 /** The core's problem that is none of the bytes'. */
