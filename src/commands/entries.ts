@@ -50,6 +50,8 @@ export interface CommandEntry {
    * AiKv knows has to be translated for others, if these have a place for it.
    */
   readonly knownWith: RdbForm | undefined;
+  /** The oldest form that has the command's data type, which its rewrites need too; undefined: all have it. */
+  readonly typeForm: RdbForm | undefined;
   /** Whether its keys hold strings. */
   readonly isForStrings: boolean;
   /** Whether a reply may tell of data, or of what became of them. */
@@ -216,6 +218,7 @@ function newEntry(
     foreignData: foreignDataOf(spec, owner),
     mayBeUnfit: mayBeUnfit(spec, owner),
     knownWith: knownWith(spec, owner),
+    typeForm: owner?.oldestServer?.form,
     isForStrings: STRING_GROUPS.includes(spec.group),
     tellsOfData: tellsOfData(spec),
   };

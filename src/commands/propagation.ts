@@ -58,7 +58,7 @@ function knownWith({ effect, entry }: Call): RdbForm | undefined {
     const form = NEW_WORDS.get(name);
     if (form !== undefined) return form;
   }
-  return undefined;
+  return entry.typeForm;
 }
 
 function record(call: Call): void {
