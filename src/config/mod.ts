@@ -20,7 +20,13 @@ export { Loader, StartupError } from "./load.ts";
 export type { Directives, LoadHooks } from "./load.ts";
 export { LOG_SUBSYSTEMS } from "./log_levels.ts";
 export type { LogLevels, LogSubsystem, LogThreshold } from "./log_levels.ts";
-export { INT_MAX, INT_MIN, LONG_MAX, parseMemory } from "./numbers.ts";
+export {
+  INT_MAX,
+  INT_MIN,
+  LONG_MAX,
+  parseDouble,
+  parseMemory,
+} from "./numbers.ts";
 export { describeOptions } from "./option_descriptions.ts";
 export * as option from "./option_types.ts";
 export type { Option } from "./option_types.ts";
