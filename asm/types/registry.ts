@@ -8,6 +8,7 @@ import { registerJson } from "./json/operations";
 import { registerStream } from "./stream/operations";
 import { registerArray } from "./array/operations";
 import { registerVectorSet } from "./vector_set/operations";
+import { registerBloom } from "./bloom/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -18,6 +19,7 @@ export * from "./json/exports";
 export * from "./stream/exports";
 export * from "./array/exports";
 export * from "./vector_set/exports";
+export * from "./bloom/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -29,3 +31,4 @@ registerJson();
 registerStream();
 registerArray();
 registerVectorSet();
+registerBloom();

@@ -2,6 +2,7 @@
 
 import type { DataType } from "./data_type.ts";
 import { ARRAY } from "./array/mod.ts";
+import { BLOOM } from "./bloom/mod.ts";
 import { HASH } from "./hash/mod.ts";
 import { JSON_DOCUMENT } from "./json/mod.ts";
 import { LIST } from "./list/mod.ts";
@@ -22,4 +23,5 @@ export const DATA_TYPES: readonly DataType[] = [
   JSON_DOCUMENT,
   ARRAY,
   VECTOR_SET,
+  BLOOM,
 ];

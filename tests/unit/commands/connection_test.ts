@@ -43,7 +43,10 @@ Deno.test("HELLO applies the last of each option and says who is there", async (
   const reply = await client.send("HELLO 3 AUTH default secret SETNAME me");
   assert.match(reply, /^%7\r\n\$6\r\nserver\r\n\$5\r\nredis\r\n/);
   assert.match(reply, /\$5\r\nproto\r\n:3\r\n/);
-  assert.match(reply, /\$7\r\nmodules\r\n\*2\r\n%4\r\n.*ReJSON.*vectorset/s);
+  assert.match(
+    reply,
+    /\$7\r\nmodules\r\n\*3\r\n%4\r\n.*ReJSON.*vectorset.*bf/s,
+  );
   assert.match(await client.send("CLIENT INFO"), / name=me .* resp=3 /);
   assert.match(
     await client.send(

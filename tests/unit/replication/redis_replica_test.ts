@@ -176,6 +176,7 @@ for (
   const [name, command] of [
     ["arrays", "ARSET a 0 v"],
     ["vector sets", "VADD a VALUES 2 1 2 v"],
+    ["Bloom filters", "BF.ADD a v"],
   ]
 ) {
   Deno.test(`a Redis is sent ${name} in the form of 8.8, and refused if it cannot load that`, async () => {

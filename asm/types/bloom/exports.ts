@@ -1,0 +1,127 @@
+/**
+ * The primitives of the `BF.*` commands. Those that can fail return BLOOM_*. `sizeMax`
+ * is the size in bytes that the filter may reach. A write ends with `bloomTouch`.
+ */
+import { collectionNew } from "../../keyspace/collection";
+import { ENCODING_RAW } from "../../keyspace/entry";
+import { touched } from "../../keyspace/touched";
+import { putBytes, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
+import { argLength, argPtr } from "../../resp/frame";
+import { replyBulk, replyInteger } from "../../resp/reply";
+import { HEADER_ITERATOR, locate, locatedBytes } from "./chunks";
+import { BLOOM_BAD_OFFSET, BLOOM_CHUNK_TOO_LONG, BLOOM_DONE, BLOOM_NO_MEMORY } from "./constants";
+import { filterAdd, filterFree, filterHas, filterNew, grow, newestOf } from "./filter";
+import { checkHeader, filterFromHeader, headerBytes, writeHeader } from "./header";
+import {
+  Filter,
+  filterOf,
+  FLAG_EXACT_SIZE,
+  FLAG_HASH_64,
+  FLAG_NONSCALING,
+  itemCount,
+  sizeOf,
+} from "./layout";
+import { TIGHTENING_RATIO } from "./sizing";
+import { TYPE_BLOOM } from "./tag";
+
+export { bloomTotal } from "./filter";
+
+/** The longest chunk of `BF.SCANDUMP`. */
+const CHUNK_BYTES_MAX: u32 = 16 * 1024 * 1024;
+
+/** Stores a filter under the absent key at argument 1, or frees it. */
+function storeNew(db: u32, filter: Filter): i32 {
+  const value = changetype<u32>(filter);
+  if (collectionNew(db, argPtr(1), argLength(1), TYPE_BLOOM, ENCODING_RAW, value) != 0) {
+    return BLOOM_DONE;
+  }
+  filterFree(filter);
+  return BLOOM_NO_MEMORY;
+}
+
+/** Creates an empty filter under the absent key at argument 1. */
+export function bloomCreate(
+  db: u32,
+  errorRate: f64,
+  capacity: f64,
+  expansion: u32,
+  isScaling: bool,
+  sizeMax: f64,
+): i32 {
+  const flags = FLAG_EXACT_SIZE | FLAG_HASH_64 | (isScaling ? 0 : FLAG_NONSCALING);
+  const filter = filterNew(flags, expansion);
+  if (!filter) return BLOOM_NO_MEMORY;
+  // The error rates of all sub-filters are a geometric series whose sum is the one asked for.
+  const firstRate = isScaling ? errorRate * TIGHTENING_RATIO : errorRate;
+  const wasOpen = undoSuspend();
+  const result = grow(filter, capacity, firstRate, sizeMax);
+  undoResume(wasOpen);
+  if (result == BLOOM_DONE) return storeNew(db, filter);
+  filterFree(filter);
+  return result;
+}
+
+/** Creates the filter of the header at an argument under the absent key at argument 1. */
+export function bloomLoadHeader(db: u32, argument: u32, sizeMax: f64): i32 {
+  const result = checkHeader(argPtr(argument), argLength(argument), sizeMax);
+  if (result != BLOOM_DONE) return result;
+  const wasOpen = undoSuspend();
+  const filter = filterFromHeader(argPtr(argument), argLength(argument));
+  undoResume(wasOpen);
+  return filter ? storeNew(db, filter) : BLOOM_NO_MEMORY;
+}
+
+/** Overwrites bits with the chunk at an argument. */
+export function bloomLoadChunk(entry: u32, iterator: i64, argument: u32): i32 {
+  const length = argLength(argument);
+  const target = locate(filterOf(entry), <u64>(iterator - HEADER_ITERATOR - <i64>length));
+  if (target == 0) return BLOOM_BAD_OFFSET;
+  if (length > locatedBytes) return BLOOM_CHUNK_TOO_LONG;
+  return undoReserve(1) && putBytes(target, argPtr(argument), length) ? BLOOM_DONE : BLOOM_NO_MEMORY;
+}
+
+/** Adds the item at an argument. */
+export function bloomAdd(entry: u32, argument: u32, sizeMax: f64): i32 {
+  return filterAdd(filterOf(entry), argPtr(argument), argLength(argument), sizeMax);
+}
+
+/** Reports a write to a filter; `changes` is what it adds to the count of changes. */
+export function bloomTouch(db: u32, entry: u32, changes: u32): void {
+  touched(db, entry, changes);
+}
+
+/** Whether the item at an argument may have been added. */
+export function bloomHas(entry: u32, argument: u32): bool {
+  return filterHas(filterOf(entry), argPtr(argument), argLength(argument));
+}
+
+/** Whether adding so many items could allocate a sub-filter. */
+export function bloomMayGrow(entry: u32, items: u32): bool {
+  const filter = filterOf(entry);
+  const newest = newestOf(filter);
+  return (filter.flags & FLAG_NONSCALING) == 0 && newest.count + <u64>items > newest.capacity;
+}
+
+export function bloomCount(entry: u32): u64 {
+  return itemCount(filterOf(entry));
+}
+
+export function bloomSize(entry: u32): f64 {
+  return sizeOf(filterOf(entry));
+}
+
+export function bloomHeaderBytes(entry: u32): u32 {
+  return headerBytes(filterOf(entry));
+}
+
+export function bloomWriteHeader(entry: u32, target: u32): void {
+  writeHeader(filterOf(entry), target);
+}
+
+/** Replies with the iterator and the bytes of the chunk after an iterator; 0 and none at the end. */
+export function bloomChunkReply(entry: u32, iterator: i64): void {
+  const data = locate(filterOf(entry), <u64>(iterator - HEADER_ITERATOR));
+  const length = min<u32>(locatedBytes, CHUNK_BYTES_MAX);
+  replyInteger(data == 0 ? 0 : iterator + <i64>length);
+  replyBulk(data, length);
+}
