@@ -22,6 +22,7 @@ import { randomCommand } from "./_script_commands.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const ROUNDS = scaled(16, "AIKV_OBSERVER_ROUNDS");
+const TTL_MS = 100_000;
 const ALL_TYPES = Array.from({ length: 256 }, (_, type) => type);
 
 const MIRRORS = {
@@ -59,6 +60,16 @@ function typeChange(random: SeededRandom): Command {
     ["COPY", other, hash, "REPLACE"],
     ["DEL", hash],
   ]);
+}
+
+/** A hash that expires and one with a field that does, which random commands do not name. */
+function expiring(round: number): Command[] {
+  return [
+    ["HSET", `hash:key${round}`, "f", "1"],
+    ["PEXPIRE", `hash:key${round}`, String(TTL_MS)],
+    ["HSET", `hash:field${round}`, "f", "1", "g", "2"],
+    ["HPEXPIRE", `hash:field${round}`, String(TTL_MS), "FIELDS", "1", "f"],
+  ];
 }
 
 /** Random commands, alone, in transactions and in scripts, with reads of the mirrors between. */
@@ -141,7 +152,8 @@ for (const [name, options] of Object.entries(SERVERS)) {
         `${settings}replicaof ${master.host} ${master.port}\n`,
       );
       for (let round = 1; round <= ROUNDS; round++) {
-        await pipeline(master, randomWork(random, write));
+        const work = randomWork(random, write);
+        await pipeline(master, [...expiring(round), ...work]);
         await assertMirrored(world, master);
         if (random.chance(0.3)) {
           master.aheadMs += random.integer(0, 600_000);
@@ -154,10 +166,12 @@ for (const [name, options] of Object.entries(SERVERS)) {
         if (random.chance(0.3)) await untilReplicated(world, replica);
         await assertMirrored(world, replica);
       }
-      await pipeline(master, [[saveCommand(master)]]);
+      await pipeline(master, [...expiring(0), [saveCommand(master)]]);
       await world.run(2000);
       master.kill();
+      master.aheadMs += TTL_MS;
       await master.start();
+      await world.run(200);
       assert.equal(mirrorsOf(master)[0].counts.loads, 1);
       await assertMirrored(world, master);
     }, 1));
