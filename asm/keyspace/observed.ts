@@ -20,7 +20,6 @@ import {
 import { bytesCompare } from "../base/bytes";
 import {
   firstPrefixOf,
-  isAnyTypeObserved,
   prefixAt,
   prefixesCount,
   Subscription,
@@ -99,7 +98,6 @@ export function observedChange(
   type: u32,
   otherType: u32,
 ): void {
-  if (!isAnyTypeObserved(type, otherType)) return;
   let prefix = firstPrefixOf(db, key, length);
   while (prefix) {
     const subscription = prefix.subscription;

@@ -5,7 +5,8 @@
  * The prefixes of all subscriptions are in one array, sorted by database and bytes,
  * and each links to the nearest earlier one that it begins with. A binary search finds
  * the last prefix that is not above a key; those that match the key are on its chain.
- * A lookup takes O(log n) comparisons, plus the length of the chain.
+ * A lookup takes O(log n) comparisons, plus the length of the chain. Before
+ * it, a Bloom filter with one hash function rejects most keys that match nothing.
  *
  * Owner: the host, from `subscriptionNew` to `subscriptionFree`.
  */
@@ -22,6 +23,8 @@ import { alloc, free } from "../base/memory";
 
 /** Bytes of a bitmap with a bit for each type number. */
 const TYPES_BYTES: u32 = 32;
+/** Bits of the Bloom filter, a power of two. */
+const FILTER_BITS: u32 = 4096;
 
 /** A subscription. The bitmap of its types follows it in the same block. */
 @unmanaged
@@ -77,6 +80,10 @@ export class Prefix {
 let prefixes: u32 = 0;
 /** The union of the types of all subscriptions. */
 const allTypes: u32 = <u32>memory.data(TYPES_BYTES);
+/** The Bloom filter of the first `shortestLength` bytes of each prefix. */
+const filter: u32 = <u32>memory.data(FILTER_BITS >> 3);
+/** Length of the shortest prefix. If it is 0, the Bloom filter is not used. */
+let shortestLength: u32 = 0;
 
 export function subscriptionsInit(): bool {
   prefixes = bufferNew();
@@ -87,6 +94,21 @@ export function subscriptionsInit(): bool {
 @inline
 function hasBit(bitmap: u32, bit: u32): bool {
   return (<u32>load<u8>(bitmap + (bit >> 3)) >> (bit & 7) & 1) != 0;
+}
+
+function setBit(bitmap: u32, bit: u32): void {
+  const at = bitmap + (bit >> 3);
+  store<u8>(at, <u32>load<u8>(at) | 1 << (bit & 7));
+}
+
+/** The bit in the Bloom filter: a hash of three of the first `shortestLength` bytes. */
+// @ts-ignore: decorator
+@inline
+function filterBit(key: u32): u32 {
+  const first = <u32>load<u8>(key);
+  const middle = <u32>load<u8>(key + (shortestLength >> 1));
+  const last = <u32>load<u8>(key + shortestLength - 1);
+  return (first * 31 + middle) * 31 + last & FILTER_BITS - 1;
 }
 
 // @ts-ignore: decorator
@@ -101,11 +123,18 @@ export function prefixAt(index: u32): Prefix {
   return load<Prefix>(bufferData(prefixes) + (index << 2));
 }
 
-/** Whether any subscription observes one of two types. */
+/** False if no subscription matches a key that has one of two types. O(1). */
 // @ts-ignore: decorator
 @inline
-export function isAnyTypeObserved(type: u32, otherType: u32): bool {
-  return hasBit(allTypes, type) || hasBit(allTypes, otherType);
+export function mayBeObserved(
+  key: u32,
+  length: u32,
+  type: u32,
+  otherType: u32,
+): bool {
+  if (!hasBit(allTypes, type) && !hasBit(allTypes, otherType)) return false;
+  if (shortestLength == 0) return true;
+  return length >= shortestLength && hasBit(filter, filterBit(key));
 }
 
 /** How many prefixes are not above a key. */
@@ -160,8 +189,7 @@ export function subscriptionNew(id: u32, db: u32): u32 {
 
 export function subscriptionAddType(address: u32, type: u32): void {
   if (INVARIANTS) if (type >= TYPES_BYTES << 3) unreachable();
-  const at = changetype<Subscription>(address).types + (type >> 3);
-  store<u8>(at, <u32>load<u8>(at) | 1 << (type & 7));
+  setBit(changetype<Subscription>(address).types, type);
 }
 
 /** Adds a prefix; false when out of memory. */
@@ -180,8 +208,21 @@ export function subscriptionAddPrefix(address: u32, bytes: u32, length: u32): bo
   return true;
 }
 
-/** Computes the links between prefixes and the union of the types, in O(n). */
+function fillFilter(): void {
+  shortestLength = u32.MAX_VALUE;
+  for (let i: u32 = 0; i < prefixesCount(); i++) {
+    shortestLength = min<u32>(shortestLength, prefixAt(i).length);
+  }
+  memory.fill(filter, 0, FILTER_BITS >> 3);
+  if (shortestLength == 0) return;
+  for (let i: u32 = 0; i < prefixesCount(); i++) {
+    setBit(filter, filterBit(prefixAt(i).bytes));
+  }
+}
+
+/** Computes the Bloom filter, the links between prefixes and the union of the types. O(n). */
 export function subscriptionsLink(): void {
+  fillFilter();
   memory.fill(allTypes, 0, TYPES_BYTES);
   for (let i: u32 = 0; i < prefixesCount(); i++) {
     const prefix = prefixAt(i);

@@ -18,6 +18,7 @@ import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
 import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
 import { observedChange, observedRemoval } from "./observed";
+import { mayBeObserved } from "./subscriptions";
 
 /** Bits of `listening`: this log, and that of the key observers. */
 const TOUCHED: u32 = 1;
@@ -68,7 +69,7 @@ export function dirtyCount(): f64 {
 export function touched(db: u32, entry: u32, changes: u32): void {
   dirty += <f64>changes;
   changed(entry);
-  if (listening) note(db, entry, entryType(entry));
+  if (listening) noteOver(db, entry, entry);
 }
 
 /** `touched`, as one change, of an entry that replaces `old`, which may have another type. */
@@ -77,14 +78,14 @@ export function touched(db: u32, entry: u32, changes: u32): void {
 export function touchedOver(db: u32, entry: u32, old: u32): void {
   dirty++;
   changed(entry);
-  if (listening) note(db, entry, entryType(old));
+  if (listening) noteOver(db, entry, old);
 }
 
 /** Logs a key whose entry is about to get a value of `type`. It counts no change. */
 // @ts-ignore: decorator
 @inline
 export function touchedBefore(db: u32, entry: u32, type: u32): void {
-  if (listening) note(db, entry, type);
+  if (listening) noteBefore(db, entry, type);
 }
 
 /** Logs a key for the observers only. */
@@ -108,6 +109,16 @@ export function entryChanged(db: u32, entry: u32): void {
   touchedForObservers(db, entry);
 }
 
+function noteBefore(db: u32, entry: u32, type: u32): void {
+  note(db, entry, type);
+}
+
+function noteOver(db: u32, entry: u32, old: u32): void {
+  note(db, entry, entryType(old));
+}
+
+// @ts-ignore: decorator
+@inline
 function note(db: u32, entry: u32, otherType: u32): void {
   if (listening & TOUCHED) noteKey(db, entryKey(entry), entryKeyLength(entry));
   if (listening & OBSERVED) observe(db, entry, otherType);
@@ -117,7 +128,11 @@ function note(db: u32, entry: u32, otherType: u32): void {
 @inline
 function observe(db: u32, entry: u32, otherType: u32): void {
   const key = entryKey(entry);
-  observedChange(db, key, entryKeyLength(entry), entryType(entry), otherType);
+  const length = entryKeyLength(entry);
+  const type = entryType(entry);
+  if (mayBeObserved(key, length, type, otherType)) {
+    observedChange(db, key, length, type, otherType);
+  }
 }
 
 /** Notes that a key is deleted that is not in memory. */

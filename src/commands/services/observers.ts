@@ -20,7 +20,7 @@ export interface KeyObserver {
    *
    * Keys and fields are shown as stored: expired ones until they are removed, and also
    * those of a slot that is still being imported. If the method throws `OutOfMemory`,
-   * the key is reported again later.
+   * the key is reported again later. Any other exception ends the server.
    */
   changed(key: string, entry: number): void;
   /** Forgets all keys. Those that still exist are reported again. */

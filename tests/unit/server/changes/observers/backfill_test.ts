@@ -102,7 +102,6 @@ mirrorTest(
     const blocks: number[] = [];
     x.memoryLimitPages(1);
     for (let block; (block = x.alloc(1 << 16)) !== 0;) blocks.push(block);
-    x.setExpiry(0, x.find(0, name, key.length), 0n);
     x.deleteEntry(0, x.find(0, name, key.length));
     observers.drain();
     assert(!mirrorOf(node).subscription.progress.isComplete);
@@ -110,6 +109,20 @@ mirrorTest(
     x.memoryLimitPages(65535);
     await assertMirrored(world, node);
     assert.deepEqual(heldBy(node), { "h:1": "f=1" });
+  },
+);
+
+mirrorTest(
+  "a script that overflows the log rebuilds the observer",
+  MEMORY,
+  async (world, node) => {
+    const { resets } = mirrorOf(node).counts;
+    const script = `
+    local keys = { 'h:a' .. ARGV[1], 'h:b' .. ARGV[1] }
+    for i = 1, 70 do redis.call('HSET', keys[i % 2 + 1], 'f', i) end`;
+    await node.call("EVAL", script, 0, "x".repeat(1 << 20));
+    assert.equal(mirrorOf(node).counts.resets, resets + 1);
+    await assertMirrored(world, node);
   },
 );
 

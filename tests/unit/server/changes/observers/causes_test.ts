@@ -95,7 +95,7 @@ mirrorTest(
       (_, index) =>
         new Mirror(node.server!, `m${index}`, {
           db: random.integer(0, 2),
-          prefixes: [word(0, 4), word(2, 5)],
+          prefixes: [word(index < 20 ? 0 : 1, 4), word(2, 5)],
           types: [TYPE_HASH, 255],
         }),
     );
@@ -250,6 +250,7 @@ mirrorTest(
       value.repeat(4),
     ]]);
     assert(isOom(reply), String(reply));
+    assert(mirrorOf(node).counts.changes > 2, "MSET has begun to write");
     await assertMirrored(world, node);
     assert.deepEqual(heldBy(node), { "h:0": "f=0", "h:1": "f=1" });
   },
