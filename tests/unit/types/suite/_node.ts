@@ -51,9 +51,11 @@ export class Node {
 
   /** Runs a command and returns its reply, an error included. */
   send(command: Command): Reply {
-    const [reply] = parseReplies(this.#client.run(...command));
-    assert(reply !== undefined, `no reply to ${describe(command)}`);
-    return reply;
+    const replies = parseReplies(this.#client.run(...command));
+    if (replies.length !== 1) {
+      assert.fail(`${replies.length} replies to ${describe(command)}`);
+    }
+    return replies[0];
   }
 
   readonly run: Run = (...command) => {
