@@ -93,6 +93,8 @@ class Commands {
         continue;
       }
       if (this.areMovedAtOnce && DELETING.test(text)) continue;
+      // The payload that MIGRATE sends does not carry a blessing.
+      if (!this.areMovedAtOnce && words[0] === "BLESS") continue;
       return words.map((word) =>
         word === "*" && words[0] === "XADD"
           ? `${++this.#ids}-0`

@@ -4,6 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
+import { toBytes } from "../../src/base/byte_string.ts";
 import { bytesToLatin1, ReplyError } from "../_support/resp_value.ts";
 import { simulate } from "../_support/simulation/mod.ts";
 import {
@@ -25,7 +26,7 @@ const CHARACTERS = bytesToLatin1(Uint8Array.from({ length: 256 }, (_, i) => i));
 const CALL = "return redis.call(unpack(ARGV))";
 
 /** A deterministic write of some type that adds up to about 100 kB. */
-function randomWrite(random, serial: number): string[] {
+function randomWrite(random, serial: number): (string | Uint8Array)[] {
   const key = (type: string) => `{b}${type}${random.integer(0, 20)}`;
   const text = (most = 100_000) =>
     String(random.nextUint32()).repeat(random.integer(1, most / 10));
@@ -46,11 +47,10 @@ function randomWrite(random, serial: number): string[] {
     () => ["XADD", key("x"), `${serial}-1`, "f", text()],
     () => ["ARSET", key("a"), String(serial * 200), ...many((name) => [name])],
     () => ["JSON.SET", `{b}j${serial}`, "$", `"${text(1000)}"`],
-    () => [
-      ...random.pick(random.pick(FIXTURES).samples).commands(
-        `{b}f${serial}`,
-      )[0],
-    ],
+    () => {
+      const { commands } = random.pick(random.pick(FIXTURES).samples);
+      return commands(`{b}f${serial}`)[0].map(toBytes);
+    },
     () => ["SUNIONSTORE", key("e"), key("e"), key("e")],
     () => ["COPY", key("l"), `{b}c${serial}`],
     () => ["PEXPIREAT", key("h"), "9000000000000"],
