@@ -5,6 +5,7 @@ import { CollectionValue } from "../screens/keys/collection_value.tsx";
 import { DocumentValue } from "../screens/keys/document_value.tsx";
 import { StreamValue } from "../screens/keys/stream_value.tsx";
 import { StringText } from "../screens/keys/string_value.tsx";
+import { BLOOM } from "./bloom/mod.tsx";
 import type { KeyType } from "./key_type.ts";
 
 function tableOf(type: CollectionType): KeyType["View"] {
@@ -80,7 +81,7 @@ export const KEY_TYPES: readonly KeyType[] = [{
   isText: true,
   create: (key, [document]) => ["JSON.SET", key, "$", document, "NX"],
   View: DocumentValue,
-}];
+}, BLOOM];
 
 /** The type with a name as TYPE replies it. */
 export function findKeyType(name: string): KeyType | undefined {

@@ -324,3 +324,33 @@ browserTest(
       },
     ),
 );
+
+browserTest(
+  "a Bloom filter is made, and its items are checked and added",
+  (browser) =>
+    withKeys(
+      browser,
+      (client) => client.call("SET", "other", "1"),
+      async (page, client) => {
+        await page.getByRole("button", { name: /^Add (a )?key/ }).click();
+        const dialog = page.getByRole("dialog");
+        await dialog.getByLabel("Name").fill("seen");
+        await dialog.getByLabel("Type").selectOption("Bloom filter");
+        await dialog.getByLabel("Item").fill("ann");
+        await dialog.getByRole("button", { name: "Add", exact: true }).click();
+        await page.getByText(/^Bloom filter · 1 item/).waitFor();
+        const answers = {
+          ann: "Probably in the filter.",
+          bob: "Not in the filter.",
+        };
+        for (const [item, answer] of Object.entries(answers)) {
+          await page.getByLabel("Item", { exact: true }).fill(item);
+          await page.getByRole("button", { name: "Check" }).click();
+          await page.getByText(answer).waitFor();
+        }
+        await page.getByRole("button", { name: "Add item" }).click();
+        await page.getByText(/^Bloom filter · 2 items/).waitFor();
+        assert.equal(await client.call("BF.EXISTS", "seen", "bob"), 1);
+      },
+    ),
+);
