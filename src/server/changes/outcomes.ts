@@ -28,6 +28,16 @@ export class Outcomes {
     this.#waiting = [];
   }
 
+  /** The position that `truncate` returns to. */
+  mark(): number {
+    return this.#waiting.length;
+  }
+
+  /** Forgets what was held back after a mark. */
+  truncate(mark: number): void {
+    this.#waiting.length = mark;
+  }
+
   /** Does it now, or when it is released. */
   run(effect: () => void): void {
     if (this.#isHeld) this.#waiting.push(effect);

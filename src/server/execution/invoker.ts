@@ -14,6 +14,7 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { StoreUnreadable } from "../../persistence/mod.ts";
 import type { HeapPressure } from "./heap_pressure.ts";
 import { RUN_SCRIPTS } from "./refusals.ts";
+import { Savepoint, type SavepointParts } from "./savepoint.ts";
 
 const WRITE = FLAG_BITS.write;
 const DENYOOM = FLAG_BITS.denyoom;
@@ -21,7 +22,7 @@ const DENYOOM = FLAG_BITS.denyoom;
 type Handler = (call: Call) => void;
 
 /** Parts of the server that running a handler uses. */
-export interface InvokerParts {
+export interface InvokerParts extends SavepointParts {
   readonly engine: unknown;
   readonly heapPressure: HeapPressure;
   readonly dispatcher: {
@@ -42,12 +43,14 @@ export class Invoker {
   #memoryFailures = 0;
   readonly #parts: InvokerParts;
   readonly #services: Services;
+  readonly #savepoint: Savepoint;
   /** By command id: 1 for commands that run scripts. */
   readonly #runsScript: Uint8Array;
 
   constructor(parts: InvokerParts, services: Services) {
     this.#parts = parts;
     this.#services = services;
+    this.#savepoint = new Savepoint(parts, services);
     this.#runsScript = Uint8Array.from(
       services.table.entries,
       ({ fullName }) => RUN_SCRIPTS.has(fullName) ? 1 : 0,
@@ -77,6 +80,8 @@ export class Invoker {
     const mayFail = isWrite || runsScript || this.#parts.engine !== undefined;
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputLength(output) : 0;
+    const hasSavepoint = isWrite && call.client.isScript &&
+      this.#savepoint.set();
     let failure: OutOfMemory | StoreUnreadable | undefined = undefined;
     call.effect.reset();
     if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
@@ -91,6 +96,10 @@ export class Invoker {
     } finally {
       if (isWrite) x.memoryCap(CAP_NONE);
       if (isNoTouch) x.setNoTouch(0);
+    }
+    if (failure !== undefined && hasSavepoint) {
+      this.#savepoint.rollBack(dirty);
+      call.suppressEffect();
     }
     const hasChanged = x.dirtyCount() !== dirty;
     // A script that failed for a command's lack of memory has been rolled back.

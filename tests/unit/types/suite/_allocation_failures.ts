@@ -34,8 +34,13 @@ export class FailingPair {
   /**
    * Runs a command with one more allocation allowed each time, until it is not refused.
    * @param mayBePartial a refused command may keep changes, if it propagates them
+   * @param sent the request that runs the command and returns its reply
    */
-  exhaust(command: Command, mayBePartial: boolean = false): void {
+  exhaust(
+    command: Command,
+    mayBePartial: boolean = false,
+    sent: Command = command,
+  ): void {
     const { node } = this;
     const { x } = node.server.core;
     const keys = keysOf(command);
@@ -52,12 +57,12 @@ export class FailingPair {
     ) {
       const what = `${describe(command)}, after ${allowed} allocations`;
       x.memoryFailAfter(allowed);
-      const reply = node.step(command);
+      const reply = node.step(sent);
       const hasFailed = x.memoryFailAfter(-1) > 0;
       if (!(reply instanceof Error && reply.message.startsWith("OOM "))) {
         // Another error must not be due to the lack of memory.
         if (hasFailed && reply instanceof Error) {
-          assert.equal(String(reply), String(node.step(command)), what);
+          assert.equal(String(reply), String(node.step(sent)), what);
         }
         this.#replay();
         if (hasFailed) {

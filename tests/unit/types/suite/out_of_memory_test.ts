@@ -29,24 +29,50 @@ function testPair(
   }
 }
 
+/** Passes random writes to `exhaust`: those that create a key, then those to the samples. */
+function eachWrite(
+  { node }: FailingPair,
+  fixture: Fixture,
+  random: SeededRandom,
+  exhaust: (write: Command) => void,
+): void {
+  for (let round = 0; round < scaled(1); round++) {
+    node.run("FLUSHALL");
+    for (const write of randomWrites(random, fixture, ["new"])) {
+      exhaust(write);
+      node.run("DEL", "new");
+    }
+    node.populate(fixture);
+    randomWrites(random, fixture).forEach(exhaust);
+  }
+}
+
 testPair(
   "a write that runs out of memory changes nothing and leaks nothing",
-  (pair, fixture, random) => {
-    const exhaust = (write: Command): void =>
-      pair.exhaust(
-        write,
-        fixture.partialWrites?.includes(entryOf(write).fullName),
-      );
-    for (let round = 0; round < scaled(1); round++) {
-      pair.node.run("FLUSHALL");
-      for (const write of randomWrites(random, fixture, ["new"])) {
-        exhaust(write);
-        pair.node.run("DEL", "new");
-      }
-      pair.node.populate(fixture);
-      randomWrites(random, fixture).forEach(exhaust);
-    }
-  },
+  (pair, fixture, random) =>
+    eachWrite(
+      pair,
+      fixture,
+      random,
+      (write) =>
+        pair.exhaust(
+          write,
+          fixture.partialWrites?.includes(entryOf(write).fullName),
+        ),
+    ),
+);
+
+const PCALL = ["EVAL", "return redis.pcall(unpack(ARGV))", "0"];
+
+testPair(
+  "a write that runs out of memory in redis.pcall leaves nothing for the script to commit",
+  (pair, fixture, random) =>
+    eachWrite(
+      pair,
+      fixture,
+      random,
+      (write) => pair.exhaust(write, false, [...PCALL, ...write]),
+    ),
 );
 
 testPair(
