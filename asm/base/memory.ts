@@ -178,9 +178,12 @@ function noteValueRun(pages: u32): void {
 /** Whether a write leaves the headroom free that a value of `pages` needs, `more` of them new. */
 function admitsValueRun(pages: u32, more: u32): bool {
   const headroom = headroomFor(pages);
-  if (cappedPages == 0 || !holdsValue || headroom <= headroomPages) return true;
-  if (wilderness - freePages + more + headroom <= pagesMax) return true;
-  failedBytes = <f64>(<u64>(more + headroom - headroomPages) << PAGE_SHIFT);
+  if (cappedPages == 0 || !holdsValue || headroom == headroomFor(0)) return true;
+  // Pages are counted because loaded values may lie above the cap, with free pages below it.
+  const isLongest = headroom > headroomPages;
+  const kept = isLongest ? headroom : cappedPages;
+  if (wilderness - freePages + more + kept <= pagesMax) return true;
+  failedBytes = <f64>(<u64>(isLongest ? more + headroom - headroomPages : more) << PAGE_SHIFT);
   return false;
 }
 
