@@ -83,6 +83,11 @@ export interface TypeTraits {
   readonly module: RedisModule | undefined;
   /** Undefined if every server can be sent the values, if only as strings. */
   readonly oldestServer: OldestServer | undefined;
+  /**
+   * False for every type added after release `acacf855`, the first with replication.
+   * Replicas announce such a type, which must have an `oldestServer` for its count.
+   */
+  readonly isInEveryAikv: boolean;
   /** Undefined if only whole keys expire. */
   readonly expiringElements: ExpiringElements | undefined;
 }
@@ -99,6 +104,7 @@ export class TypeTable<Type extends TypeTraits = TypeTraits> {
     this.all = types;
     for (const type of types) {
       assert(this.#byTag[type.tag] === undefined, "two types have one tag");
+      assert(type.isInEveryAikv || type.oldestServer !== undefined);
       this.#byTag[type.tag] = type;
     }
   }

@@ -29,6 +29,7 @@ import {
   type ReplicationStream,
   type Takeover,
   type Transfer,
+  typeCapabilities,
 } from "../protocol/mod.ts";
 import type { ReplicationPosition } from "../../persistence/mod.ts";
 import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
@@ -273,6 +274,7 @@ export class Follower implements Copy {
       version: VALKEY_VERSION,
       hasChannel: values.dualChannelReplicationEnabled,
       hasRedis: this.#hasToldOfRedis,
+      types: typeCapabilities(this.#parts.keyspace.types.all),
     };
   }
 

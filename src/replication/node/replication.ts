@@ -159,6 +159,10 @@ export class Replication implements ReplicationControl {
           : undefined,
       isSnapshotBusy: () => parts.persistence.isSnapshotBusy,
       problemOf: (request) => this.#problemOf(request),
+      newerTypesInUse: () =>
+        parts.keyspace.types.all.filter((type) =>
+          !type.isInEveryAikv && type.oldestServer!.count(parts.core.x) > 0
+        ),
       neededForm: () => this.#neededForm(),
       hasNewStreams: () => this.#hasNewStreams(),
       selectedDb: () => this.follower.db,

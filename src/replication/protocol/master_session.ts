@@ -20,10 +20,16 @@ export interface Introduction {
   readonly version: string;
   /** It can take a snapshot by a second connection. */
   readonly hasChannel: boolean;
+  /** The capabilities for its data types (announced_types.ts). */
+  readonly types?: readonly string[];
   /** It knows only what Redis does, whoever the master is. */
   readonly isRedis?: boolean;
   /** It passes the stream on to a Redis, which has to know all words. */
   readonly hasRedis?: boolean;
+}
+
+function aikvCapabilities({ types = [] }: Introduction): string[] {
+  return ["aikv", ...types].flatMap((name) => ["capa", name]);
 }
 
 /** Where data stand: a history, and how many bytes of it they contain. */
@@ -129,7 +135,7 @@ export class MasterSession {
     this.command(
       "REPLCONF",
       ...CAPABILITIES.flatMap((name) => ["capa", name]),
-      ...self.isRedis ? [] : ["capa", "aikv"],
+      ...self.isRedis ? [] : aikvCapabilities(self),
       ...self.hasRedis ? ["capa", "for-redis"] : [],
       ...hasChannel ? ["capa", "dual-channel"] : [],
     );
@@ -146,7 +152,8 @@ export class MasterSession {
     this.#logIn(self);
     this.command(
       "REPLCONF",
-      ...["capa", "eof", "capa", "aikv", "rdb-only", "1", "rdb-channel", "1"],
+      ...["capa", "eof", ...aikvCapabilities(self)],
+      ...["rdb-only", "1", "rdb-channel", "1"],
       ...["listening-port", String(self.port)],
     );
     await this.#hearLogin(self);

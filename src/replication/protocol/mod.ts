@@ -30,3 +30,4 @@ export { ReplicationStream } from "./stream.ts";
 export type { StreamParts } from "./stream.ts";
 export { ReconnectBackoff } from "./reconnect_backoff.ts";
 export { Transfer } from "./transfer.ts";
+export { typeCapabilities } from "./announced_types.ts";

@@ -6,7 +6,13 @@
  * that has only loaded another must do so before it is sent commands about such data.
  */
 
+import type { TypeTraits } from "../../keyspace/mod.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
+import {
+  isTypeCapability,
+  type TypeCapability,
+  typeCapability,
+} from "./announced_types.ts";
 import { declaredForm, knowsCommandsOf } from "./declared_form.ts";
 import type { ReplicaLink } from "./replica_link.ts";
 
@@ -126,8 +132,20 @@ export class ReplicaForms {
     this.#trials.delete(link.name);
   }
 
-  /** Whether it reads what has been added in a version of Redis. */
-  knows(link: ReplicaLink, form: RdbForm): boolean {
+  /** The first of some types that a replica, if it is an AiKv, has not announced. */
+  missingType(
+    link: ReplicaLink,
+    types: readonly TypeTraits[],
+  ): TypeTraits | undefined {
+    return types.find((type) => !this.knows(link, typeCapability(type)));
+  }
+
+  /** Whether it reads what has been added in a version of Redis, or a type that was added to AiKv. */
+  knows(link: ReplicaLink, form: RdbForm | TypeCapability): boolean {
+    if (isTypeCapability(form)) {
+      const { capabilities } = link.traits;
+      return !capabilities.has("aikv") || capabilities.has(form);
+    }
     if (this.isAikv(link)) return true;
     const declared = this.#declaredBy(link);
     if (declared !== undefined) return knowsCommandsOf(declared, form);

@@ -3,6 +3,8 @@
  * and when that begins, how far each of them is.
  */
 
+import type { TypeTraits } from "../../keyspace/mod.ts";
+import { typeCapability } from "./announced_types.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { OutputLimit } from "../../base/output_limit.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
@@ -65,6 +67,8 @@ export interface ReplicasParts extends FullSyncParts {
   isSnapshotBusy(): boolean;
   /** The reason why a replica of this kind cannot have the data, if there is any. */
   problemOf(request: SnapshotRequest): string | undefined;
+  /** The types that not every AiKv has, and of which there are values in memory. */
+  newerTypesInUse(): readonly TypeTraits[];
   /** The oldest form that has a place for all data. */
   neededForm(): RdbForm;
   /** Whether streams may have producers, or entries that XNACK has given back. */
@@ -188,7 +192,10 @@ export class Replicas {
       return false;
     }
     const foreign = stream.foreignBehind(offset);
-    if (foreign.some((form) => !this.#forms.knows(link, form))) {
+    if (
+      foreign.some((needed) => !this.#forms.knows(link, needed)) ||
+      this.#forms.missingType(link, this.#parts.newerTypesInUse()) !== undefined
+    ) {
       log.notice(
         `Partial resynchronization not accepted: replica ${link.name} does not support all commands in the backlog`,
       );
@@ -220,7 +227,7 @@ export class Replicas {
     const parts = this.#parts;
     const { log, stream, settings } = parts;
     const link = this.#newLink(port, traits, isOldKind);
-    const problem = parts.problemOf(this.#requestOf(link));
+    const problem = this.#problemOf(link);
     if (problem !== undefined) {
       log.warning(`Rejected replica ${link.name}: ${problem}`);
       return problem;
@@ -333,10 +340,24 @@ export class Replicas {
     return { form: this.#forms.formOf(link), content, isDirect };
   }
 
+  /** The reason why a replica cannot have the data, if there is any. */
+  #problemOf(link: ReplicaLink): string | undefined {
+    const type = this.#forms.missingType(link, this.#parts.newerTypesInUse());
+    return type === undefined
+      ? this.#parts.problemOf(this.#requestOf(link))
+      : `ERR this replica's release of AiKv does not support ${
+        type.nouns[1]
+      }. Upgrade it, or find them with SCAN 0 TYPE ${type.name} and DEL them`;
+  }
+
   /** Closes replicas that cannot hold the data any more; the next try tells them why. */
   refuseUnfit(): void {
+    const { stream } = this.#parts;
+    for (const type of this.#parts.newerTypesInUse()) {
+      stream.noteForeign(typeCapability(type));
+    }
     for (const link of this.links) {
-      const problem = this.#parts.problemOf(this.#requestOf(link)) ??
+      const problem = this.#problemOf(link) ??
         (this.#forms.isInDoubt(link)
           ? "a full sync is needed to confirm that its Redis version supports the data"
           : undefined);

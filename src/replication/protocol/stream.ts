@@ -18,6 +18,10 @@ import {
 import type { RdbForm } from "../../persistence/mod.ts";
 import { ReplicationBacklog } from "./backlog.ts";
 import { History } from "./history.ts";
+import type { TypeCapability } from "./announced_types.ts";
+
+/** A form of the data or a data type, which a replica needs for a part of the stream. */
+type Requirement = RdbForm | TypeCapability;
 
 /** Dependencies of the stream. */
 export interface StreamParts {
@@ -56,9 +60,9 @@ export class ReplicationStream implements Sink {
   #question = "";
   #isFlushScheduled = false;
   /** Forms of data that those commands need which are being written. */
-  readonly #foreign = new Set<RdbForm>();
+  readonly #foreign = new Set<Requirement>();
   /** Offsets up to which there are commands that only readers of a form know. */
-  readonly #foreignOffsets = new Map<RdbForm, number>();
+  readonly #foreignOffsets = new Map<Requirement, number>();
 
   constructor(parts: StreamParts) {
     this.#parts = parts;
@@ -216,8 +220,8 @@ export class ReplicationStream implements Sink {
     this.onLonger();
   }
 
-  /** The commands being run are known only to those who read a form of the data. */
-  noteForeign(form: RdbForm): void {
+  /** The commands being run are known only to those who read a form of the data, or have a type. */
+  noteForeign(form: Requirement): void {
     this.#foreign.add(form);
   }
 
@@ -235,7 +239,7 @@ export class ReplicationStream implements Sink {
   }
 
   /** Forms that whoever goes on from an offset must be able to read. */
-  foreignBehind(offset: number): readonly RdbForm[] {
+  foreignBehind(offset: number): readonly Requirement[] {
     return [...this.#foreignOffsets]
       .filter(([, end]) => offset < end).map(([form]) => form);
   }

@@ -55,14 +55,10 @@ function lackedByAikv(
     : `${name} (the types ${lacked.join(", ")})`;
 }
 
-/**
- * Whether an AiKv, which may be older than this tool, has a type. The types of optional
- * modules that need a newer Redis show in `INFO datatypes` wherever they are built in.
- */
+/** Whether an AiKv, which may be older than this tool, has a type: it shows in `INFO datatypes`. */
 export function aikvHas(
   info: Info,
-  { module, oldestServer }: TypeTraits,
+  { isInEveryAikv, oldestServer }: TypeTraits,
 ): boolean {
-  return !module?.isOptional || oldestServer === undefined ||
-    info.get(oldestServer.infoField) !== "";
+  return isInEveryAikv || info.get(oldestServer!.infoField) !== "";
 }

@@ -18,6 +18,7 @@ export const ARRAY: DataType = {
     infoField: "arrays",
     count: (x) => x.arrayTotal(),
   },
+  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: ARRAY_COMMANDS,

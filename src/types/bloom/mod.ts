@@ -39,6 +39,7 @@ export const BLOOM: DataType = {
     infoField: "bloom_filters",
     count: (x) => x.bloomTotal(),
   },
+  isInEveryAikv: false,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: [

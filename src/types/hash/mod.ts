@@ -25,6 +25,7 @@ export const HASH: DataType = {
   eventClass: "hash",
   module: undefined,
   oldestServer: undefined,
+  isInEveryAikv: true,
   expiringElements: {
     noun: "fields",
     removeCommand: "HDEL",

@@ -22,6 +22,7 @@ export const JSON_DOCUMENT: DataType = {
     typeNames: ["ReJSON-RL"],
   },
   oldestServer: undefined,
+  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: true,
   commands: JSON_COMMANDS,

@@ -21,6 +21,7 @@ export const LIST: DataType = {
   eventClass: "list",
   module: undefined,
   oldestServer: undefined,
+  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: LIST_COMMANDS,

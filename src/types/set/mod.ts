@@ -25,6 +25,7 @@ export const SET: DataType = {
   eventClass: "set",
   module: undefined,
   oldestServer: undefined,
+  isInEveryAikv: true,
   expiringElements: {
     noun: "members",
     removeCommand: "SREM",

@@ -20,6 +20,7 @@ export const ZSET: DataType = {
   eventClass: "zset",
   module: undefined,
   oldestServer: undefined,
+  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: ZSET_COMMANDS,

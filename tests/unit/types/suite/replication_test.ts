@@ -1,6 +1,7 @@
 /** Replicas get the values of every type, or are refused if they cannot hold them. */
 
 import assert from "node:assert/strict";
+import { typeCapabilities } from "../../../../src/replication/protocol/mod.ts";
 import { DATA_TYPES } from "../../../../src/types/registry.ts";
 import { scaled } from "../../../_support/mod.ts";
 import { attach, startMaster } from "../../replication/_replicas.ts";
@@ -87,5 +88,47 @@ for (const { folder, type, samples } of FIXTURES) {
       await attach(master, ...traits);
       node.run("CLIENT", "KILL", "TYPE", "replica");
     }
+  });
+}
+
+for (const { folder, type, samples } of FIXTURES) {
+  const dataType = DATA_TYPES.find(({ name }) => name === type)!;
+  if (dataType.isInEveryAikv) continue;
+  Deno.test(`${folder}: a release of AiKv without the type is disconnected, and cannot resume`, async () => {
+    const master = await startMaster();
+    const node = new Node(master.server);
+    const capabilities = typeCapabilities(DATA_TYPES).map((name) =>
+      `capa ${name}`
+    );
+    const current = await attach(master, "capa aikv", ...capabilities);
+    const { replica, id, offset } = await attach(master, "capa aikv");
+    const ask = async (request: string): Promise<string> => {
+      const again = master.connect();
+      await again.send("REPLCONF capa eof capa psync2 capa aikv");
+      return await again.send(request);
+    };
+    node.create(samples[0], "key");
+    assert.equal(await replica.receive(), "");
+    assert.deepEqual([replica.isClosed, current.replica.isClosed], [
+      true,
+      false,
+    ]);
+    const refusal = `-ERR this replica's release of AiKv does not support ${
+      dataType.nouns[1]
+    }`;
+    for (const request of ["PSYNC ? -1", `PSYNC ${id} ${offset + 1}`]) {
+      assert((await ask(request)).startsWith(refusal), request);
+    }
+    // The backlog still has commands of the type.
+    node.run("DEL", "key");
+    assert.match(await ask(`PSYNC ${id} ${offset + 1}`), /^\+FULLRESYNC/);
+    const resumed = master.connect();
+    await resumed.send(
+      `REPLCONF capa psync2 capa aikv ${capabilities.join(" ")}`,
+    );
+    assert.match(
+      await resumed.send(`PSYNC ${id} ${offset + 1}`),
+      /^\+CONTINUE/,
+    );
   });
 }

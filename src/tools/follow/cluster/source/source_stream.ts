@@ -13,7 +13,9 @@ import {
   type Position,
   type RdbForm,
   Transfer,
+  typeCapabilities,
 } from "../../../../replication/protocol/mod.ts";
+import { DATA_TYPES } from "../../../../types/registry.ts";
 import type { Signal } from "../links/signal.ts";
 
 /** The beginning of a stream. */
@@ -77,6 +79,7 @@ export class SourceStream {
       version: VALKEY_VERSION,
       hasChannel: false,
       isRedis: !self.isAikv,
+      types: typeCapabilities(DATA_TYPES),
     });
     if (self.form !== undefined) {
       session.command("REPLCONF", "capa", formCapability(self.form));
