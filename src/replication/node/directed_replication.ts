@@ -37,7 +37,7 @@ export class DirectedReplication {
 
   /** The stream is there from this offset on. */
   get startOffset(): number {
-    return this.#stream.backlog?.start ?? this.#stream.offset;
+    return this.#stream.resumableOffset;
   }
 
   /** Whether the data are exactly what the stream says up to its offset. */

@@ -196,6 +196,7 @@ export class Replicas {
       foreign.some((needed) => !this.#forms.knows(link, needed)) ||
       this.#forms.missingType(link, this.#parts.newerTypesInUse()) !== undefined
     ) {
+      if (this.#forms.isAikv(link)) stream.noteRefused(offset);
       log.notice(
         `Partial resynchronization not accepted: replica ${link.name} does not support all commands in the backlog`,
       );

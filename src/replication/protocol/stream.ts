@@ -63,6 +63,8 @@ export class ReplicationStream implements Sink {
   readonly #foreign = new Set<Requirement>();
   /** Offsets up to which there are commands that only readers of a form know. */
   readonly #foreignOffsets = new Map<Requirement, number>();
+  /** One more than the last offset from which an AiKv was not allowed to resume. */
+  #refusedEnd = 0;
 
   constructor(parts: StreamParts) {
     this.#parts = parts;
@@ -96,6 +98,7 @@ export class ReplicationStream implements Sink {
     // Commands from before are not in the backlog, so nobody can miss them.
     this.#foreign.clear();
     this.#foreignOffsets.clear();
+    this.#refusedEnd = 0;
     if (this.#isWriting) this.#parts.effects.subscribe(this);
   }
 
@@ -228,6 +231,19 @@ export class ReplicationStream implements Sink {
   /** Only readers of this form may resume from the present offset, or an earlier one. */
   requireForm(form: RdbForm): void {
     this.#foreignOffsets.set(form, this.offset + 1);
+  }
+
+  /** An AiKv cannot resume from an offset, although the backlog has it. */
+  noteRefused(offset: number): void {
+    this.#refusedEnd = Math.max(
+      this.#refusedEnd,
+      Math.min(offset + 1, this.offset),
+    );
+  }
+
+  /** The oldest offset from which a shard may tell a replica to resume. */
+  get resumableOffset(): number {
+    return Math.max(this.#backlog?.start ?? this.offset, this.#refusedEnd);
   }
 
   #placeForeign(): void {

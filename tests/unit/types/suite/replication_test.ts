@@ -122,6 +122,11 @@ for (const { folder, type, samples } of FIXTURES) {
     // The backlog still has commands of the type.
     node.run("DEL", "key");
     assert.match(await ask(`PSYNC ${id} ${offset + 1}`), /^\+FULLRESYNC/);
+    const { startOffset } = master.server.replication.directed;
+    assert(
+      startOffset > offset,
+      "a shard would tell the replica to resume for ever",
+    );
     const resumed = master.connect();
     await resumed.send(
       `REPLCONF capa psync2 capa aikv ${capabilities.join(" ")}`,
