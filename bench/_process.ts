@@ -52,20 +52,32 @@ export class BenchServer {
    * Starts a server without persistence and waits for its first PONG.
    * @throws {Error} when it ends or does not answer within 20 s
    */
-  static async start(
+  static start(
     label: string,
     binary: string,
     options: readonly string[] = [],
+  ): Promise<BenchServer> {
+    return BenchServer.launch(label, binary, (directory) => [
+      ...["--save", "", "--appendonly", "no"],
+      ...["--logfile", `${directory}/server.log`],
+      ...ioThreadsOptions(),
+      ...options,
+    ]);
+  }
+
+  /** {@linkcode start} for a server that shares only `port`, `bind` and `dir` with Redis. */
+  static async launch(
+    label: string,
+    binary: string,
+    optionsFor: (directory: string) => readonly string[],
   ): Promise<BenchServer> {
     const directory = await Deno.makeTempDir({ prefix: "aikv-bench-" });
     const port = findFreePort();
     const command = new Deno.Command(binary, {
       args: [
         ...["--port", String(port), "--bind", "127.0.0.1"],
-        ...["--save", "", "--appendonly", "no", "--dir", directory],
-        ...["--logfile", `${directory}/server.log`],
-        ...ioThreadsOptions(),
-        ...options,
+        ...["--dir", directory],
+        ...optionsFor(directory),
       ],
       stdin: "null",
       stdout: "null",
