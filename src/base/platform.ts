@@ -31,6 +31,8 @@ export interface ProcessFigures {
   };
   /** Of the thread that executes commands. */
   mainThreadCpuSeconds(): { user: number; system: number };
+  /** Blocks read from storage devices, not from the page cache; 0 where they are not counted. */
+  blocksRead(): number;
   totalSystemMemoryBytes(): number;
   operatingSystem(): string;
   /** Means by which the runtime waits for sockets: `epoll`, `kqueue`, `iocp`. */

@@ -81,6 +81,8 @@ export class KeyStore implements ColdStore {
   #waiters: CheckpointWaiter[] = [];
   /** Look-ups that asked the store. */
   fetches = 0;
+  /** Of these, those that read a file. */
+  fileFetches = 0;
   /** Of these, those that took so long that others should not have to wait. */
   slowFetches = 0;
 
@@ -173,6 +175,7 @@ export class KeyStore implements ColdStore {
     const core = this.#core;
     const { monotonicMs } = this.#parts;
     const startMs = monotonicMs();
+    const { fileReads } = this.store;
     let length = -1;
     try {
       this.store.visitNow(core.view(keyPtr, keyLength), (value) => {
@@ -185,15 +188,18 @@ export class KeyStore implements ColdStore {
       throw this.#unreadable(error);
     }
     this.fetches++;
+    if (this.store.fileReads === fileReads) return length;
+    this.fileFetches++;
     if (monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
     return length;
   }
 
   /** Runs look-ups that are not a client's, and leaves them out of the counts of fetches. */
   uncounted(lookUp: () => void): void {
-    const { fetches, slowFetches } = this;
+    const { fetches, fileFetches, slowFetches } = this;
     lookUp();
     this.fetches = fetches;
+    this.fileFetches = fileFetches;
     this.slowFetches = slowFetches;
   }
 

@@ -318,6 +318,11 @@ export class LsmStore {
     return this.get(key.slice()).then(() => {}, () => {});
   }
 
+  /** The number of reads from SSTables so far. */
+  get fileReads(): number {
+    return this.#blocks.figures.reads;
+  }
+
   /** Memory of the module that reads: mostly the cache. */
   get memoryBytes(): number {
     return this.#core.u8.length;

@@ -82,6 +82,7 @@ export interface LsmEngineParts {
   readonly core: Core;
   readonly config: Config;
   readonly clock: Clock;
+  readonly process: { blocksRead(): number };
   readonly log: Logs;
   readonly trace: Trace;
   readonly json: JsonDocuments;

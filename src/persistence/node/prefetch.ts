@@ -14,12 +14,18 @@ import type { KeyStore } from "../mod.ts";
 
 /** Slow reads since the last look, from which reading ahead is worth it. */
 const SLOW_READS_MIN = 4;
+/**
+ * The share of slow reads that indicates a slow file system which reports no device
+ * reads, such as FUSE. Preemption and garbage collection delay far fewer reads.
+ */
+const SLOW_SHARE_MIN = 1 / 32;
 /** How long it goes on, before reading at once is tried again. */
 const AHEAD_MS = 1000;
 
 /** Parts of the server that reading ahead uses. */
 export interface PrefetchParts {
   readonly core: Core;
+  readonly process: { blocksRead(): number };
   /** Reading ahead closes the fast lane. */
   updateLane(): void;
 }
@@ -30,7 +36,8 @@ export class Prefetch {
   readonly #keys: KeyStore;
   /** Clients whose command has been read for: it is run now, whatever is there. */
   readonly #served = new WeakSet<Client>();
-  #slowSeen = 0;
+  /** The counters at the last run of the cron. */
+  #seen = { reads: 0, slow: 0, blocks: 0 };
   #untilMs = 0;
   waits = 0;
 
@@ -47,11 +54,24 @@ export class Prefetch {
   /** To be called by the cron. */
   cron(nowMs: number): void {
     const wasOn = this.isOn;
-    const slow = this.#keys.slowFetches - this.#slowSeen;
-    this.#slowSeen = this.#keys.slowFetches;
-    if (slow >= SLOW_READS_MIN) this.#untilMs = nowMs + AHEAD_MS;
+    if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
     if (this.isOn !== wasOn) this.#parts.updateLane();
+  }
+
+  /**
+   * Whether fetches have waited for the disk since the last call. A read from the page
+   * cache is slow too if the thread is preempted, and prefetching would only add to it.
+   */
+  #wasDiskSlow(): boolean {
+    const before = this.#seen;
+    const { fileFetches: reads, slowFetches: slow } = this.#keys;
+    const blocks = this.#parts.process.blocksRead();
+    this.#seen = { reads, slow, blocks };
+    const slowReads = slow - before.slow;
+    return slowReads >= SLOW_READS_MIN &&
+      (blocks > before.blocks ||
+        slowReads >= (reads - before.reads) * SLOW_SHARE_MIN);
   }
 
   /**

@@ -1,7 +1,7 @@
 /** Figures of the process and the machine. */
 
 import { homedir } from "node:os";
-import { cpuUsage, threadCpuUsage } from "node:process";
+import process, { cpuUsage, threadCpuUsage } from "node:process";
 import { fileURLToPath } from "node:url";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -47,6 +47,10 @@ export class DenoProcess {
   mainThreadCpuSeconds(): { user: number; system: number } {
     const { user, system } = threadCpuUsage();
     return { user: user / 1e6, system: system / 1e6 };
+  }
+
+  blocksRead(): number {
+    return process.resourceUsage().fsRead;
   }
 
   totalSystemMemoryBytes(): number {

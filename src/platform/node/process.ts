@@ -51,6 +51,10 @@ export class NodeProcess {
     return { user: user / 1e6, system: system / 1e6 };
   }
 
+  blocksRead(): number {
+    return process.resourceUsage().fsRead;
+  }
+
   totalSystemMemoryBytes(): number {
     return os.totalmem();
   }

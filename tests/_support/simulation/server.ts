@@ -265,6 +265,7 @@ export class SimulatedServer implements Clock {
         childrenSystem: 0,
       }),
       mainThreadCpuSeconds: () => ({ user: 0, system: 0 }),
+      blocksRead: () => 0,
       totalSystemMemoryBytes: () => 8 * 1024 ** 3,
       operatingSystem: () => "simulated",
       multiplexing: "simulated",

@@ -155,6 +155,7 @@ export class TestServer {
   nowMs = 1_700_000_000_000;
   heapUsedBytes = 0;
   mainThreadCpuSeconds = { user: 1, system: 0.25 };
+  blocksRead = 0;
   #nextPort = 40_000;
 
   private constructor(
@@ -190,6 +191,7 @@ export class TestServer {
         collectGarbage: () => {},
         cpuSeconds: () => ({ user: 1.25, system: 0.25 }),
         mainThreadCpuSeconds: () => this.mainThreadCpuSeconds,
+        blocksRead: () => this.blocksRead,
       },
       lifecycle: {},
       afterWaitingEvents: (callback: () => void) => {
