@@ -90,6 +90,7 @@ export {
   mergeKey,
   mergeKeyLength,
   mergeNew,
+  mergeNext,
   mergeSeek,
   mergeSkipBlock,
   mergeValue,

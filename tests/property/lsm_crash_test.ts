@@ -52,7 +52,7 @@ async function workload(
       await store.dropRange(bytes("key:1"), bytes("key:15"));
       acknowledged(model = left);
     }
-    if (round % 4 === 2) await store.idle();
+    if (round % 4 === 2) await store.reclaim(() => true);
     if (round === 6) {
       await store.close();
       store = await openStore(files);

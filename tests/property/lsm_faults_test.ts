@@ -120,6 +120,7 @@ class Run {
 
   async compact(): Promise<void> {
     this.store.compact();
+    await this.store.reclaim(() => true);
     await this.store.idle();
   }
 

@@ -91,7 +91,8 @@ class Run {
     else if (kind < 91) await this.drop();
     else if (kind < 94) await this.reopen();
     else if (kind < 96) await this.crash();
-    else if (kind < 98) await store.idle();
+    else if (kind < 97) await store.idle();
+    else if (kind < 99) assert.equal(await store.reclaim(() => true), "done");
     else await this.scrub();
   }
 

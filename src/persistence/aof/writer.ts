@@ -111,6 +111,11 @@ export class AofWriter implements Sink {
     return this.#file;
   }
 
+  /** The position in the stream of effects behind the last that was appended. */
+  get offset(): number {
+    return this.#offset;
+  }
+
   /** Bytes not written yet. */
   get bufferedBytes(): number {
     return this.#feed.length;

@@ -1,7 +1,9 @@
 /** Compacts in the background, one task after the other, as long as one is wanted. */
 
 import {
+  type Garbage,
   neededDrops,
+  pickReclaiming,
   pickSinking,
   pickTask,
   type Pointers,
@@ -14,10 +16,19 @@ import type { LsmOptions } from "./options.ts";
 import type { StateLog } from "./state_log.ts";
 import type { Counters } from "./statistics.ts";
 import { sumBytes, type TableInfo } from "./table_info.ts";
-import type { TableWorker } from "./table_worker.ts";
+import type { MeasureJob, TableWorker } from "./table_worker.ts";
 
 /** Numbers beyond what the inputs' size asks for: the outputs may compress less well. */
 const SPARE_NUMBERS = 4;
+
+/** How reclaiming has ended: nothing is left, it was no longer allowed, or it failed. */
+export type ReclaimOutcome = "done" | "interrupted" | "failed";
+
+/** A request to reclaim space. */
+interface Reclaiming {
+  readonly isAllowed: () => boolean;
+  outcome: ReclaimOutcome;
+}
 
 export class Compactor {
   /** Tables that a merge could not read; they are left where they are. */
@@ -31,6 +42,9 @@ export class Compactor {
   readonly #options: LsmOptions;
   readonly #counters: Counters;
   readonly #pointers: Pointers = new Map();
+  /** A table's garbage stays the same while the tables below it are compacted. */
+  readonly #garbage: Garbage = new WeakMap();
+  #reclaiming: Reclaiming | null = null;
   #running: Promise<void> | null = null;
   #isTaskRunning = false;
   #isClosed = false;
@@ -76,6 +90,17 @@ export class Compactor {
     await this.idle();
   }
 
+  /** Compacts where that frees enough space, after all other tasks. One call at a time. */
+  async reclaim(isAllowed: () => boolean): Promise<ReclaimOutcome> {
+    await this.idle();
+    const reclaiming: Reclaiming = { isAllowed, outcome: "failed" };
+    this.#reclaiming = reclaiming;
+    this.wake();
+    await this.idle();
+    this.#reclaiming = null;
+    return reclaiming.outcome;
+  }
+
   /** Resolves when a task has ended, well or not, or there is none. */
   progress(): Promise<void> {
     if (this.#running === null) return Promise.resolve();
@@ -103,13 +128,16 @@ export class Compactor {
       const { excluded } = this;
       const { state } = this.#log;
       const task = pickTask(state, this.#options, this.#pointers, excluded) ??
-        (this.#isSinking ? pickSinking(state, this.#pointers, excluded) : null);
+        (this.#isSinking
+          ? pickSinking(state, this.#pointers, excluded)
+          : null) ??
+        this.#pickReclaiming();
       if (task === null) {
         this.#isSinking = false;
         return;
       }
       try {
-        await this.#do(task);
+        await ("older" in task ? this.#measure(task) : this.#do(task));
       } catch (error) {
         if (this.#isClosed) return;
         this.#counters.backgroundErrors++;
@@ -125,11 +153,40 @@ export class Compactor {
     }
   }
 
+  #pickReclaiming(): Task | MeasureJob | null {
+    const reclaiming = this.#reclaiming;
+    if (reclaiming === null) return null;
+    const isAllowed = reclaiming.isAllowed();
+    const step = isAllowed
+      ? pickReclaiming(
+        this.#log.state,
+        this.#options,
+        this.#garbage,
+        this.excluded,
+      )
+      : null;
+    if (step === null) reclaiming.outcome = isAllowed ? "done" : "interrupted";
+    return step;
+  }
+
+  async #measure(job: MeasureJob): Promise<void> {
+    const version = this.#log.versions.hold();
+    try {
+      this.#garbage.set(job.table, await this.#tables.measure(job));
+    } catch (error) {
+      if (!(error instanceof LsmCorruption)) throw error;
+      // The scrub reports it. No table is excluded, because a merge reads no filters.
+      this.#garbage.set(job.table, 0);
+    } finally {
+      this.#log.versions.release(version);
+    }
+  }
+
   async #do(task: Task): Promise<void> {
     const version = this.#log.versions.hold();
     this.#isTaskRunning = true;
     try {
-      if (task.isMove) await this.#commit(task, task.upper);
+      if (task.isMove) await this.#commit(task, task.upper, version.state);
       else await this.#merge(task, version.state);
       const last = task.upper.at(-1)!;
       this.#pointers.set(task.fromLevel, last.first);
@@ -146,7 +203,11 @@ export class Compactor {
     const levels = state.levels.map(() => [] as readonly TableInfo[]);
     levels[task.fromLevel] = upper;
     if (lower.length > 0) levels[task.toLevel] = lower;
-    const { blockBytes, tableBytes, bitsPerKey, compress } = this.#options;
+    const { blockBytes, bitsPerKey, compress } = this.#options;
+    // Each table in level 0 costs every lookup a filter check.
+    const tableBytes = task.toLevel === 0
+      ? 0xffffffff
+      : this.#options.tableBytes;
     const work = this.#tables.compact({
       levels,
       drops: state.drops,
@@ -157,14 +218,19 @@ export class Compactor {
     });
     this.onMerge(work);
     const written = await work;
-    await this.#commit(task, written.tables);
+    await this.#commit(task, written.tables, state);
     this.#counters.compactions++;
     this.#counters.compactedReadBytes += written.readBytes;
     this.#counters.compactedWrittenBytes += sumBytes(written.tables);
     this.#counters.tombstonesLeftOut += written.skipped;
   }
 
-  async #commit(task: Task, outputs: readonly TableInfo[]): Promise<void> {
+  /** `before` is the state from which the task was picked. */
+  async #commit(
+    task: Task,
+    outputs: readonly TableInfo[],
+    before: State,
+  ): Promise<void> {
     await this.#log.commit((state) => {
       const isThere = (level: number, { number }: TableInfo) =>
         state.levels[level].some((table) => table.number === number);
@@ -175,9 +241,18 @@ export class Compactor {
       ].filter(({ level, table }) => isThere(level, table))
         .map(({ level, table }) => ({ level, number: table.number }));
       if (task.isMove && removed.length === 0) return null;
+      // An addition to level 0 is its newest table, so later batches are added again.
+      const newer = task.toLevel !== 0 ? [] : state.levels[0]
+        .filter((table) => !before.levels[0].includes(table)).reverse();
       const edit: Edit = {
-        removed,
-        added: outputs.map((table) => ({ level: task.toLevel, table })),
+        removed: [
+          ...removed,
+          ...newer.map(({ number }) => ({ level: 0, number })),
+        ],
+        added: [...outputs, ...newer].map((table) => ({
+          level: task.toLevel,
+          table,
+        })),
       };
       const after = applyEdit(state, edit);
       const needed = neededDrops(after);

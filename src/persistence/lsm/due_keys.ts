@@ -11,6 +11,12 @@ import type { LsmStore } from "./store.ts";
 
 /** Pause after there was no memory for a key. */
 const RETRY_MS = 1000;
+/**
+ * A range deletion rewrites the tables at its ends, so handled entries are dropped
+ * only when they reach this size, or this share of the store.
+ */
+const DROP_BYTES = 1024 * 1024;
+const DROP_SHARE = 1 / 64;
 
 /** Walks the index of times, a slice at a time. */
 export class DueKeys {
@@ -24,6 +30,8 @@ export class DueKeys {
   readonly #cursors = new Map<number, Uint8Array>();
   /** Nothing is due before this: milliseconds of Unix time. */
   #nextMs = 0;
+  /** Bytes of the entries that have been handled and not dropped. */
+  #handledBytes = 0;
 
   /** `onDamage` is called for each block of the index that is skipped. */
   constructor(core: Core, store: LsmStore, onDamage: (error: Error) => void) {
@@ -35,12 +43,22 @@ export class DueKeys {
   /** Starts again from the beginning of each index. */
   reset(): void {
     this.#cursors.clear();
+    this.#handledBytes = 0;
     this.#nextMs = 0;
   }
 
-  /** To be called after a checkpoint: drops the entries that have been handled. */
+  /** Whether enough entries have been handled for the next checkpoint to drop them. */
+  get isWorthDropping(): boolean {
+    const bytes = this.#handledBytes;
+    return bytes >= DROP_BYTES ||
+      bytes > 0 && bytes >= DROP_SHARE * this.#store.statistics.fileBytes;
+  }
+
+  /** To be called after a checkpoint: drops the handled entries, if there are enough. */
   async dropHandled(): Promise<void> {
     this.#nextMs = 0;
+    if (!this.isWorthDropping) return;
+    this.#handledBytes = 0;
     for (const [space, cursor] of [...this.#cursors]) {
       await this.#store.dropRange(allTimesRange(space).from, cursor);
       if (this.#cursors.get(space) === cursor) this.#cursors.delete(space);
@@ -73,6 +91,11 @@ export class DueKeys {
   ): number {
     const space = this.#core.x.coldSpace(db) >>> 0;
     const { from, to } = allTimesRange(space);
+    const cursor = this.#cursors.get(space);
+    // After the clock was set back, new entries may lie before the cursor.
+    if (cursor !== undefined && timeOf(cursor) > nowMs) {
+      this.#cursors.delete(space);
+    }
     scan.seek(this.#cursors.get(space) ?? from, to);
     for (;;) {
       const entry = scan.nextReadable(this.#onDamage);
@@ -81,6 +104,7 @@ export class DueKeys {
       if (whenMs > nowMs) return whenMs;
       this.#fetchKey(db, entry.key.subarray(TIME_NAME_AT));
       this.#cursors.set(space, successor(entry.key));
+      this.#handledBytes += entry.key.length;
       if (isTimeUp()) return nowMs;
     }
   }

@@ -306,6 +306,11 @@ export class KeyStore implements ColdStore {
     return this.#waiters.length > 0;
   }
 
+  /** Whether a checkpoint would drop ranges of the store, even if no key has changed. */
+  get hasRangesToDrop(): boolean {
+    return this.#abandoned.size > 0 || this.#due.isWorthDropping;
+  }
+
   /** Databases that the next checkpoint has. An estimate of 0 keys may be wrong. */
   #databasesWithKeys(): number[] {
     const { keyspace } = this.#parts;

@@ -17,6 +17,7 @@ import {
   SPLIT,
 } from "./codes.ts";
 import { LsmCorruption } from "./errors.ts";
+import { measureGarbage } from "./garbage.ts";
 import { tableName } from "./names.ts";
 import { readTableFile } from "./table_footer.ts";
 import type { TableInfo } from "./table_info.ts";
@@ -24,6 +25,7 @@ import { TableOutput } from "./table_output.ts";
 import type {
   BuildJob,
   CompactJob,
+  MeasureJob,
   TablesWritten,
   TableWorker,
   VerifyJob,
@@ -35,6 +37,8 @@ import { EMPTY_STATE } from "./edit.ts";
 const OPEN_FILES_MAX = 32;
 /** Blocks that work on tables keeps; it goes through them only once. */
 const CACHE_BYTES = 4 * 1024 * 1024;
+/** Measuring looks keys up, and needs the filters of all of level 0 at once. */
+const MEASURE_CACHE_BYTES = 32 * 1024 * 1024;
 
 /** Blocks read between two turns of others: some milliseconds. */
 const TURN_BLOCKS = 64;
@@ -150,6 +154,26 @@ export class LocalTables implements TableWorker {
       x.compactAbandon();
       if (merge !== 0) x.mergeFree(merge);
       versions.release(version);
+    }
+  }
+
+  async measure(job: MeasureJob): Promise<number> {
+    const { x } = this.#core;
+    const ahead = new ReadAhead(this.#blocks);
+    try {
+      return await measureGarbage({
+        core: this.#core,
+        loadNeeded: () => {
+          // A scrub that runs meanwhile resets the limit.
+          x.cacheSetLimit(MEASURE_CACHE_BYTES);
+          return this.#loadNeeded(ahead);
+        },
+        closeTable: (number) => this.#blocks.close(number),
+        turn: () => this.#turn(),
+        fail: (code) => this.#fail(code),
+      }, job);
+    } finally {
+      x.cacheSetLimit(CACHE_BYTES);
     }
   }
 

@@ -18,12 +18,7 @@ export { type RepairResult, repairStore } from "./repair.ts";
 export { repairReport } from "./repair_report.ts";
 export type { Entry, Scan } from "./scan.ts";
 export type { LsmStatistics } from "./statistics.ts";
-export {
-  type Batch,
-  type LsmEnvironment,
-  LsmStore,
-  type Pressure,
-} from "./store.ts";
+export { type Batch, type LsmEnvironment, LsmStore } from "./store.ts";
 export { decodeMark, encodeMark } from "./mark.ts";
 export type { Mark, StoredDatabase } from "./mark.ts";
 export {

@@ -17,6 +17,14 @@ import {
   sumBytes,
   type TableInfo,
 } from "./table_info.ts";
+import type { MeasureJob } from "./table_worker.ts";
+
+/** Level 0 is merged within itself while it overlaps this many times its size. */
+const LEVEL_0_SMALL_RATIO = 32;
+/** A merge within level 0 includes an older table of up to this times the newer ones. */
+const TIER_RATIO = 2;
+/** A compaction reclaims space if at least this share of its input is garbage. */
+const GARBAGE_SHARE_MIN = 1 / 10;
 
 /** A compaction. */
 export interface Task {
@@ -65,6 +73,33 @@ export function shapeOf(
   return { base, limits };
 }
 
+/** How far writers should hold back. */
+export interface Pressure {
+  readonly level0Tables: number;
+  readonly state: "none" | "slow" | "stop";
+  /** From 0, when writers need not slow down, to 1, when they must stop. */
+  readonly fraction: number;
+}
+
+/** The pressure on writers, by the tables in level 0. */
+export function pressureOf(
+  state: State,
+  options: Pick<LsmOptions, "level0Slow" | "level0Stop">,
+): Pressure {
+  const level0Tables = state.levels[0].length;
+  const { level0Slow, level0Stop } = options;
+  const fraction = Math.min(
+    1,
+    Math.max(0, (level0Tables - level0Slow + 1) / (level0Stop - level0Slow)),
+  );
+  const name = level0Tables >= level0Stop
+    ? "stop"
+    : level0Tables >= level0Slow
+    ? "slow"
+    : "none";
+  return { level0Tables, state: name, fraction };
+}
+
 /** Where each level was compacted last: the next time goes on from there. */
 export type Pointers = Map<number, Uint8Array>;
 
@@ -93,7 +128,7 @@ export function pickTask(
   for (const { score, level } of candidates) {
     if (score < 1) break;
     const task = level === 0
-      ? level0Task(state, base)
+      ? fullLevel0Task(state, base)
       : levelTask(state, level, pointers, excluded);
     if (task !== null && isPossible(task, excluded)) return task;
   }
@@ -118,6 +153,71 @@ export function pickSinking(
   return task !== null && isPossible(task, excluded) ? task : null;
 }
 
+/** The measured garbage of tables, in uncompressed bytes (garbage.ts). */
+export type Garbage = WeakMap<TableInfo, number>;
+
+/**
+ * The next step in reclaiming space: a table to measure, a compaction whose input
+ * has enough garbage, or `null` if there is neither. Levels are taken from the top,
+ * so that a table is not measured just before it is rewritten.
+ */
+export function pickReclaiming(
+  state: State,
+  options: ShapeOptions,
+  garbage: Garbage,
+  excluded: ReadonlySet<number>,
+): Task | MeasureJob | null {
+  const { levels } = state;
+  const { base } = shapeOf(levels, options);
+  for (let level = 0; level < LEVELS - 1; level++) {
+    if (levels[level].length === 0) continue;
+    const groups = level === 0
+      ? [levels[0]]
+      : levels[level].map((table) => [table]);
+    for (const upper of groups) {
+      const unknown = upper.find((table) => !garbage.has(table));
+      if (unknown !== undefined) return measureJob(state, level, unknown);
+      const bytes = upper.reduce((sum, table) => sum + garbage.get(table)!, 0);
+      const toLevel = level === 0 ? landing(state, upper, base) : level + 1;
+      const input = [...upper, ...overlapping(levels[toLevel], upper)];
+      if (bytes === 0 || bytes < GARBAGE_SHARE_MIN * rawBytes(input)) continue;
+      const task = makeTask(state, level, toLevel, upper);
+      if (isPossible(task, excluded)) return task;
+    }
+  }
+  return null;
+}
+
+function measureJob(state: State, level: number, table: TableInfo): MeasureJob {
+  const older = state.levels.map((tables, each) => {
+    if (each > level) return overlapping(tables, [table]);
+    return level === 0 ? tables.slice(tables.indexOf(table) + 1) : [];
+  });
+  return { table, older };
+}
+
+/** The uncompressed bytes of the keys and values of tables. */
+function rawBytes(tables: readonly TableInfo[]): number {
+  return tables.reduce((sum, each) => sum + each.keyBytes + each.valueBytes, 0);
+}
+
+/** The tables of a sorted level within the key range of `upper`, by binary search. */
+function overlapping(
+  level: readonly TableInfo[],
+  upper: readonly TableInfo[],
+): readonly TableInfo[] {
+  const { from, to } = keyRange(upper);
+  let start = 0;
+  for (let high = level.length; start < high;) {
+    const middle = (start + high) >>> 1;
+    if (compareBytes(level[middle].last, from) < 0) start = middle + 1;
+    else high = middle;
+  }
+  let end = start;
+  while (end < level.length && overlaps(level[end], from, to)) end++;
+  return level.slice(start, end);
+}
+
 function isPossible(task: Task, excluded: ReadonlySet<number>): boolean {
   return ![...task.upper, ...task.lower].some(({ number }) =>
     excluded.has(number)
@@ -137,6 +237,39 @@ function level0Task(state: State, base: number): Task {
     if (task.isMove) return task;
   }
   return makeTask(state, 0, landing(state, upper, base), upper);
+}
+
+/**
+ * Makes room in level 0. Small tables are merged with each other, size-tiered, so
+ * that a series of small checkpoints does not rewrite the level below each time.
+ */
+function fullLevel0Task(state: State, base: number): Task {
+  const task = level0Task(state, base);
+  const tables = state.levels[0];
+  if (!isLopsided(task) || tables.length < 2) return task;
+  let count = 2;
+  while (
+    count < tables.length &&
+    tables[count].fileBytes <= TIER_RATIO * sumBytes(tables.slice(0, count))
+  ) count++;
+  return intraLevel0Task(tables.slice(0, count));
+}
+
+/** Whether a task would rewrite far more than it brings down. */
+function isLopsided({ upper, lower }: Task): boolean {
+  return sumBytes(lower) > LEVEL_0_SMALL_RATIO * sumBytes(upper);
+}
+
+/** Merges the newest tables of level 0 into one that stays there. */
+function intraLevel0Task(upper: readonly TableInfo[]): Task {
+  return {
+    fromLevel: 0,
+    toLevel: 0,
+    upper,
+    lower: [],
+    isBottom: false,
+    isMove: false,
+  };
 }
 
 /** The base, or the first level above it that holds keys between those of the tables. */
@@ -177,10 +310,7 @@ function makeTask(
   toLevel: number,
   upper: readonly TableInfo[],
 ): Task {
-  const { from, to } = keyRange(upper);
-  const lower = state.levels[toLevel].filter((table) =>
-    overlaps(table, from, to)
-  );
+  const lower = overlapping(state.levels[toLevel], upper);
   const all = keyRange([...upper, ...lower]);
   const isBottom = !state.levels.slice(toLevel + 1).flat()
     .some((table) => overlaps(table, all.from, all.to));
@@ -198,7 +328,8 @@ function dropTask(
 ): Task | null {
   for (const drop of state.drops) {
     if (state.levels[0].some((table) => isAffected(table, drop))) {
-      const task = level0Task(state, uppermostUsed(state));
+      const down = level0Task(state, uppermostUsed(state));
+      const task = isLopsided(down) ? intraLevel0Task(state.levels[0]) : down;
       if (isPossible(task, excluded)) return task;
     }
     for (let level = 1; level < LEVELS; level++) {

@@ -5,6 +5,7 @@ import { LsmCorruption } from "./errors.ts";
 import type {
   BuildJob,
   CompactJob,
+  MeasureJob,
   TablesWritten,
   TableWorker,
   VerifyJob,
@@ -21,7 +22,7 @@ export interface Line {
   close(): void;
 }
 
-type Kind = "build" | "compact" | "verify";
+type Kind = "build" | "compact" | "verify" | "measure";
 
 interface Request {
   readonly id: number;
@@ -83,6 +84,9 @@ export function serveTables(line: Line, tables: TableWorker): void {
     if (request.kind === "build") return tables.build(request.job as BuildJob);
     if (request.kind === "compact") {
       return tables.compact(request.job as CompactJob);
+    }
+    if (request.kind === "measure") {
+      return tables.measure(request.job as MeasureJob);
     }
     return tables.verify(request.job as VerifyJob);
   };
@@ -151,6 +155,10 @@ export class RemoteTables implements TableWorker {
 
   async verify(job: VerifyJob): Promise<void> {
     await this.#ask("verify", job);
+  }
+
+  async measure(job: MeasureJob): Promise<number> {
+    return await this.#ask("measure", job) as number;
   }
 
   close(): void {

@@ -13,11 +13,12 @@ import { Chunks } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
 import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
-import { Compactor } from "./compactor.ts";
+import { Compactor, type ReclaimOutcome } from "./compactor.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import { makeDurableDirectory } from "./manifest.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
+import { type Pressure, pressureOf } from "./pick.ts";
 import { recover, type RecoveryReport } from "./recovery.ts";
 import { Scan } from "./scan.ts";
 import { StateLog } from "./state_log.ts";
@@ -57,14 +58,6 @@ export interface Batch {
   commit(mark?: Uint8Array): Promise<void>;
   /** Gives the batch up. */
   abandon(): Promise<void>;
-}
-
-/** How far writers should hold back. */
-export interface Pressure {
-  readonly level0Tables: number;
-  readonly state: "none" | "slow" | "stop";
-  /** From 0, when writers need not slow down, to 1, when they must stop. */
-  readonly fraction: number;
 }
 
 /** Parts of a batch that may wait for the worker. */
@@ -490,18 +483,7 @@ export class LsmStore {
 
   /** How far writers should hold back, by the tables in level 0. */
   get pressure(): Pressure {
-    const level0Tables = this.#log.state.levels[0].length;
-    const { level0Slow, level0Stop } = this.#options;
-    const fraction = Math.min(
-      1,
-      Math.max(0, (level0Tables - level0Slow + 1) / (level0Stop - level0Slow)),
-    );
-    const state = level0Tables >= level0Stop
-      ? "stop"
-      : level0Tables >= level0Slow
-      ? "slow"
-      : "none";
-    return { level0Tables, state, fraction };
+    return pressureOf(this.#log.state, this.#options);
   }
 
   /** Waits while level 0 is full, unless compaction cannot empty it. */
@@ -557,6 +539,11 @@ export class LsmStore {
   /** Compacts all tables, wanted or not; resolves when that is done, or goes no further. */
   compactAll(): Promise<void> {
     return this.#compactor.sink();
+  }
+
+  /** Compacts where that frees enough space, as long as `isAllowed` returns true. */
+  reclaim(isAllowed: () => boolean): Promise<ReclaimOutcome> {
+    return this.#compactor.reclaim(isAllowed);
   }
 
   /** Resolves when no compaction is wanted, or none is possible. */

@@ -47,6 +47,13 @@ export interface VerifyJob {
   readonly table: TableInfo;
 }
 
+/** Measures the garbage that a table causes. */
+export interface MeasureJob {
+  readonly table: TableInfo;
+  /** The older tables that overlap it, by level; level 0 the newest first. */
+  readonly older: readonly (readonly TableInfo[])[];
+}
+
 /**
  * Every method rejects with `FileError` or `LsmCorruption`, and leaves no file
  * behind then. When it resolves, the tables' files are on the disk.
@@ -55,6 +62,8 @@ export interface TableWorker {
   build(job: BuildJob): Promise<TablesWritten>;
   compact(job: CompactJob): Promise<TablesWritten>;
   verify(job: VerifyJob): Promise<void>;
+  /** Resolves to the uncompressed bytes of its tombstones and of the entries it hides. */
+  measure(job: MeasureJob): Promise<number>;
   /** Cuts the running job short. */
   close(): void;
 }

@@ -284,6 +284,10 @@ export class AppendOnly implements AofControl {
     return this.#aof.isOn ? incrSequence : incrSequence + 1;
   }
 
+  get loggedOffset(): number {
+    return this.#aof.writer.offset;
+  }
+
   resetStatistics(): void {
     this.#aof.resetStatistics();
   }

@@ -8,5 +8,7 @@ export interface CheckpointLog {
   readonly isRewriting: boolean;
   /** Number of the file that is being written, or that will be the first. */
   readonly logSequence: number;
+  /** The position in the stream of effects behind the last that was logged. */
+  readonly loggedOffset: number;
   rewrite(): RewriteStart;
 }

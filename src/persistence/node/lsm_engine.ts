@@ -39,6 +39,7 @@ import { HeldClients } from "../../server/clients/held_clients.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
+import { Reclaimer } from "./lsm_reclaim.ts";
 import { Prefetch } from "./prefetch.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
@@ -89,6 +90,7 @@ export interface LsmEngineParts {
   readonly keyspace: Keyspace;
   readonly lifecycle: Lifecycle;
   readonly debug: { readonly activeExpire: boolean };
+  readonly stats: { readonly commandsProcessed: number };
   readonly turns: { readonly nowMs: number };
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
@@ -131,6 +133,7 @@ export class LsmEngine implements StorageEngine {
   readonly prefetch: Prefetch;
   readonly maintenance: LsmMaintenance;
   readonly #parts: LsmEngineParts;
+  readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
   readonly #stalled = new HeldClients();
   memoryMax = 0;
@@ -144,6 +147,12 @@ export class LsmEngine implements StorageEngine {
     this.keys = keys;
     this.prefetch = new Prefetch(parts, keys);
     this.#shareMemory();
+    this.#reclaimer = new Reclaimer({
+      clock: parts.clock,
+      log: parts.appendOnly,
+      keys,
+      commandsProcessed: () => parts.stats.commandsProcessed,
+    });
     this.maintenance = new LsmMaintenance({
       server: parts,
       keys,
@@ -225,6 +234,7 @@ export class LsmEngine implements StorageEngine {
 
   /** Begins a checkpoint: the base of the log, as it were. Throws `OutOfMemory`. */
   startCheckpoint(): BaseFile {
+    this.#reclaimer.noteCheckpoint();
     return new BackgroundSave(
       this.#parts.persistence.saveParts(),
       this.keys.checkpoint(),
@@ -260,6 +270,7 @@ export class LsmEngine implements StorageEngine {
     this.prefetch.cron(parts.turns.nowMs);
     this.#shareMemory();
     this.maintenance.cron();
+    this.#reclaimer.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
     if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
     const { maxmemory, lsmChurn } = parts.config.values;

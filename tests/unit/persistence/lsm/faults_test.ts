@@ -152,6 +152,7 @@ Deno.test("writers do not wait for a compaction that cannot be done", async () =
     build: (job) => tables.build(job),
     compact: () => Promise.reject(new FileError("ENOSPC", DIRECTORY)),
     verify: (job) => tables.verify(job),
+    measure: (job) => tables.measure(job),
     close: () => tables.close(),
   }));
   for (let i = 0; i < 8; i++) await write(store, [["a", `${i}`]]);

@@ -338,6 +338,7 @@ Deno.test("writers are told to slow down and wait while level 0 is full", async 
       return tables.compact(job);
     },
     verify: (job) => tables.verify(job),
+    measure: (job) => tables.measure(job),
     close: () => tables.close(),
   });
   const files = new MemoryFiles();

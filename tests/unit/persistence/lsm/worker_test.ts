@@ -85,6 +85,7 @@ Deno.test("failures come back from another thread as what they were", async () =
     build: () => Promise.reject(failures[0]),
     compact: () => Promise.reject(failures[1]),
     verify: () => Promise.reject(failures.at(2)!),
+    measure: () => Promise.resolve(0),
     close: () => {},
   };
   serveTables({

@@ -1,0 +1,210 @@
+/**
+ * Decides when the LSM engine reclaims disk space without being asked. A round is a
+ * checkpoint, if the log has changes, and then the compactions that are worth their
+ * cost (docs/internals/decisions/0063-reclaiming-space.md).
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { KeyStore } from "../mod.ts";
+import type { CheckpointLog } from "./checkpoint_log.ts";
+
+/** The load is sampled at this interval. */
+const SAMPLE_MS = 1000;
+/** A server is busy above either of these rates. */
+const BUSY_COMMANDS_PER_SECOND = 1000;
+const BUSY_LOG_BYTES_PER_SECOND = 128 * 1024;
+/** A server is idle when it has not been busy for this long. */
+const IDLE_MS = 10_000;
+/** A busy server gets a round after each period in which its checkpoints wrote little. */
+const PERIOD_MS = 600_000;
+const PERIOD_BYTES_MAX = 64 * 1024 * 1024;
+/** The least pause after a checkpoint of a round, and its multiple of the duration. */
+const PAUSE_MS_MIN = 30_000;
+const PAUSE_PER_DURATION = 20;
+/**
+ * A small change of a large value makes a checkpoint write all of it. Bytes beyond
+ * a multiple of the log's size lengthen the pause, which limits them to this rate.
+ */
+const BYTES_PER_LOG_BYTE = 4;
+const EXCESS_BYTES_PER_SECOND = 64 * 1024;
+const PAUSE_MS_MAX = 3_600_000;
+/** Bounds of the exponential backoff after a failure. */
+const RETRY_MS_MIN = 5000;
+const CHECKPOINT_RETRY_MS_MAX = 60_000;
+const COMPACTION_RETRY_MS_MAX = 600_000;
+
+/** Parts of the engine that reclaiming uses. */
+export interface ReclaimParts {
+  readonly clock: Clock;
+  readonly log: CheckpointLog;
+  readonly keys: KeyStore;
+  commandsProcessed(): number;
+}
+
+/** The counters of the load at one moment. */
+interface Sample {
+  readonly atMs: number;
+  readonly commands: number;
+  readonly loggedOffset: number;
+}
+
+/** A checkpoint that a round has started, with the counters of that moment. */
+interface Started {
+  readonly atMs: number;
+  readonly logBytes: number;
+  readonly ingestedBytes: number;
+}
+
+/** Exponential backoff of work that fails. */
+class Backoff {
+  /** The earliest time of the next attempt, on the monotonic clock. */
+  untilMs = 0;
+  readonly #delayMsMax: number;
+  #delayMs = RETRY_MS_MIN;
+
+  constructor(delayMsMax: number) {
+    this.#delayMsMax = delayMsMax;
+  }
+
+  fail(nowMs: number): void {
+    this.untilMs = nowMs + this.#delayMs;
+    this.#delayMs = Math.min(2 * this.#delayMs, this.#delayMsMax);
+  }
+
+  reset(): void {
+    this.untilMs = 0;
+    this.#delayMs = RETRY_MS_MIN;
+  }
+}
+
+/** Starts checkpoints and compactions on a server that would not need them otherwise. */
+export class Reclaimer {
+  readonly #parts: ReclaimParts;
+  readonly #checkpointRetry = new Backoff(CHECKPOINT_RETRY_MS_MAX);
+  readonly #compactionRetry = new Backoff(COMPACTION_RETRY_MS_MAX);
+  #sample: Sample | undefined = undefined;
+  #idleFromMs = 0;
+  #periodEndMs = 0;
+  /** The bytes that checkpoints had written when the period began. */
+  #periodStartBytes = 0;
+  /** Whether a round is to run even though the server is busy. */
+  #isOverdue = false;
+  /** The log's offset when the last checkpoint began; -1 if it had changes at startup. */
+  #checkpointOffset = 0;
+  #started: Started | undefined = undefined;
+  #pauseEndMs = 0;
+  #isCompacting = false;
+  /** The store's epoch when compaction last found nothing more to reclaim. */
+  #reclaimedEpoch = -1;
+
+  constructor(parts: ReclaimParts) {
+    this.#parts = parts;
+  }
+
+  /** To be called when any checkpoint begins. */
+  noteCheckpoint(): void {
+    this.#checkpointOffset = this.#parts.log.loggedOffset;
+  }
+
+  /** To be called by the cron. */
+  cron(): void {
+    const { clock, log } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (!log.isRewriting) this.#endCheckpoint(nowMs);
+    if (!this.#takeSample(nowMs) || log.isRewriting) return;
+    if (!log.figures.isLastRewriteOk) {
+      if (nowMs >= this.#checkpointRetry.untilMs) {
+        this.#checkpointRetry.fail(nowMs);
+        log.rewrite();
+        return;
+      }
+    } else {
+      this.#checkpointRetry.reset();
+      if (this.#isAllowed && nowMs >= this.#pauseEndMs && this.#hasChanges) {
+        return this.#startCheckpoint(nowMs);
+      }
+    }
+    if (this.#isAllowed && !this.#isCompacting) this.#compact(nowMs);
+  }
+
+  get #isAllowed(): boolean {
+    return this.#isOverdue || this.#sample!.atMs >= this.#idleFromMs;
+  }
+
+  get #hasChanges(): boolean {
+    const { log, keys } = this.#parts;
+    return log.loggedOffset !== this.#checkpointOffset || keys.hasRangesToDrop;
+  }
+
+  /** Samples the load if that is due, and returns whether it was. */
+  #takeSample(nowMs: number): boolean {
+    const { log, keys, commandsProcessed } = this.#parts;
+    const last = this.#sample;
+    if (last !== undefined && nowMs - last.atMs < SAMPLE_MS) return false;
+    const commands = commandsProcessed();
+    const { loggedOffset } = log;
+    this.#sample = { atMs: nowMs, commands, loggedOffset };
+    if (last === undefined) {
+      if (log.figures.currentBytes > 0) this.#checkpointOffset = -1;
+      this.#idleFromMs = nowMs + IDLE_MS;
+      this.#periodEndMs = nowMs + PERIOD_MS;
+      return false;
+    }
+    const seconds = (nowMs - last.atMs) / 1000;
+    if (
+      commands - last.commands > BUSY_COMMANDS_PER_SECOND * seconds ||
+      loggedOffset - last.loggedOffset > BUSY_LOG_BYTES_PER_SECOND * seconds
+    ) this.#idleFromMs = nowMs + IDLE_MS;
+    if (nowMs >= this.#periodEndMs) {
+      const bytes = keys.store.statistics.ingestedBytes;
+      this.#isOverdue = bytes - this.#periodStartBytes < PERIOD_BYTES_MAX;
+      this.#periodStartBytes = bytes;
+      this.#periodEndMs = nowMs + PERIOD_MS;
+    }
+    return true;
+  }
+
+  #startCheckpoint(nowMs: number): void {
+    const { log, keys } = this.#parts;
+    this.#started = {
+      atMs: nowMs,
+      logBytes: log.figures.currentBytes,
+      ingestedBytes: keys.store.statistics.ingestedBytes,
+    };
+    log.rewrite();
+  }
+
+  /** Sets the pause after the checkpoint of a round, if one has just ended. */
+  #endCheckpoint(nowMs: number): void {
+    const started = this.#started;
+    if (started === undefined) return;
+    this.#started = undefined;
+    const excessBytes = this.#parts.keys.store.statistics.ingestedBytes -
+      started.ingestedBytes - BYTES_PER_LOG_BYTE * started.logBytes;
+    const pauseMs = Math.max(
+      PAUSE_MS_MIN,
+      PAUSE_PER_DURATION * (nowMs - started.atMs),
+      excessBytes / EXCESS_BYTES_PER_SECOND * 1000,
+    );
+    this.#pauseEndMs = nowMs + Math.min(pauseMs, PAUSE_MS_MAX);
+  }
+
+  #compact(nowMs: number): void {
+    const { clock, keys: { store } } = this.#parts;
+    const { epoch } = store;
+    if (epoch === this.#reclaimedEpoch) {
+      this.#isOverdue = false;
+      return;
+    }
+    if (nowMs < this.#compactionRetry.untilMs) return;
+    this.#isCompacting = true;
+    store.reclaim(() => this.#isAllowed).then((outcome) => {
+      this.#isCompacting = false;
+      this.#isOverdue = false;
+      if (outcome === "failed") this.#compactionRetry.fail(clock.monotonicMs());
+      if (outcome !== "done") return;
+      this.#compactionRetry.reset();
+      this.#reclaimedEpoch = epoch;
+    });
+  }
+}

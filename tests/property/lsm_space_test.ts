@@ -1,0 +1,290 @@
+/**
+ * Disk space of the LSM engine, in a simulated world: it comes back with no command
+ * to ask for it, at a bounded cost, and then the server comes to rest.
+ */
+
+import { strict as assert } from "node:assert";
+import { FileError } from "../../src/base/file_error.ts";
+import { ReplyError } from "../_support/mod.ts";
+import {
+  simulate,
+  type SimulatedServer,
+  type World,
+} from "../_support/simulation/mod.ts";
+import { startCluster } from "../unit/cluster/node/_nodes.ts";
+
+const LSM = 'storage-engine lsm\nsave ""\nmaxmemory 256mb\nhz 2\n';
+const KEYS = 2000;
+const VALUE_BYTES = 1000;
+const DATA_BYTES = KEYS * VALUE_BYTES;
+const MINUTE_MS = 60_000;
+
+type Command = Parameters<SimulatedServer["call"]>;
+
+/** Bytes that do not compress. */
+function noise(world: World, length: number): Uint8Array {
+  return new Uint8Array(world.random.bytes(length));
+}
+
+/** Sends `count` commands in one pipeline. */
+async function pipeline(
+  server: SimulatedServer,
+  count: number,
+  command: (index: number) => Command,
+): Promise<void> {
+  const client = await server.connect();
+  for (let i = 0; i < count; i++) client.post(...command(i));
+  for (let i = 0; i < count; i++) {
+    assert.ok(!(await client.reply() instanceof ReplyError));
+  }
+}
+
+/** Writes the keys, and leaves them in the last level and not in memory. */
+async function fill(
+  world: World,
+  server: SimulatedServer,
+  ...options: (string | number)[]
+): Promise<void> {
+  await pipeline(
+    server,
+    KEYS,
+    (i) => ["SET", `k${i}`, noise(world, VALUE_BYTES), ...options],
+  );
+  for (const step of ["CHECKPOINT", "COMPACT", "EVICT"]) {
+    await server.call("LSM", step);
+    await world.run(1000);
+  }
+  assert.ok(diskBytes(server) > DATA_BYTES);
+}
+
+/** The size of all files, the write-ahead log included. */
+function diskBytes({ files }: SimulatedServer): number {
+  return [...files.contents.values()].reduce((n, { length }) => n + length, 0);
+}
+
+async function metric(server: SimulatedServer, name: string): Promise<number> {
+  return Number(await server.info(`lsm_${name}`));
+}
+
+async function assertShrinks(
+  world: World,
+  server: SimulatedServer,
+  bytesMax: number,
+  withinMs = MINUTE_MS,
+): Promise<void> {
+  await world.run(withinMs);
+  const bytes = diskBytes(server);
+  assert.ok(bytes <= bytesMax, `${bytes} bytes, more than ${bytesMax}`);
+}
+
+/** Fails if the server changes a file in the next half hour. The scrub only reads. */
+async function assertRests(
+  world: World,
+  server: SimulatedServer,
+): Promise<void> {
+  const changes: string[] = [];
+  server.files.hook = (operation, path) => {
+    if (/write|sync|rename|remove/.test(operation)) changes.push(path);
+  };
+  await world.run(30 * MINUTE_MS);
+  assert.deepEqual(changes, []);
+}
+
+function deleteMost(server: SimulatedServer): Promise<void> {
+  return pipeline(server, KEYS * 0.9, (i) => ["DEL", `k${i}`]);
+}
+
+Deno.test("space comes back after DEL, and the server comes to rest", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await fill(world, server);
+    await deleteMost(server);
+    const digest = await server.digest();
+    await assertShrinks(world, server, DATA_BYTES * 0.12);
+    assert.equal(await metric(server, "log_bytes"), 0);
+    await assertRests(world, server);
+    server.kill();
+    await server.start();
+    await world.run(2000);
+    await assertRests(world, server);
+    assert.equal(await server.digest(), digest);
+  }));
+
+Deno.test("space comes back after FLUSHALL", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await fill(world, server, "EX", 100_000);
+    await server.call("FLUSHALL");
+    await assertShrinks(world, server, 4096);
+    await assertRests(world, server);
+  }));
+
+Deno.test("space comes back after expiry, that of the expiry index too", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await fill(world, server, "EX", 30);
+    await assertShrinks(world, server, 4096, 2 * MINUTE_MS);
+    await assertRests(world, server);
+  }));
+
+Deno.test("the expiry index of deleted keys is dropped when their time has passed", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await fill(world, server, "EX", 120);
+    await pipeline(server, KEYS, (i) => ["DEL", `k${i}`]);
+    await assertShrinks(world, server, 4096, 3 * MINUTE_MS);
+  }));
+
+Deno.test("space comes back after overwrites with smaller values", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await fill(world, server);
+    await pipeline(server, KEYS, (i) => ["SET", `k${i}`, "small"]);
+    await assertShrinks(world, server, DATA_BYTES * 0.05);
+    assert.equal(await server.call("GET", "k7"), "small");
+  }));
+
+Deno.test("space comes back after the deletion of a few large values among many small ones", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await pipeline(server, 2, (i) => ["SET", `big${i}`, noise(world, 500_000)]);
+    await fill(world, server);
+    await server.call("DEL", "big0", "big1");
+    await assertShrinks(world, server, DATA_BYTES * 1.1);
+    assert.equal(await server.call("DBSIZE"), KEYS);
+  }));
+
+Deno.test("space comes back on a replica, which then makes no more checkpoints", () =>
+  simulate(async (world) => {
+    const master = await world.start("a", LSM);
+    const replica = await world.start(
+      "b",
+      `${LSM}replicaof ${master.host} ${master.port}`,
+    );
+    await fill(world, master);
+    await world.run(MINUTE_MS);
+    assert.ok(await metric(replica, "file_bytes") > DATA_BYTES);
+    await deleteMost(master);
+    await assertShrinks(world, replica, DATA_BYTES * 0.12);
+    const checkpoints = await metric(replica, "checkpoints");
+    await world.run(15 * MINUTE_MS);
+    assert.equal(await metric(replica, "checkpoints"), checkpoints);
+    assert.equal(await replica.digest(), await master.digest());
+  }));
+
+Deno.test("space comes back after a slot has moved away", () =>
+  simulate(async (world) => {
+    const [source, target] = await startCluster(world, 2, LSM);
+    await pipeline(
+      source,
+      KEYS,
+      (i) => ["SET", `{b}${i}`, noise(world, VALUE_BYTES)],
+    );
+    await world.run(20_000);
+    await source.call("LSM", "EVICT");
+    assert.ok(await metric(source, "file_bytes") > DATA_BYTES);
+    const slot = Number(await source.call("CLUSTER", "KEYSLOT", "b"));
+    await target.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+    await assertShrinks(world, source, DATA_BYTES * 0.05);
+    assert.equal(await target.call("DBSIZE"), KEYS);
+  }));
+
+Deno.test("space comes back after a power cut at any point of reclaiming", async () => {
+  let isCut = true;
+  for (let operations = 0; isCut; operations += 5) {
+    await simulate(async (world) => {
+      const server = await world.start("a", `${LSM}appendfsync always`);
+      await fill(world, server);
+      const isFlush = operations % 2 === 1;
+      await (isFlush ? server.call("FLUSHALL") : deleteMost(server));
+      const digest = await server.digest();
+      let left = operations;
+      server.files.hook = (operation) => {
+        if (/write|sync|rename|remove/.test(operation) && --left < 0) {
+          server.cutPowerAfter(0);
+        }
+      };
+      await world.run(20_000);
+      isCut = !server.isAlive;
+      if (isCut) await server.start();
+      else server.files.hook = () => {};
+      assert.ok(isCut || operations > 10);
+      await assertShrinks(world, server, DATA_BYTES * 0.12);
+      assert.equal(await server.digest(), digest);
+    });
+  }
+});
+
+const TRICKLES: Record<string, (key: string) => Command> = {
+  deletions: (key) => ["DEL", key],
+  expiries: (key) => ["PEXPIRE", key, 45_000],
+};
+
+for (const [name, command] of Object.entries(TRICKLES)) {
+  Deno.test(`a trickle of ${name} writes at most ten bytes for each that it frees`, () =>
+    simulate(async (world) => {
+      const server = await world.start("a", LSM);
+      await fill(world, server);
+      const before = await metric(server, "compacted_bytes");
+      const count = 250;
+      for (let i = 0; i < count; i++) {
+        await server.call(...command(`k${i}`));
+        await world.run(20_000);
+      }
+      assert.ok(await metric(server, "checkpoints") > 100);
+      const written = await metric(server, "compacted_bytes") - before;
+      assert.ok(written < 10 * count * VALUE_BYTES, `${written} bytes written`);
+      assert.ok(diskBytes(server) < DATA_BYTES * 0.97);
+    }));
+}
+
+Deno.test("a trickle of changes to a large value is checkpointed at a bounded rate", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await server.call("SET", "big", noise(world, 8 * 1024 * 1024));
+    for (let i = 0; i < 60; i++) {
+      await server.call("APPEND", "big", "x");
+      await world.run(10_000);
+    }
+    // At 64 KiB per second, one takes 128 of these 600 seconds.
+    assert.ok(await metric(server, "checkpoints") <= 6);
+  }));
+
+Deno.test("a busy server reclaims nothing for ten minutes, and then does", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", LSM);
+    await fill(world, server);
+    await deleteMost(server);
+    const work = async (minutes: number): Promise<void> => {
+      for (let i = 0; i < minutes * 12; i++) {
+        server.server!.stats.commandsProcessed += 5000;
+        await world.run(5000);
+      }
+    };
+    await work(9);
+    assert.equal(await metric(server, "checkpoints"), 1);
+    await work(2);
+    assert.ok(diskBytes(server) < DATA_BYTES * 0.12);
+  }));
+
+for (const [name, passed] of [["checkpoint", 0], ["compaction", 1]] as const) {
+  Deno.test(`a ${name} that fails is retried with backoff until it succeeds`, () =>
+    simulate(async (world) => {
+      const server = await world.start("a", LSM);
+      await fill(world, server);
+      await deleteMost(server);
+      const tables = new Set<string>();
+      server.files.hook = (operation, path) => {
+        if (operation !== "write" || !path.endsWith(".sst")) return;
+        if (tables.add(path).size > passed) throw new FileError("ENOSPC", path);
+      };
+      await world.run(20 * MINUTE_MS);
+      assert.ok(tables.size > 3, "it was not retried");
+      assert.ok(tables.size < (passed ? 12 : 26), `${tables.size} attempts`);
+      const status = () => server.info("lsm_last_checkpoint_status");
+      assert.equal(await status(), passed ? "ok" : "err");
+      server.files.hook = () => {};
+      await assertShrinks(world, server, DATA_BYTES * 0.12, 11 * MINUTE_MS);
+      assert.equal(await status(), "ok");
+    }));
+}
