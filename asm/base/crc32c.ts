@@ -2,6 +2,10 @@
  * CRC-32C (Castagnoli, polynomial 0x1EDC6F41, reflected): what guards blocks
  * and batches on disk.
  */
+import { crc32cReduce, REDUCE_BYTES_MAX, REMAINDER_BYTES } from "./crc32c_reduce";
+
+/** Shorter byte strings are faster by the tables alone. */
+const REDUCE_BYTES_MIN: u32 = 384;
 
 /** Eight tables of 256 u32, for eight bytes a step. */
 const TABLES: u32 = <u32> memory.data(8 * 256 * 4, 16);
@@ -30,7 +34,18 @@ function table(index: u32, byte: u32): u32 {
 
 /** Continues `crc` (0 to begin) over a byte string. */
 export function crc32c(crc: u32, ptr: u32, length: u32): u32 {
-  crc = ~crc;
+  let register = ~crc;
+  while (length >= REDUCE_BYTES_MIN) {
+    const bytes = min<u32>(length, REDUCE_BYTES_MAX) & ~15;
+    register = slicingBy8(0, crc32cReduce(register, ptr, bytes), REMAINDER_BYTES);
+    ptr += bytes;
+    length -= bytes;
+  }
+  return ~slicingBy8(register, ptr, length);
+}
+
+/** The CRC register after a byte string. */
+function slicingBy8(crc: u32, ptr: u32, length: u32): u32 {
   let i: u32 = 0;
   while (length - i >= 8) {
     const low = load<u32>(ptr + i) ^ crc;
@@ -44,5 +59,5 @@ export function crc32c(crc: u32, ptr: u32, length: u32): u32 {
   for (; i < length; i++) {
     crc = crc >> 8 ^ table(0, (crc ^ <u32> load<u8>(ptr + i)) & 255);
   }
-  return ~crc;
+  return crc;
 }

@@ -125,6 +125,26 @@ Deno.test("the checksums agree with bit-by-bit models, whole and in parts", () =
   }
 });
 
+Deno.test("CRC-32C of long strings agrees with the model, at every length and alignment", () => {
+  const next = random(3);
+  const data = Uint8Array.from({ length: 9000 }, () => next(256));
+  const block = kernels.alloc(data.length + 16);
+  const start = next(2 ** 32);
+  let register = BigInt(start) ^ 0xffffffffn;
+  for (let length = 1; length <= data.length; length++) {
+    const last = data.subarray(length - 1, length);
+    register = reflected(0x82f63b78n, register, last);
+    const ptr = block + next(16);
+    kernels.view(ptr, data.length).set(data);
+    assert.equal(
+      BigInt(call.crc32c(start, ptr, length) >>> 0),
+      register ^ 0xffffffffn,
+      `length ${length}`,
+    );
+  }
+  call.free(block);
+});
+
 Deno.test("the slot of a key is that of its hash tag when it has one", () => {
   const slot = (key: string) => call.keySlot(kernels.put(key), key.length);
   const plain = (key: string) => crc16(bytes(key)) & 16383;
