@@ -7,6 +7,7 @@ import {
   chainFind,
   chainLocate,
   dictAdd,
+  dictCount,
   dictFree,
   dictMove,
   dictNew,
@@ -14,7 +15,7 @@ import {
   dictShrinkIfSparse,
 } from "../structures/dict/dict";
 import { dictDrain, dictScan } from "../structures/dict/dict_scan";
-import { dictRandom } from "../structures/dict/dict_random";
+import { dictRandom, dictSample } from "../structures/dict/dict_random";
 import { KIND_ENTRY } from "../structures/dict/element";
 import { hasSlots } from "./key_hash";
 import {
@@ -24,6 +25,7 @@ import {
   slotKeysFree,
   slotKeysNew,
   slotKeysRandom,
+  slotKeysRandomDict,
   slotKeysRemoveFound,
   slotKeysResize,
   slotKeysScan,
@@ -82,6 +84,14 @@ export function keysScanSlot(keys: u32, cursor: u64): u64 {
 /** A random entry, as `dictRandom`; 0 if there is none. */
 export function keysRandom(keys: u32): u32 {
   return hasSlots ? slotKeysRandom(keys) : dictRandom(keys);
+}
+
+/** Writes up to `countMax` entries to `out`, as `dictSample`; how many. There must be a key. */
+export function keysSample(keys: u32, out: u32, countMax: u32): u32 {
+  const dict = hasSlots ? slotKeysRandomDict(keys) : keys;
+  const count = min<u32>(countMax, dictCount(dict));
+  dictSample(dict, out, count);
+  return count;
 }
 
 /** Moves on with resizing, up to `steps` buckets; true while more remains. */

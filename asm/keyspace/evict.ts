@@ -18,8 +18,8 @@ import {
   databasesCount,
   databaseVolatileKeys,
 } from "./database";
-import { keysLocate } from "./database_keys";
-import { entryExpires, entryKey, entryKeyLength, entryWhen } from "./entry";
+import { keysLocate, keysSample } from "./database_keys";
+import { entryExpires, entryKey, entryKeyLength, entryLru, entryWhen } from "./entry";
 import { expiresAt } from "./expires";
 import { keyHash } from "./key_hash";
 import { random32 } from "./random";
@@ -37,6 +37,11 @@ const DRAWS_MAX: u32 = 64;
 const SLOTS: u32 = 16;
 const SLOT_BYTES: u32 = 24;
 const pool: u32 = <u32>memory.data(384, 8);
+
+/** Entries that are sampled together, u32 each, and a word that keeps their loads alive. */
+const BATCH_MAX: u32 = 16;
+const batch: u32 = <u32>memory.data(64, 4);
+const loaded: u32 = <u32>memory.data(4, 4);
 
 let pooled: u32 = 0;
 let victimDb: u32 = 0;
@@ -83,6 +88,22 @@ function offer(db: u32, entry: u32, how: u32): void {
   store<u64>(slot, hash, 8);
   store<u32>(slot, entry, 16);
   store<u32>(slot, db, 20);
+}
+
+/**
+ * Offers `count` of a database's keys that are neighbors in its table. All are loaded
+ * before any is scored, so that their cache misses overlap.
+ */
+function offerNeighbors(db: u32, count: u32, how: u32): void {
+  while (count > 0) {
+    const taken = keysSample(databaseDict(db), batch, min<u32>(count, BATCH_MAX));
+    const end = batch + (taken << 2);
+    let bits: u32 = 0;
+    for (let at = batch; at < end; at += 4) bits |= entryLru(load<u32>(at));
+    store<u32>(loaded, bits);
+    for (let at = batch; at < end; at += 4) offer(db, load<u32>(at), how);
+    count -= taken;
+  }
 }
 
 // @ts-ignore: decorator
@@ -163,6 +184,10 @@ function pick(how: u32, volatileOnly: bool, samples: u32, loses: bool): u32 {
     for (let db: u32 = 0; db < databasesCount(); db++) {
       const have = candidates(db, volatileOnly);
       const draws = min<u32>(samples, have);
+      if (!loses && !volatileOnly) {
+        offerNeighbors(db, draws, how);
+        continue;
+      }
       for (let i: u32 = 0; i < draws; i++) {
         const entry = sample(db, volatileOnly, loses);
         if (entry != 0) offer(db, entry, how);

@@ -233,14 +233,18 @@ export function slotKeysScan(keys: u32, cursor: u64): u64 {
 
 /** A random entry, each as likely as any other (`dictRandom`); 0 if there is none. */
 export function slotKeysRandom(keys: u32): u32 {
+  return dictCount(keys) == 0 ? 0 : dictRandom(slotKeysRandomDict(keys));
+}
+
+/** The dict of a slot, chosen in proportion to its keys. There must be a key. */
+export function slotKeysRandomDict(keys: u32): u32 {
   const total = dictCount(keys);
-  if (total == 0) return 0;
   let place = <u32>(<u64>random32() * <u64>total >> 32);
   let group = load<u32>(keys, 4);
   for (; place >= load<u32>(group, 4); group += 8) place -= load<u32>(group, 4);
   let dict = load<u32>(group);
   for (; place >= dictCount(dict); dict += DICT_BYTES) place -= dictCount(dict);
-  return dictRandom(dict);
+  return dict;
 }
 
 /** Draws among all slots, before those that are wanted are counted. */

@@ -45,6 +45,26 @@ function chainAt(head: u32, place: u32): u32 {
 }
 
 /**
+ * Writes `count` elements to `out`, u32 each: neighbors from a random place on, which
+ * take one or two cache lines to find. The dict must have that many. Elements in short
+ * chains are somewhat more likely than others.
+ */
+export function dictSample(dict: u32, out: u32, count: u32): void {
+  if (INVARIANTS) if (count > dictCount(dict)) unreachable();
+  for (let position = random32(); count > 0; position++) {
+    const bucket = bucketOf(dict, <u64>position);
+    const total = chainCount(bucket);
+    const taken = min<u32>(total, count);
+    let place = <u32>(<u64>random32() * <u64>total >> 32);
+    for (let i: u32 = 0; i < taken; i++, out += 4) {
+      store<u32>(out, chainAt(bucket, place));
+      if (++place == total) place = 0;
+    }
+    count -= taken;
+  }
+}
+
+/**
  * A random element, 0 if there is none. Every element is as likely as any
  * other, but for chains of more than RANDOM_PLACES, which are hardly ever met,
  * and tables that have become almost empty and wait to be shrunk.
