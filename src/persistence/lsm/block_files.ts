@@ -19,6 +19,8 @@ interface OpenTable {
   reads: number;
   /** To be closed when the last of them has ended. */
   isLeaving: boolean;
+  /** Whether it was read since `#closeUnused` last passed it. */
+  isUsed: boolean;
 }
 
 /** Counts of what was read from files. */
@@ -34,7 +36,7 @@ export class BlockFiles {
   readonly #directory: string;
   readonly #core: LsmCore;
   readonly #openMax: number;
-  /** In the order of their last use. */
+  /** A second-chance queue: a read only marks its table. */
   readonly #open = new Map<number, OpenTable>();
   /** Blocks being read, by table and place, so that none is read twice at once. */
   readonly #waiting = new Map<string, Promise<Uint8Array>>();
@@ -60,19 +62,19 @@ export class BlockFiles {
   #table(number: number): OpenTable {
     let table = this.#open.get(number);
     if (table !== undefined) {
-      this.#open.delete(number);
-      this.#open.set(number, table);
+      table.isUsed = true;
       return table;
     }
+    this.#closeUnused();
     table = {
       file: this.#files.openPositioned(
         `${this.#directory}/${tableName(number)}`,
       ),
       reads: 0,
       isLeaving: false,
+      isUsed: false,
     };
     this.#open.set(number, table);
-    if (this.#open.size > this.#openMax) this.#closeOldest();
     return table;
   }
 
@@ -83,13 +85,17 @@ export class BlockFiles {
     return false;
   }
 
-  #closeOldest(): void {
+  /** Makes room for one more open file, unless all are being read. */
+  #closeUnused(): void {
     for (const [number, table] of this.#open) {
-      if (table.reads === 0) {
-        this.#open.delete(number);
-        table.file.close();
-        return;
-      }
+      if (this.#open.size < this.#openMax) return;
+      if (table.reads !== 0) continue;
+      this.#open.delete(number);
+      if (table.isUsed) {
+        table.isUsed = false;
+        // The iteration reaches it again at the end.
+        this.#open.set(number, table);
+      } else table.file.close();
     }
   }
 
