@@ -5,6 +5,7 @@
 
 import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
+import { LocalTables } from "../../src/persistence/lsm/mod.ts";
 import { ReplyError, scaled, testSeed } from "../_support/mod.ts";
 import {
   simulate,
@@ -91,6 +92,88 @@ Deno.test("a writer gets an error while checkpoints fail, and room when they wor
     await world.run(3000);
     assert.equal(await client.call("SET", "last", value), "OK");
     assert.equal(await client.call("DBSIZE"), written + 1);
+  }));
+
+/** Returns how many commands one client completes in half a second, and the longest wait. */
+async function throughput(
+  world: World,
+  server: SimulatedServer,
+  ...command: string[]
+): Promise<{ count: number; longestMs: number }> {
+  const endMs = world.time.nowMs + 500;
+  let longestMs = 0;
+  let count = 0;
+  for (; world.time.nowMs < endMs; count++) {
+    const startMs = world.time.nowMs;
+    await server.call(command[0], ...command.slice(1));
+    longestMs = Math.max(longestMs, world.time.nowMs - startMs);
+  }
+  return { count, longestMs };
+}
+
+/** Simulates a world in which merges do not end until `release` is called. */
+function withStuckMerges(
+  test: (world: World, release: () => void) => Promise<void>,
+): Promise<void> {
+  const { compact } = LocalTables.prototype;
+  let isStuck = true;
+  LocalTables.prototype.compact = async function (job) {
+    while (isStuck) await new Promise((resolve) => setTimeout(resolve, 50));
+    return await compact.call(this, job);
+  };
+  return simulate((world) => test(world, () => isStuck = false))
+    .finally(() => LocalTables.prototype.compact = compact);
+}
+
+async function fillLevel0(
+  world: World,
+  server: SimulatedServer,
+  tables: number,
+): Promise<void> {
+  while (Number(await server.info("lsm_level0_tables") ?? 0) < tables) {
+    await server.call("LSM", "CHECKPOINT");
+    await world.run(200);
+  }
+}
+
+Deno.test("writers slow down gradually while compaction is behind, and readers do not", () =>
+  withStuckMerges(async (world, release) => {
+    const server = await world.start("a", `${LSM}maxmemory 64mb`);
+    const writes = () => throughput(world, server, "INCR", "n");
+    const reads = () => throughput(world, server, "GET", "n");
+    const full = (await writes()).count;
+    const fullReads = (await reads()).count;
+    for (const [tables, share] of [[21, 1], [23, 0.75], [25, 0.5], [30, 0.1]]) {
+      await fillLevel0(world, server, tables);
+      const { count, longestMs } = await writes();
+      assert.ok(
+        Math.abs(count / full - share) < 0.1,
+        `${count} of ${full} at ${tables}`,
+      );
+      assert.ok(longestMs < 25, `a write waited ${longestMs} ms`);
+    }
+    assert.ok((await reads()).count > 0.9 * fullReads);
+    release();
+    await world.run(1000);
+    assert.ok((await writes()).count > 0.9 * full);
+  }));
+
+Deno.test("a replica whose compaction is behind applies every write", () =>
+  withStuckMerges(async (world) => {
+    const master = await world.start("a", 'save ""');
+    const replica = await world.start(
+      "b",
+      `${LSM}maxmemory 64mb\nreplicaof ${master.host} ${master.port}`,
+    );
+    await world.until(
+      "the replica is in sync",
+      async () => await replica.info("master_link_status") === "up",
+    );
+    await fillLevel0(world, replica, 29);
+    const { count } = await throughput(world, master, "INCR", "n");
+    await world.run(200);
+    assert.equal(await replica.call("GET", "n"), String(count));
+    assert.ok(Number(await replica.info("lsm_stalled_commands")) > 0);
   }));
 
 const DEADLINES = {

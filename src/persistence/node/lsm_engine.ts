@@ -41,6 +41,7 @@ import type { LibraryKeeper } from "./library_keeper.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
 import { Prefetch } from "./prefetch.ts";
+import { WriteThrottle } from "./write_throttle.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
@@ -68,9 +69,10 @@ const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 /**
  * Keys in the order of a hash touch all tables of the next level, whose cost is
  * the same for few tables and many: so more of them gather first. A look-up asks
- * each for its filter only.
+ * each for its filter only. A full level 0 stays below the 32 files that a merge
+ * keeps open.
  */
-const LEVEL_0 = { level0Compact: 8, level0Slow: 16, level0Stop: 24 };
+const LEVEL_0 = { level0Compact: 8, level0Slow: 22, level0Stop: 30 };
 
 /**
  * Keys are in the order of a hash, so a block is read for one of them: a small
@@ -132,6 +134,7 @@ export class LsmEngine implements StorageEngine {
   readonly keys: KeyStore;
   readonly prefetch: Prefetch;
   readonly maintenance: LsmMaintenance;
+  readonly throttle: WriteThrottle;
   readonly #parts: LsmEngineParts;
   readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
@@ -147,6 +150,10 @@ export class LsmEngine implements StorageEngine {
     this.keys = keys;
     this.prefetch = new Prefetch(parts, keys);
     this.#shareMemory();
+    this.throttle = new WriteThrottle(keys.store, () => {
+      parts.updateLane();
+      if (!this.throttle.isHolding) this.#stalled.resumeAll();
+    });
     this.#reclaimer = new Reclaimer({
       clock: parts.clock,
       log: parts.appendOnly,
@@ -271,6 +278,7 @@ export class LsmEngine implements StorageEngine {
     this.#shareMemory();
     this.maintenance.cron();
     this.#reclaimer.cron();
+    this.throttle.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
     if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
     const { maxmemory, lsmChurn } = parts.config.values;
@@ -359,7 +367,7 @@ export class LsmEngine implements StorageEngine {
 
   // ------------------------------------------------------------------- stalls
 
-  /** A client's command waits until a checkpoint has made room. */
+  /** A client's command waits until a checkpoint has made room, or for the throttle. */
   add(client: Client): void {
     this.#stalls++;
     this.#stalled.add(client);

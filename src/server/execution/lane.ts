@@ -30,9 +30,12 @@ export interface LaneParts {
   readonly hotKeys: { readonly isOn: boolean; readonly isLooking: boolean };
   readonly keyspace: { readonly hasListeners: boolean };
   readonly touched: { readonly isActive: boolean };
-  /** Keys may be read from a slow disk before their commands run. */
+  /** Keys may be read from a slow disk before their commands run, and writes may have to wait. */
   readonly engine:
-    | { readonly prefetch: { readonly isOn: boolean } }
+    | {
+      readonly prefetch: { readonly isOn: boolean };
+      readonly throttle: { readonly isHolding: boolean };
+    }
     | undefined;
   /** In a cluster the lane looks whether this node serves the keys. */
   readonly cluster: { readonly usage: { readonly isOn: boolean } } | undefined;
@@ -96,11 +99,13 @@ export class Lane {
     const shift = parts.cluster === undefined ? 0 : SLOTS_SHIFT;
     const scriptMode = isClosed ? 0 : modeWithin(refusals.closesLane("script"));
     this.#scriptMode = scriptMode << shift;
+    const mayWrite = !parts.touched.isActive &&
+      parts.engine?.throttle.isHolding !== true;
     const mode = isClosed || parts.pause.mode !== undefined ||
         !parts.migration.inTransit.isEmpty
       ? 0
       : modeWithin(refusals.closesLane("client")) &
-        (parts.touched.isActive ? READS : READS | WRITES);
+        (mayWrite ? READS | WRITES : READS);
     this.#mode = mode << shift;
     this.#redirectedMode = parts.replication.master === undefined
       ? this.#mode

@@ -22,7 +22,9 @@ export interface MemoryCheckParts {
   /** Keys of a replica stay until its master removes them. */
   readonly followsMaster: boolean;
   /** Takes keys that leave memory; absent if they would be lost. */
-  readonly engine: unknown;
+  readonly engine:
+    | { readonly throttle: { readonly isHolding: boolean } }
+    | undefined;
   noteEviction(result: EvictionResult, startMs: number): void;
 }
 
@@ -30,7 +32,7 @@ export interface MemoryCheckParts {
 export class MemoryCheck {
   /** Eviction could not make enough room before the command of the client. */
   isOutOfMemory = false;
-  /** There will be room for the command of the client as soon as a checkpoint is made. */
+  /** A write must wait: for a checkpoint to make room, or for the write throttle. */
   isStalled = false;
   readonly #parts: MemoryCheckParts;
 
@@ -69,7 +71,8 @@ export class MemoryCheck {
     parts.noteEviction(result, startMs);
     // No part of the command's transaction.
     parts.effects.close();
-    this.isStalled = result === "stalled";
+    this.isStalled = result === "stalled" ||
+      parts.engine?.throttle.isHolding === true;
     this.isOutOfMemory = result === "fail";
     return this.isOutOfMemory;
   }
