@@ -158,24 +158,29 @@ export function lz4Compress(
   return out - target;
 }
 
-/** Address of the input's next byte while lengths are read. */
-let input: u32 = 0;
+/** Lengths up to this are copied by a loop, which is cheaper than a call. */
+const LOOP_BYTES_MAX: u32 = 1024;
 
-/** Adds the bytes that continue a length; more than `limit` when not sound. */
-function readLength(length: u32, inputEnd: u32, limit: u32): u32 {
-  while (true) {
-    if (input == inputEnd || length > limit) return 0xffffffff;
-    const byte = <u32>load<u8>(input);
-    input++;
-    length += byte;
-    if (byte != 255) return length;
+/** For each distance below 16, the lanes that repeat so many bytes across a vector. */
+const PATTERNS: u32 = <u32>memory.data(256, 16);
+/** For each of those distances, its greatest multiple that is at most 16. */
+const PATTERN_STEPS: u32 = <u32>memory.data(16);
+
+function fillPatterns(): void {
+  for (let distance: u32 = 1; distance < 16; distance++) {
+    for (let lane: u32 = 0; lane < 16; lane++) {
+      store<u8>(PATTERNS + (distance << 4) + lane, <u8>(lane % distance));
+    }
+    store<u8>(PATTERN_STEPS + distance, <u8>(16 - 16 % distance));
   }
 }
+fillPatterns();
 
 /**
  * Decompresses into at most `room` bytes at `target`; returns how many, or
  * `LZ4_UNSOUND` when the input is not sound or does not fit. Never reads or
- * writes outside.
+ * writes outside. Where there is room it copies whole vectors, and what follows
+ * overwrites the excess.
  */
 export function lz4Decompress(
   ptr: u32,
@@ -184,64 +189,71 @@ export function lz4Decompress(
   room: u32,
 ): u32 {
   const inputEnd = ptr + length;
-  input = ptr;
-  let written: u32 = 0;
+  const targetEnd = target + room;
+  let input = ptr;
+  let to = target;
   while (true) {
     if (input == inputEnd) return LZ4_UNSOUND;
-    const token = <u32>load<u8>(input);
-    input++;
+    const token = <u32>load<u8>(input++);
     let count = token >> 4;
-    if (count == 15) count = readLength(15, inputEnd, room);
-    if (count > inputEnd - input || count > room - written) return LZ4_UNSOUND;
-    const to = target + written;
-    if (count <= 16 && inputEnd - input >= 16 && room - written >= 16) {
+    if (count < 15 && inputEnd - input >= 16 && targetEnd - to >= 16) {
       v128.store(to, v128.load(input));
     } else {
-      bytesCopy(to, input, count);
+      for (let more = count == 15; more;) {
+        if (input == inputEnd || count > room) return LZ4_UNSOUND;
+        const byte = <u32>load<u8>(input++);
+        count += byte;
+        more = byte == 255;
+      }
+      const available = min<u32>(inputEnd - input, targetEnd - to);
+      if (count > available) return LZ4_UNSOUND;
+      if (count <= LOOP_BYTES_MAX && available - count >= 16) copyVectors(to, input, count);
+      else bytesCopy(to, input, count);
+      if (count == inputEnd - input) return to + count - target;
+      if (inputEnd - input - count < 2) return LZ4_UNSOUND;
     }
     input += count;
-    written += count;
-    if (input == inputEnd) return written;
-    if (inputEnd - input < 2) return LZ4_UNSOUND;
+    to += count;
     const distance = <u32>load<u16>(input);
     input += 2;
-    if (distance == 0 || distance > written) return LZ4_UNSOUND;
-    let matched = token & 15;
-    if (matched == 15) matched = readLength(15, inputEnd, room);
-    if (matched > room || room - written < matched + MATCH_BYTES_MIN) {
-      return LZ4_UNSOUND;
+    if (distance - 1 >= to - target) return LZ4_UNSOUND;
+    let matched = (token & 15) + MATCH_BYTES_MIN;
+    for (let more = (token & 15) == 15; more;) {
+      if (input == inputEnd || matched > room) return LZ4_UNSOUND;
+      const byte = <u32>load<u8>(input++);
+      matched += byte;
+      more = byte == 255;
     }
-    matched += MATCH_BYTES_MIN;
-    copyBack(target + written, distance, matched, room - written);
-    written += matched;
+    if (matched > targetEnd - to) return LZ4_UNSOUND;
+    copyBack(to, distance, matched, targetEnd - to);
+    to += matched;
   }
 }
 
+/** Copies `length` bytes, and up to 16 more. */
+// @ts-ignore: decorator
+@inline
+function copyVectors(target: u32, source: u32, length: u32): void {
+  let i: u32 = 0;
+  do {
+    v128.store(target + i, v128.load(source + i));
+    i += 16;
+  } while (i < length);
+}
+
 /** Repeats bytes written before, which may overlap with what is written. */
+// @ts-ignore: decorator
+@inline
 function copyBack(target: u32, distance: u32, length: u32, room: u32): void {
-  if (distance >= 16 && room - length >= 16) {
-    // Up to 15 bytes more than asked for: what follows is written over them.
-    const source = target - distance;
-    for (let i: u32 = 0; i < length; i += 16) {
-      v128.store(target + i, v128.load(source + i));
-    }
-    return;
+  const source = target - distance;
+  // The part that vectors can write without leaving the room.
+  const fast: u32 = room < 32 ? 0 : min<u32>(length, room - 16);
+  if (fast != 0 && distance >= 16) {
+    copyVectors(target, source, fast);
+  } else if (fast != 0) {
+    const pattern = i8x16.swizzle(v128.load(source), v128.load(PATTERNS + (distance << 4)));
+    const step = <u32>load<u8>(PATTERN_STEPS + distance);
+    for (let i: u32 = 0; i < fast; i += step) v128.store(target + i, pattern);
   }
-  if (distance == 1) {
-    memory.fill(target, load<u8>(target - 1), length);
-    return;
-  }
-  if (distance >= 8) {
-    const source = target - distance;
-    let i: u32 = 0;
-    for (; length - i >= 8; i += 8) {
-      store<u64>(target + i, load<u64>(source + i));
-    }
-    for (; i < length; i++) store<u8>(target + i, load<u8>(source + i));
-    return;
-  }
-  const end = target + length;
-  for (; target < end; target++) {
-    store<u8>(target, load<u8>(target - distance));
-  }
+  for (let i = fast; i < length; i++) store<u8>(target + i, load<u8>(source + i));
 }
