@@ -159,6 +159,7 @@ export {
 
 // The LSM store.
 export {
+  HEAT_PARTITION,
   HEAT_SCAN,
   LSM_BUDGET,
   LSM_CORRUPT,
@@ -173,6 +174,13 @@ export {
   LSM_TOO_LARGE,
 } from "./lsm/status";
 export { HEAD_BYTES as LSM_BATCH_HEAD_BYTES } from "./lsm/batch";
+export {
+  FILTER_HEADER_BYTES as LSM_FILTER_HEADER_BYTES,
+  LINE_BYTES as LSM_FILTER_LINE_BYTES,
+  PARTITION_STORED_BYTES as LSM_FILTER_PARTITION_STORED_BYTES,
+  PROBES_MAX as LSM_FILTER_PROBES_MAX,
+} from "./lsm/filter";
+export { TRAILER_BYTES as LSM_TRAILER_BYTES } from "./lsm/stored";
 export { LEVELS as LSM_LEVELS } from "./lsm/version";
 export {
   ENTRY_BYTES_MAX as LSM_ENTRY_BYTES_MAX,

@@ -7,7 +7,7 @@
  *
  *   +0 block +4 entriesEnd (addresses)  +8 at: the entry behind the current one
  *   +12 restarts  +16 restartCount  +20 key (buffer)  +24 value  +28 valueLength
- *   +32 deleted
+ *   +32 deleted  +36 isExact
  *
  * It owns the buffer of its key. The block must stay while the cursor is used.
  */
@@ -21,6 +21,7 @@ import {
   bufferSetLength,
 } from "../base/buffer";
 import { bytesCompare, bytesCopy } from "../base/bytes";
+import { commonPrefix } from "./block_writer";
 import {
   LSM_CORRUPT,
   LSM_END,
@@ -40,6 +41,8 @@ export class BlockCursor {
   value: u32;
   valueLength: u32;
   deleted: u32;
+  /** Whether `blockCursorFind` found the key itself. */
+  isExact: bool;
 }
 
 export function blockCursorNew(): u32 {
@@ -94,7 +97,22 @@ let rest: u32 = 0;
 let valueBytes: u32 = 0;
 
 /** Reads the three numbers of an entry; the address of its key, or 0 when not sound. */
+// @ts-ignore: decorator
+@inline
 function readHead(at: u32, end: u32): u32 {
+  if (end - at < 4) return readLongHead(at, end);
+  // Most heads have one byte for each part of the key, and one or two for the value.
+  const head = load<u32>(at);
+  if (head & 0x8080 || (head & 0x80800000) == 0x80800000) return readLongHead(at, end);
+  const more = head >> 23 & 1;
+  shared = head & 0x7f;
+  rest = head >> 8 & 0x7f;
+  valueBytes = head >> 16 & 0x7f | (head >> 24 << 7) * more;
+  const key = at + 3 + more;
+  return rest + (valueBytes >> 1) > end - key ? 0 : key;
+}
+
+function readLongHead(at: u32, end: u32): u32 {
   at = varintRead(at, end);
   if (at == 0) return 0;
   shared = varintValue;
@@ -169,4 +187,90 @@ export function blockCursorSeek(ptr: u32, key: u32, keyLength: u32): i32 {
       bytesCompare(bufferData(c.key), bufferLength(c.key), key, keyLength) >= 0
     ) return LSM_FOUND;
   }
+}
+
+/** Only so many restart points, and bytes of a group, are worth loading ahead. */
+const TOUCHED_RESTARTS_MAX: u32 = 24;
+const TOUCHED_BYTES_MAX: u32 = 1024;
+const CACHE_LINE_BYTES: u32 = 64;
+/** Where touched bytes go, so that the compiler keeps their loads. */
+const TOUCHED: u32 = <u32>memory.data(4, 4);
+
+/**
+ * Loads the first byte of each group. WebAssembly has no prefetch instruction, but
+ * the CPU overlaps the cache misses of independent loads, unlike those of a search.
+ */
+function touchGroups(c: BlockCursor): void {
+  const last = c.entriesEnd - c.block;
+  let sum: u32 = 0;
+  for (let i: u32 = 0; i < c.restartCount; i++) {
+    sum += load<u8>(c.block + min<u32>(load<u32>(c.restarts + (i << 2)), last));
+  }
+  store<u32>(TOUCHED, sum);
+}
+
+/** Loads a byte of each cache line, for the same reason. */
+function touchBytes(at: u32, length: u32): void {
+  let sum: u32 = 0;
+  for (let i = CACHE_LINE_BYTES; i < length; i += CACHE_LINE_BYTES) sum += load<u8>(at + i);
+  store<u32>(TOUCHED, sum);
+}
+
+/**
+ * Finds the first entry at or above a key without assembling keys, by tracking
+ * how much of `key` the previous entry matched. Only the cursor's `value`,
+ * `valueLength`, `deleted` and `isExact` are valid afterwards.
+ */
+export function blockCursorFind(ptr: u32, key: u32, keyLength: u32): i32 {
+  const c = changetype<BlockCursor>(ptr);
+  const end = c.entriesEnd;
+  if (c.restartCount <= TOUCHED_RESTARTS_MAX) touchGroups(c);
+  let at = findGroup(c, key, keyLength);
+  if (at == 0) return LSM_CORRUPT;
+  const groupBytes = (end - c.block) / c.restartCount;
+  if (groupBytes <= TOUCHED_BYTES_MAX) touchBytes(at, min<u32>(groupBytes, end - at));
+  let matched: u32 = 0;
+  let previousLength: u32 = 0;
+  while (at != end) {
+    const suffix = readHead(at, end);
+    if (suffix == 0 || shared > previousLength) return LSM_CORRUPT;
+    previousLength = shared + rest;
+    // An entry that shares more has the byte that put the previous one below the key.
+    if (shared <= matched) {
+      const common = commonPrefix(suffix, rest, key + shared, keyLength - shared);
+      matched = shared + common;
+      if (
+        matched == keyLength ||
+        common < rest && load<u8>(suffix + common) > load<u8>(key + matched)
+      ) {
+        c.isExact = matched == keyLength && common == rest;
+        c.value = suffix + rest;
+        c.valueLength = valueBytes >> 1;
+        c.deleted = valueBytes & 1;
+        return LSM_FOUND;
+      }
+    }
+    at = suffix + rest + (valueBytes >> 1);
+  }
+  return LSM_END;
+}
+
+/** The handle that `handleRead` read last: where a block is, and its stored bytes. */
+export let handleOffset: u32 = 0;
+export let handleStored: u32 = 0;
+
+/** Reads the value of an index entry; false when it is not sound. */
+export function handleRead(ptr: u32, length: u32): bool {
+  const end = ptr + length;
+  const at = varintRead(ptr, end);
+  if (at == 0) return false;
+  handleOffset = varintValue;
+  if (varintRead(at, end) != end) return false;
+  handleStored = varintValue;
+  return true;
+}
+
+/** Whether the last handle ends before `offset`, as it must before the block that holds it. */
+export function handleIsBefore(offset: u32): bool {
+  return <u64>handleOffset + handleStored <= offset;
 }

@@ -1,30 +1,60 @@
 /**
- * The cache of blocks, ready to be read, by table and place. It keeps what is
- * pinned, and of the rest as much as its limit allows, by the clock: a block
- * has a heat, each look-up restores it, each round of the hand takes one away,
- * and one without any goes.
+ * The block cache: blocks that are ready to be read, by table and offset. It
+ * keeps what is pinned, and of the rest as much as its limit allows.
  *
- *   block: u32 next in its chain | u32 table | u32 offset | u32 bytes
- *          u32 pins | u8 heat, u8 heat at a look-up, u16 - | u32 ring next | u32 ring previous
- *          the bytes
+ * Data blocks are in one CLOCK ring, filters and indexes in another. Data blocks
+ * are evicted first, until they are down to an eighth of the limit.
+ *
+ *   block   a `Cached` of BLOCK_HEADER_BYTES, then the bytes
+ *   state   pins << 4 | heat << 2 | rounds of the hand that it still survives
+ *   slot    u32 outside the cache: 0, or the address of a block, plus 1 if it
+ *           was used since the hand passed. It finds the block without the hash
+ *           table (pointer swizzling), and eviction clears it.
  *
  * Numbers of tables are never used again, so nothing is ever out of date.
- * Invariant: `used` is the sum of the blocks' sizes as the allocator counts.
+ * Invariant: a ring's `used` is the sum of its blocks' sizes as the allocator counts.
  */
 import { alloc, free, usableSize } from "../base/memory";
-import { LSM_CORRUPT, LSM_OUT_OF_MEMORY } from "./status";
+import { HEAT_PARTITION, LSM_CORRUPT, LSM_OUT_OF_MEMORY } from "./status";
 import { storedBytes, storedRead } from "./stored";
+
+@unmanaged
+class Cached {
+  /** The next block in its hash chain. The first field, so a block's address is a link. */
+  next: u32;
+  table: u32;
+  offset: u32;
+  bytes: u32;
+  state: u32;
+  /** The slot that points to it, or 0. */
+  slot: u32;
+  ringNext: u32;
+  ringPrevious: u32;
+}
+
+@unmanaged
+class Ring {
+  used: u64;
+  count: u32;
+  /** The block that the clock's hand points to; 0 when there is none. */
+  hand: u32;
+}
 
 export const BLOCK_HEADER_BYTES: u32 = 32;
 const FIRST_CHAINS: u32 = 256;
+const ROUNDS_MASK: u32 = 3;
+const HEAT_SHIFT: u32 = 2;
+const PIN: u32 = 16;
+const SLOT_USED: u32 = 1;
+/** Data blocks may keep the limit shifted right by this. */
+const DATA_SHARE_SHIFT: u64 = 3;
+
+const dataRing = changetype<Ring>(memory.data(16, 8));
+const metaRing = changetype<Ring>(memory.data(16, 8));
 
 let chains: u32 = 0;
 let chainCount: u32 = 0;
-let count: u32 = 0;
-let used: u64 = 0;
 let limit: u64 = 8 << 20;
-/** The block the clock's hand points to; 0 when there is none. */
-let hand: u32 = 0;
 
 let hits: u64 = 0;
 let misses: u64 = 0;
@@ -49,11 +79,11 @@ export function cacheSetLimit(bytes: f64): void {
 }
 
 export function cacheUsed(): f64 {
-  return <f64>used;
+  return <f64>(dataRing.used + metaRing.used);
 }
 
 export function cacheCount(): u32 {
-  return count;
+  return dataRing.count + metaRing.count;
 }
 
 export function cacheHits(): f64 {
@@ -88,42 +118,99 @@ export function blockData(block: u32): u32 {
 // @ts-ignore: decorator
 @inline
 export function blockBytesOf(block: u32): u32 {
-  return load<u32>(block, 12);
+  return changetype<Cached>(block).bytes;
 }
 
-function lookup(table: u32, offset: u32): u32 {
+// @ts-ignore: decorator
+@inline
+function heatOf(c: Cached): u32 {
+  return c.state >> HEAT_SHIFT & 3;
+}
+
+/** The rounds of the hand that a block survives after a use. */
+// @ts-ignore: decorator
+@inline
+function roundsOf(heat: u32): u32 {
+  return heat == HEAT_PARTITION ? 1 : heat;
+}
+
+// @ts-ignore: decorator
+@inline
+function ringOf(c: Cached): Ring {
+  return heatOf(c) >= HEAT_PARTITION ? metaRing : dataRing;
+}
+
+/** A block, unpinned, or 0 when it is not there. This does not count as a use. */
+export function cachePeek(table: u32, offset: u32): u32 {
   let block = load<u32>(chainOf(table, offset));
   while (block != 0) {
-    if (load<u32>(block, 8) == offset && load<u32>(block, 4) == table) break;
-    block = load<u32>(block);
+    const c = changetype<Cached>(block);
+    if (c.offset == offset && c.table == table) break;
+    block = c.next;
   }
   return block;
 }
 
 /** A block, unpinned, or 0 when it is not there. */
 export function cacheFind(table: u32, offset: u32): u32 {
-  const block = lookup(table, offset);
+  const block = cachePeek(table, offset);
   if (block == 0) {
     misses++;
     return 0;
   }
   hits++;
-  store<u8>(block, load<u8>(block, 21), 20);
+  const c = changetype<Cached>(block);
+  c.state = c.state & ~ROUNDS_MASK | roundsOf(heatOf(c));
   return block;
+}
+
+/** The block that a slot points to, unpinned, or 0. */
+// @ts-ignore: decorator
+@inline
+export function cacheFindInSlot(slot: u32): u32 {
+  const value = load<u32>(slot);
+  if (value == 0) return 0;
+  hits++;
+  store<u32>(slot, value | SLOT_USED);
+  return value & ~SLOT_USED;
+}
+
+/** Points an empty slot to a block. Call `cacheForgetSlot` before freeing the slot. */
+export function cacheFillSlot(slot: u32, block: u32): void {
+  if (INVARIANTS) if (load<u32>(slot) != 0) unreachable();
+  const c = changetype<Cached>(block);
+  if (c.slot != 0) store<u32>(c.slot, 0);
+  c.slot = slot;
+  store<u32>(slot, block);
+}
+
+/** Clears a slot, and removes its block unless that is pinned. */
+export function cacheForgetSlot(slot: u32): void {
+  const block = load<u32>(slot) & ~SLOT_USED;
+  if (block == 0) return;
+  store<u32>(slot, 0);
+  changetype<Cached>(block).slot = 0;
+  cacheForget(block);
+}
+
+/** Removes a block unless it is pinned; 0 is none. */
+export function cacheForget(block: u32): void {
+  if (block != 0 && changetype<Cached>(block).state < PIN) drop(block);
 }
 
 // @ts-ignore: decorator
 @inline
 export function cachePin(block: u32): void {
-  store<u32>(block, load<u32>(block, 16) + 1, 16);
+  changetype<Cached>(block).state += PIN;
 }
 
 /** Lets a block go that was pinned; 0 is none. */
 export function cacheUnpin(block: u32): void {
   if (block == 0) return;
-  if (INVARIANTS) if (load<u32>(block, 16) == 0) unreachable();
-  store<u32>(block, load<u32>(block, 16) - 1, 16);
-  if (used > limit) shrink();
+  const c = changetype<Cached>(block);
+  if (INVARIANTS) if (c.state < PIN) unreachable();
+  c.state -= PIN;
+  if (dataRing.used + metaRing.used > limit) shrink();
 }
 
 /**
@@ -137,7 +224,7 @@ export function cacheAdmit(
   stored: u32,
   heat: u32,
 ): u32 {
-  let block = lookup(table, offset);
+  let block = cachePeek(table, offset);
   if (block != 0) {
     cachePin(block);
     return block;
@@ -155,74 +242,84 @@ export function cacheAdmit(
     return 0;
   }
   const chain = chainOf(table, offset);
-  store<u32>(block, load<u32>(chain));
+  const c = changetype<Cached>(block);
+  c.next = load<u32>(chain);
   store<u32>(chain, block);
-  store<u32>(block, table, 4);
-  store<u32>(block, offset, 8);
-  store<u32>(block, bytes, 12);
-  store<u32>(block, 1, 16);
-  store<u8>(block, <u8>heat, 20);
-  store<u8>(block, <u8>heat, 21);
+  c.table = table;
+  c.offset = offset;
+  c.bytes = bytes;
+  c.state = PIN | heat << HEAT_SHIFT | roundsOf(heat);
+  c.slot = 0;
   ringInsert(block);
-  count++;
-  used += usableSize(block);
   shrink();
   return block;
 }
 
 /** Behind the hand, so that the hand comes to it last. */
 function ringInsert(block: u32): void {
-  if (hand == 0) {
-    hand = block;
-    store<u32>(block, block, 24);
-    store<u32>(block, block, 28);
+  const c = changetype<Cached>(block);
+  const ring = ringOf(c);
+  ring.count++;
+  ring.used += usableSize(block);
+  if (ring.hand == 0) {
+    ring.hand = block;
+    c.ringNext = block;
+    c.ringPrevious = block;
     return;
   }
-  const before = load<u32>(hand, 28);
-  store<u32>(block, hand, 24);
-  store<u32>(block, before, 28);
-  store<u32>(before, block, 24);
-  store<u32>(hand, block, 28);
+  const after = changetype<Cached>(ring.hand);
+  c.ringNext = ring.hand;
+  c.ringPrevious = after.ringPrevious;
+  changetype<Cached>(after.ringPrevious).ringNext = block;
+  after.ringPrevious = block;
 }
 
 function drop(block: u32): void {
-  const next = load<u32>(block, 24);
-  const before = load<u32>(block, 28);
-  if (next == block) {
-    hand = 0;
+  const c = changetype<Cached>(block);
+  const ring = ringOf(c);
+  if (c.ringNext == block) {
+    ring.hand = 0;
   } else {
-    store<u32>(before, next, 24);
-    store<u32>(next, before, 28);
-    if (hand == block) hand = next;
+    changetype<Cached>(c.ringPrevious).ringNext = c.ringNext;
+    changetype<Cached>(c.ringNext).ringPrevious = c.ringPrevious;
+    if (ring.hand == block) ring.hand = c.ringNext;
   }
-  let link = chainOf(load<u32>(block, 4), load<u32>(block, 8));
+  let link = chainOf(c.table, c.offset);
   while (load<u32>(link) != block) link = load<u32>(link);
-  store<u32>(link, load<u32>(block));
-  used -= usableSize(block);
-  count--;
+  store<u32>(link, c.next);
+  if (c.slot != 0) store<u32>(c.slot, 0);
+  ring.used -= usableSize(block);
+  ring.count--;
   free(block);
 }
 
 function shrink(): void {
-  // A round for each degree of heat finds every block that is not pinned.
-  let steps = <u64>count * 5;
-  while (used > limit && hand != 0 && steps-- != 0) {
-    const block = hand;
-    hand = load<u32>(block, 24);
-    if (load<u32>(block, 16) != 0) continue;
-    const heat = load<u8>(block, 20);
-    if (heat != 0) {
-      store<u8>(block, heat - 1, 20);
-      continue;
+  shrinkRing(metaRing, limit - min<u64>(dataRing.used, limit >> DATA_SHARE_SHIFT));
+  shrinkRing(dataRing, limit - min<u64>(metaRing.used, limit));
+}
+
+function shrinkRing(ring: Ring, bytesMax: u64): void {
+  // Five rounds find every block that is not pinned.
+  let steps = <u64>ring.count * 5;
+  while (ring.used > bytesMax && steps-- != 0) {
+    const block = ring.hand;
+    const c = changetype<Cached>(block);
+    ring.hand = c.ringNext;
+    if (c.state >= PIN) continue;
+    if (c.slot != 0 && load<u32>(c.slot) != block) {
+      store<u32>(c.slot, block);
+    } else if (c.state & ROUNDS_MASK) {
+      c.state--;
+    } else {
+      drop(block);
+      evicted++;
     }
-    drop(block);
-    evicted++;
   }
 }
 
-/** Doubles the chains when there is more than a block for each; stays if there is no memory. */
+/** Doubles the chains when there is a block for every two; stays if there is no memory. */
 function growChains(): void {
-  if (count < chainCount) return;
+  if (cacheCount() < chainCount >> 1) return;
   const more = alloc(chainCount << 3);
   if (more == 0) return;
   memory.fill(more, 0, chainCount << 3);
@@ -233,9 +330,10 @@ function growChains(): void {
   for (let i: u32 = 0; i < oldCount; i++) {
     let block = load<u32>(old + (i << 2));
     while (block != 0) {
-      const next = load<u32>(block);
-      const chain = chainOf(load<u32>(block, 4), load<u32>(block, 8));
-      store<u32>(block, load<u32>(chain));
+      const c = changetype<Cached>(block);
+      const next = c.next;
+      const chain = chainOf(c.table, c.offset);
+      c.next = load<u32>(chain);
       store<u32>(chain, block);
       block = next;
     }

@@ -6,14 +6,25 @@
  *
  * The upper half of a key's hash picks the line, the lower half the bits: the
  * top nine bits of it, then of its product with PHI, and so on.
+ *
+ * A table of format 1 stores that as one block. Format 2 stores only the lines,
+ * in partitions of PARTITION_LINES (the last may have fewer), so the hash also
+ * picks the partition. Its seed is FILTER_SEED.
  */
 import { xxh64 } from "../base/xxh64";
+import { TRAILER_BYTES } from "./stored";
 
 export const FILTER_HEADER_BYTES: u32 = 16;
-const LINE_BYTES: u32 = 64;
+export const LINE_BYTES: u32 = 64;
+/** With the cache's header, a partition fits in 1 KiB. */
+export const PARTITION_LINES: u32 = 15;
+export const PARTITION_BYTES: u32 = PARTITION_LINES * LINE_BYTES;
+export const PARTITION_STORED_BYTES: u32 = PARTITION_BYTES + TRAILER_BYTES;
+/** The same in all tables, so a lookup hashes its key once. */
+export const FILTER_SEED: u64 = 0;
 const LINE_BITS: u32 = 512;
 const PHI: u32 = 0x9e3779b1;
-const PROBES_MAX: u32 = 16;
+export const PROBES_MAX: u32 = 16;
 
 /** Bytes of the filter for `keys` keys. */
 export function filterBytes(keys: u32, bitsPerKey: u32): u32 {
@@ -25,6 +36,17 @@ function filterLines(keys: u32, bitsPerKey: u32): u32 {
   return max<u32>(1, <u32>min<u64>(lines, 0x02000000));
 }
 
+export function filterProbes(bitsPerKey: u32): u32 {
+  // Bits a key times ln 2 minimise false answers; a line's unevenness asks for fewer.
+  return max<u32>(1, min<u32>(bitsPerKey * 6 / 10, PROBES_MAX));
+}
+
+export function filterSetHeader(target: u32, lines: u32, probes: u32, seed: u64): void {
+  store<u32>(target, lines);
+  store<u32>(target, probes, 4);
+  store<u64>(target, seed, 8);
+}
+
 /** Builds the filter at `target` from the keys' hashes, u64 each. */
 export function filterBuild(
   target: u32,
@@ -34,11 +56,8 @@ export function filterBuild(
   seed: u64,
 ): void {
   const lines = filterLines(keys, bitsPerKey);
-  // Bits a key times ln 2 minimise false answers; a line's unevenness asks for fewer.
-  const probes = max<u32>(1, min<u32>(bitsPerKey * 6 / 10, PROBES_MAX));
-  store<u32>(target, lines);
-  store<u32>(target, probes, 4);
-  store<u64>(target, seed, 8);
+  const probes = filterProbes(bitsPerKey);
+  filterSetHeader(target, lines, probes, seed);
   memory.fill(target + FILTER_HEADER_BYTES, 0, lines * LINE_BYTES);
   for (let i: u32 = 0; i < keys; i++) {
     const hash = load<u64>(hashes + (i << 3));
@@ -53,11 +72,17 @@ export function filterBuild(
   }
 }
 
+/** The number of the line that a hash picks. */
+// @ts-ignore: decorator
+@inline
+export function filterLineIndex(hash: u64, lines: u32): u32 {
+  return <u32>((hash >> 32) * <u64>lines >> 32);
+}
+
 // @ts-ignore: decorator
 @inline
 function lineOf(filter: u32, hash: u64, lines: u32): u32 {
-  const index = <u32>((hash >> 32) * <u64>lines >> 32);
-  return filter + FILTER_HEADER_BYTES + index * LINE_BYTES;
+  return filter + FILTER_HEADER_BYTES + filterLineIndex(hash, lines) * LINE_BYTES;
 }
 
 /** Whether bytes are a filter. */
@@ -74,7 +99,11 @@ export function filterIsSound(filter: u32, bytes: u32): bool {
 export function filterMayHold(filter: u32, key: u32, length: u32): bool {
   const hash = xxh64(key, length, load<u64>(filter, 8));
   const line = lineOf(filter, hash, load<u32>(filter));
-  const probes = load<u32>(filter, 4);
+  return filterLineMayHold(line, hash, load<u32>(filter, 4));
+}
+
+/** Whether a line has all the bits of a hash. */
+export function filterLineMayHold(line: u32, hash: u64, probes: u32): bool {
   let bits = <u32>hash;
   for (let probe: u32 = 0; probe < probes; probe++) {
     const bit = bits >> 23;

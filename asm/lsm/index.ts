@@ -33,6 +33,7 @@ export {
 } from "./block_writer";
 export { bufferData, bufferLength } from "../base/buffer";
 export {
+  blockCursorFind,
   blockCursorFree,
   blockCursorKey,
   blockCursorKeyLength,
@@ -62,9 +63,8 @@ export {
   neededOffset,
   neededTable,
 } from "./status";
+export { tableFree, tableNew } from "./table";
 export {
-  tableFree,
-  tableNew,
   versionAdd,
   versionAddDrop,
   versionFree,
@@ -100,6 +100,7 @@ export {
   tableWriterEntries,
   tableWriterFileBytes,
   tableWriterFilterOffset,
+  tableWriterFilterProbes,
   tableWriterFilterStored,
   tableWriterFinish,
   tableWriterFirstKey,

@@ -9,49 +9,58 @@ import {
   bufferData,
   bufferLength,
 } from "../base/buffer";
+import { xxh64 } from "../base/xxh64";
 import {
   BlockCursor,
-  blockCursorKey,
-  blockCursorKeyLength,
+  blockCursorFind,
   blockCursorNew,
-  blockCursorSeek,
   blockCursorSet,
+  handleIsBefore,
+  handleOffset,
+  handleRead,
+  handleStored,
 } from "./block";
 import {
   blockBytesOf,
   blockData,
   cacheFind,
+  cacheFindInSlot,
   cachePin,
   cacheUnpin,
 } from "./cache";
-import { filterIsSound, filterMayHold } from "./filter";
+import {
+  FILTER_SEED,
+  filterIsSound,
+  filterLineIndex,
+  filterLineMayHold,
+  filterMayHold,
+  LINE_BYTES,
+  PARTITION_LINES,
+} from "./filter";
 import {
   corrupt,
   HEAT_DATA,
   HEAT_META,
+  HEAT_PARTITION,
   LSM_CORRUPT,
   LSM_END,
   LSM_FOUND,
-  LSM_OUT_OF_MEMORY,
   LSM_TOMBSTONE,
   need,
 } from "./status";
-import {
-  findTable,
-  isDropped,
-  LEVELS,
-  Table,
-  versionLevel,
-} from "./version";
-import { varintRead, varintValue } from "./varint";
+import { Table, tableFillFilterSlot, tableFilterSlot } from "./table";
+import { findTable, isDropped, LEVELS, versionLevel } from "./version";
 
 const STAGE_TABLE: u32 = 0;
 const STAGE_FILTER: u32 = 1;
 const STAGE_INDEX: u32 = 2;
-const STAGE_DATA: u32 = 3;
+const STAGE_PARTITION: u32 = 3;
+const STAGE_DATA: u32 = 4;
 
 @unmanaged
 class Lookup {
+  /** The hash of the key for partitioned filters. */
+  hash: u64;
   version: u32;
   keyLength: u32;
   stage: u32;
@@ -59,6 +68,7 @@ class Lookup {
   /** In level 0, the table to look at next. */
   index: u32;
   table: u32;
+  /** The index partition or data block to look at next. */
   offset: u32;
   stored: u32;
   /** Pinned: where the value is. */
@@ -103,6 +113,7 @@ export function lookupNew(version: u32, key: u32, keyLength: u32): u32 {
   const op = changetype<Lookup>(ptr);
   op.version = version;
   op.keyLength = keyLength;
+  op.hash = xxh64(key, keyLength, FILTER_SEED);
   bytesCopy(ptr + offsetof<Lookup>(), key, keyLength);
   return ptr;
 }
@@ -129,13 +140,19 @@ export function lookupRun(ptr: u32): i32 {
     if (op.stage == STAGE_TABLE && !nextTable(op, key)) return LSM_END;
     const table = changetype<Table>(op.table);
     if (op.stage == STAGE_FILTER) {
-      const code = askFilter(op, table, key);
+      const code = table.isPartitioned ? askPartition(op, table) : askFilter(op, table, key);
       if (code == LSM_END) continue;
       if (code != LSM_FOUND) return code;
     }
     if (op.stage == STAGE_INDEX) {
-      const code = findBlock(op, table, key);
+      const code = findHandle(op, table, key, table.indexOffset, table.indexStored, HEAT_META);
       if (code != LSM_FOUND) return code;
+      op.stage = table.isPartitioned ? STAGE_PARTITION : STAGE_DATA;
+    }
+    if (op.stage == STAGE_PARTITION) {
+      const code = findHandle(op, table, key, op.offset, op.stored, HEAT_PARTITION);
+      if (code != LSM_FOUND) return code;
+      op.stage = STAGE_DATA;
     }
     const code = findEntry(op, table, key);
     if (code != LSM_END) return code;
@@ -146,7 +163,7 @@ export function lookupRun(ptr: u32): i32 {
 export function lookupSkipFilter(ptr: u32): bool {
   const op = changetype<Lookup>(ptr);
   if (op.stage != STAGE_FILTER) return false;
-  changetype<Table>(op.table).filterStored = 0;
+  changetype<Table>(op.table).usesFilter = false;
   op.stage = STAGE_INDEX;
   return true;
 }
@@ -176,12 +193,27 @@ function nextTable(op: Lookup, key: u32): bool {
       isDropped(op.version, ptr, key, op.keyLength)
     ) continue;
     op.table = ptr;
-    op.stage = t.filterStored == 0 ? STAGE_INDEX : STAGE_FILTER;
+    op.stage = t.usesFilter ? STAGE_FILTER : STAGE_INDEX;
     return true;
   }
 }
 
-/** END when the key is not in the table. */
+/** Asks a partitioned filter; END when the key is not in the table. */
+function askPartition(op: Lookup, table: Table): i32 {
+  const index = filterLineIndex(op.hash, table.filterLines);
+  const partition = index / PARTITION_LINES;
+  const slot = tableFilterSlot(table, partition);
+  let block = cacheFindInSlot(slot);
+  if (block == 0) {
+    const code = tableFillFilterSlot(table, partition);
+    if (code != LSM_FOUND) return code;
+    block = load<u32>(slot);
+  }
+  const line = blockData(block) + index % PARTITION_LINES * LINE_BYTES;
+  return takeAnswer(op, filterLineMayHold(line, op.hash, table.filterProbes));
+}
+
+/** Asks a filter that is one block; END when the key is not in the table. */
 function askFilter(op: Lookup, table: Table, key: u32): i32 {
   const block = cacheFind(table.number, table.filterOffset);
   if (block == 0) {
@@ -195,8 +227,12 @@ function askFilter(op: Lookup, table: Table, key: u32): i32 {
   if (!filterIsSound(blockData(block), blockBytesOf(block))) {
     return corrupt(table.number, table.filterOffset);
   }
+  return takeAnswer(op, filterMayHold(blockData(block), key, op.keyLength));
+}
+
+function takeAnswer(op: Lookup, mayHold: bool): i32 {
   filterChecks++;
-  if (filterMayHold(blockData(block), key, op.keyLength)) {
+  if (mayHold) {
     op.stage = STAGE_INDEX;
     return LSM_FOUND;
   }
@@ -205,28 +241,19 @@ function askFilter(op: Lookup, table: Table, key: u32): i32 {
   return LSM_END;
 }
 
-/** Finds the block that would hold the key. */
-function findBlock(op: Lookup, table: Table, key: u32): i32 {
-  const block = cacheFind(table.number, table.indexOffset);
-  if (block == 0) {
-    return need(table.number, table.indexOffset, table.indexStored, HEAT_META);
-  }
-  if (!blockCursorSet(cursor, blockData(block), blockBytesOf(block))) {
-    return corrupt(table.number, table.indexOffset);
-  }
-  const code = blockCursorSeek(cursor, key, op.keyLength);
-  if (code == LSM_OUT_OF_MEMORY) return code;
-  // The key is not above the last of the table, so there must be a block.
+/** Finds in a block of the index the partition or data block that would hold the key. */
+function findHandle(op: Lookup, table: Table, key: u32, offset: u32, stored: u32, heat: u32): i32 {
+  const block = cacheFind(table.number, offset);
+  if (block == 0) return need(table.number, offset, stored, heat);
+  const found = changetype<BlockCursor>(cursor);
+  // The key is not above the last of the table or partition, so there must be an entry.
   if (
-    code != LSM_FOUND ||
-    !handleRead(
-      changetype<BlockCursor>(cursor).value,
-      changetype<BlockCursor>(cursor).valueLength,
-    )
-  ) return corrupt(table.number, table.indexOffset);
+    !blockCursorSet(cursor, blockData(block), blockBytesOf(block)) ||
+    blockCursorFind(cursor, key, op.keyLength) != LSM_FOUND ||
+    !handleRead(found.value, found.valueLength) || !handleIsBefore(offset)
+  ) return corrupt(table.number, offset);
   op.offset = handleOffset;
   op.stored = handleStored;
-  op.stage = STAGE_DATA;
   return LSM_FOUND;
 }
 
@@ -237,40 +264,17 @@ function findEntry(op: Lookup, table: Table, key: u32): i32 {
   if (!blockCursorSet(cursor, blockData(block), blockBytesOf(block))) {
     return corrupt(table.number, op.offset);
   }
-  const code = blockCursorSeek(cursor, key, op.keyLength);
-  if (code == LSM_OUT_OF_MEMORY) return code;
+  const code = blockCursorFind(cursor, key, op.keyLength);
   if (code == LSM_CORRUPT) return corrupt(table.number, op.offset);
-  if (
-    code == LSM_FOUND && bytesCompare(
-        blockCursorKey(cursor),
-        blockCursorKeyLength(cursor),
-        key,
-        op.keyLength,
-      ) == 0
-  ) {
-    const found = changetype<BlockCursor>(cursor);
+  const found = changetype<BlockCursor>(cursor);
+  if (code == LSM_FOUND && found.isExact) {
     cachePin(block);
     op.block = block;
     op.value = found.value;
     op.valueLength = found.valueLength;
     return found.deleted ? LSM_TOMBSTONE : LSM_FOUND;
   }
-  if (table.filterStored != 0) filterWrong++;
+  if (table.usesFilter) filterWrong++;
   op.stage = STAGE_TABLE;
   return LSM_END;
-}
-
-/** The handle that `handleRead` read last: where a block is, and its stored bytes. */
-export let handleOffset: u32 = 0;
-export let handleStored: u32 = 0;
-
-/** Reads the value of an index entry; false when it is not sound. */
-export function handleRead(ptr: u32, length: u32): bool {
-  const end = ptr + length;
-  const at = varintRead(ptr, end);
-  if (at == 0) return false;
-  handleOffset = varintValue;
-  if (varintRead(at, end) != end) return false;
-  handleStored = varintValue;
-  return true;
 }

@@ -3,6 +3,7 @@
  * other. While `runNext` has not found the next entry, there is none to look at.
  */
 import { alloc, free } from "../base/memory";
+import { bytesCompare } from "../base/bytes";
 import {
   BlockCursor,
   blockCursorFree,
@@ -12,6 +13,10 @@ import {
   blockCursorNext,
   blockCursorSeek,
   blockCursorSet,
+  handleIsBefore,
+  handleOffset,
+  handleRead,
+  handleStored,
 } from "./block";
 import {
   blockBytesOf,
@@ -20,22 +25,26 @@ import {
   cachePin,
   cacheUnpin,
 } from "./cache";
-import { handleOffset, handleRead, handleStored } from "./lookup";
 import {
   corrupt,
   HEAT_META,
+  HEAT_PARTITION,
   LSM_CORRUPT,
   LSM_END,
   LSM_FOUND,
   LSM_OUT_OF_MEMORY,
   need,
 } from "./status";
-import { findTable, isDropped, Table } from "./version";
+import { Table } from "./table";
+import { findTable, isDropped } from "./version";
 
+// The next step of the walk. A table of format 1 has no top-level index.
 const STAGE_TABLE: u32 = 0;
-const STAGE_INDEX: u32 = 1;
-const STAGE_DATA: u32 = 2;
-const STAGE_ENTRY: u32 = 3;
+const STAGE_TOP_LEVEL: u32 = 1;
+const STAGE_PARTITION: u32 = 2;
+const STAGE_INDEX: u32 = 3;
+const STAGE_DATA: u32 = 4;
+const STAGE_ENTRY: u32 = 5;
 
 @unmanaged
 class Run {
@@ -45,11 +54,16 @@ class Run {
   count: u32;
   at: u32;
   stage: u32;
-  /** Pinned, as is `dataBlock`. */
+  /** Pinned, as are the next two. */
+  topBlock: u32;
   indexBlock: u32;
   dataBlock: u32;
+  /** The cursors in those blocks. */
+  top: u32;
   index: u32;
   data: u32;
+  indexOffset: u32;
+  /** The index partition or data block that the last handle named. */
   offset: u32;
   stored: u32;
   heat: u32;
@@ -73,9 +87,10 @@ export function runNew(
   r.tables = tables;
   r.count = count;
   r.heat = heat;
+  r.top = blockCursorNew();
   r.index = blockCursorNew();
   r.data = blockCursorNew();
-  if (r.index == 0 || r.data == 0) {
+  if (r.top == 0 || r.index == 0 || r.data == 0) {
     runFree(ptr);
     return 0;
   }
@@ -84,8 +99,10 @@ export function runNew(
 
 export function runFree(ptr: u32): void {
   const r = changetype<Run>(ptr);
+  cacheUnpin(r.topBlock);
   cacheUnpin(r.indexBlock);
   cacheUnpin(r.dataBlock);
+  blockCursorFree(r.top);
   blockCursorFree(r.index);
   blockCursorFree(r.data);
   free(ptr);
@@ -130,6 +147,8 @@ export function runNext(ptr: u32): i32 {
     } else {
       const table = changetype<Table>(load<u32>(r.tables + (r.at << 2)));
       if (r.stage == STAGE_TABLE) code = openTable(r, table);
+      else if (r.stage == STAGE_TOP_LEVEL) code = nextPartition(r, table);
+      else if (r.stage == STAGE_PARTITION) code = openIndex(r, table, r.offset, r.stored, HEAT_PARTITION);
       else if (r.stage == STAGE_INDEX) code = nextBlock(r, table);
       else code = openBlock(r, table);
       if (code == LSM_FOUND) continue;
@@ -139,16 +158,24 @@ export function runNext(ptr: u32): i32 {
   }
 }
 
-/** Skips the block that `runNext` could not read; the rest of the table if that is its index. */
+/** Skips the block that `runNext` could not read; of an index, all blocks that it leads to. */
 export function runSkipBlock(ptr: u32): void {
   const r = changetype<Run>(ptr);
   r.target = 0;
-  if (r.stage == STAGE_DATA || r.stage == STAGE_ENTRY) {
-    r.stage = STAGE_INDEX;
-  } else {
-    r.at++;
-    r.stage = STAGE_TABLE;
-  }
+  if (r.stage >= STAGE_DATA) r.stage = STAGE_INDEX;
+  else if (r.stage >= STAGE_PARTITION) leaveIndex(r);
+  else leaveTable(r);
+}
+
+function leaveIndex(r: Run): void {
+  const table = changetype<Table>(load<u32>(r.tables + (r.at << 2)));
+  if (table.isPartitioned) r.stage = STAGE_TOP_LEVEL;
+  else leaveTable(r);
+}
+
+function leaveTable(r: Run): void {
+  r.at++;
+  r.stage = STAGE_TABLE;
 }
 
 /** FOUND at an entry; END when the block has no more, or the entry is hidden. */
@@ -174,44 +201,75 @@ function nextEntry(r: Run): i32 {
 }
 
 function openTable(r: Run, table: Table): i32 {
+  if (!table.isPartitioned) {
+    return openIndex(r, table, table.indexOffset, table.indexStored, HEAT_META);
+  }
   const block = cacheFind(table.number, table.indexOffset);
   if (block == 0) {
     return need(table.number, table.indexOffset, table.indexStored, HEAT_META);
   }
-  if (!blockCursorSet(r.index, blockData(block), blockBytesOf(block))) {
+  if (!blockCursorSet(r.top, blockData(block), blockBytesOf(block))) {
     return corrupt(table.number, table.indexOffset);
+  }
+  cachePin(block);
+  cacheUnpin(r.topBlock);
+  r.topBlock = block;
+  r.stage = STAGE_TOP_LEVEL;
+  return LSM_FOUND;
+}
+
+function nextPartition(r: Run, table: Table): i32 {
+  const code = nextHandle(r, table, r.top, table.indexOffset);
+  if (code == LSM_FOUND) r.stage = STAGE_PARTITION;
+  if (code == LSM_END) leaveTable(r);
+  return code;
+}
+
+/** Opens an index partition, or the whole index of a table of format 1. */
+function openIndex(r: Run, table: Table, offset: u32, stored: u32, heat: u32): i32 {
+  const block = cacheFind(table.number, offset);
+  if (block == 0) return need(table.number, offset, stored, heat);
+  if (!blockCursorSet(r.index, blockData(block), blockBytesOf(block))) {
+    return corrupt(table.number, offset);
   }
   cachePin(block);
   cacheUnpin(r.indexBlock);
   r.indexBlock = block;
+  r.indexOffset = offset;
   r.stage = STAGE_INDEX;
-  if (r.target == 0) return LSM_FOUND;
-  const code = blockCursorSeek(r.index, r.target, r.targetLength);
-  // The last key of the table is not below the target, so there is a block.
-  return code == LSM_FOUND ? takeHandle(r, table) : code == LSM_OUT_OF_MEMORY
-    ? code
-    : corrupt(table.number, table.indexOffset);
+  return LSM_FOUND;
 }
 
 function nextBlock(r: Run, table: Table): i32 {
-  const code = blockCursorNext(r.index);
-  if (code == LSM_FOUND) return takeHandle(r, table);
-  if (code == LSM_END) {
-    r.at++;
-    r.stage = STAGE_TABLE;
-    return LSM_FOUND;
-  }
-  return code == LSM_CORRUPT ? corrupt(table.number, table.indexOffset) : code;
+  const code = nextHandle(r, table, r.index, r.indexOffset);
+  if (code == LSM_END) leaveIndex(r);
+  if (code != LSM_FOUND) return code;
+  if (
+    table.isPartitioned && bytesCompare(
+        blockCursorKey(r.index),
+        blockCursorKeyLength(r.index),
+        blockCursorKey(r.top),
+        blockCursorKeyLength(r.top),
+      ) > 0
+  ) return corrupt(table.number, r.indexOffset);
+  r.stage = STAGE_DATA;
+  return LSM_FOUND;
 }
 
-function takeHandle(r: Run, table: Table): i32 {
-  const cursor = changetype<BlockCursor>(r.index);
-  if (!handleRead(cursor.value, cursor.valueLength)) {
-    return corrupt(table.number, table.indexOffset);
-  }
+/** Takes the next handle from the index block at `offset`, or the one for the target. */
+function nextHandle(r: Run, table: Table, cursor: u32, offset: u32): i32 {
+  const code = r.target == 0
+    ? blockCursorNext(cursor)
+    : blockCursorSeek(cursor, r.target, r.targetLength);
+  // The block's last key is not below the target, so seeking must find an entry.
+  if (code == LSM_OUT_OF_MEMORY || code == LSM_END && r.target == 0) return code;
+  const entry = changetype<BlockCursor>(cursor);
+  if (
+    code != LSM_FOUND || !handleRead(entry.value, entry.valueLength) ||
+    !handleIsBefore(offset)
+  ) return corrupt(table.number, offset);
   r.offset = handleOffset;
   r.stored = handleStored;
-  r.stage = STAGE_DATA;
   return LSM_FOUND;
 }
 

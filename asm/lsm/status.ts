@@ -26,10 +26,12 @@ export const LSM_DISORDER: i32 = -4;
 /** An entry is larger than a table may hold. */
 export const LSM_TOO_LARGE: i32 = -5;
 
-/** How dear a block is to the cache: the rounds of the clock that it survives. */
+/** The priority of a block in the cache. Those from HEAT_PARTITION up outlive the others. */
 export const HEAT_SCAN: u32 = 0;
 export const HEAT_DATA: u32 = 1;
-/** Filters and indexes, which every look-up in their table needs. */
+/** A partition of a filter or an index. */
+export const HEAT_PARTITION: u32 = 2;
+/** A block that every lookup in its table needs: a top-level index, or a whole filter or index. */
 export const HEAT_META: u32 = 3;
 
 let table: u32 = 0;

@@ -2,16 +2,18 @@
  * Writes a table: entries in, bytes of the file out. The host takes the bytes
  * from the buffer when there are enough, and when the table is finished.
  *
- *   table   data blocks | filter | index | properties | footer
- *   index   a block: a key at or above all of a data block and below all of
- *           the next -> varint offset, varint stored bytes
+ *   table   data blocks | filter partitions | index partitions | top-level
+ *           index | properties | footer
+ *   index partition  a block: a key at or above all of a data block and below
+ *           all of the next -> varint offset, varint stored bytes
+ *   top-level index  a block: the last key of a partition -> the same of it
  *   properties  PROPERTIES_BYTES fixed, then the first key and the last key:
  *           u32 table number, u32 drops applied, u64 epoch from, u64 epoch to,
  *           u64 entries, u64 tombstones, u64 key bytes, u64 value bytes,
  *           u32 data blocks, u32 first key bytes, u32 last key bytes, u32 0
  *   footer  FOOTER_BYTES: u32 filter offset, u32 filter stored bytes, the same
- *           of index and properties, u32 table number, u32 format version,
- *           u32 0, u32 crc32c of what is before, u64 magic
+ *           of top-level index and properties, u32 table number, u32 format
+ *           version, u32 filter probes, u32 crc32c of what is before, u64 magic
  *
  * Each part but the footer is stored as `stored.ts` draws it. Everything is
  * little-endian. docs/internals/formats/lsm.md says the same.
@@ -29,6 +31,15 @@ import {
 import { bytesCompare, bytesCopy } from "../base/bytes";
 import { crc32c } from "../base/crc32c";
 import {
+  BlockCursor,
+  blockCursorFree,
+  blockCursorKey,
+  blockCursorKeyLength,
+  blockCursorNew,
+  blockCursorNext,
+  blockCursorSet,
+} from "./block";
+import {
   BlockWriter,
   blockWriterAdd,
   blockWriterBytes,
@@ -38,9 +49,17 @@ import {
   blockWriterReset,
   commonPrefix,
 } from "./block_writer";
-import { filterBuild, filterBytes } from "./filter";
+import {
+  FILTER_HEADER_BYTES,
+  FILTER_SEED,
+  filterBuild,
+  filterBytes,
+  filterProbes,
+  PARTITION_BYTES,
+} from "./filter";
 import {
   LSM_DISORDER,
+  LSM_END,
   LSM_FOUND,
   LSM_OUT_OF_MEMORY,
   LSM_TOO_LARGE,
@@ -49,7 +68,7 @@ import { storedAppend } from "./stored";
 import { varintWrite } from "./varint";
 import { xxh64 } from "../base/xxh64";
 
-export const FORMAT_VERSION: u32 = 1;
+export const FORMAT_VERSION: u32 = 2;
 /** "AiKvLSM" and the kind of file, as bytes. */
 export const TABLE_MAGIC: u64 = 0x544d534c764b6941;
 export const FOOTER_BYTES: u32 = 48;
@@ -57,6 +76,11 @@ export const PROPERTIES_BYTES: u32 = 72;
 
 const DATA_RESTART_INTERVAL: u32 = 16;
 const INDEX_RESTART_INTERVAL: u32 = 4;
+const TOP_LEVEL_RESTART_INTERVAL: u32 = 1;
+/** With the cache's header, an index partition fits in 1 KiB. */
+const INDEX_PARTITION_BYTES: u32 = 992;
+/** A partition has at least one restart interval, so long keys do not all reach the top level. */
+const INDEX_PARTITION_ENTRIES_MIN: u32 = INDEX_RESTART_INTERVAL;
 /** Key and value of an entry; larger ones would not leave room for offsets of 32 bits. */
 export const ENTRY_BYTES_MAX: u32 = 1 << 30;
 /** A table ends before this even if asked to go on. */
@@ -69,8 +93,8 @@ class TableWriter {
   blockBytes: u32;
   compress: bool;
   bitsPerKey: u32;
-  seed: u64;
   data: u32;
+  /** The entries of all index partitions, which are cut when the table is finished. */
   index: u32;
   /** Bytes of the file that have not been taken. */
   out: u32;
@@ -103,7 +127,6 @@ export function tableWriterNew(
   blockBytes: u32,
   compress: bool,
   bitsPerKey: u32,
-  seed: f64,
 ): u32 {
   const ptr = alloc(offsetof<TableWriter>());
   if (ptr == 0) return 0;
@@ -113,7 +136,6 @@ export function tableWriterNew(
   w.blockBytes = blockBytes;
   w.compress = compress;
   w.bitsPerKey = bitsPerKey;
-  w.seed = <u64>seed;
   w.data = blockWriterNew(DATA_RESTART_INTERVAL);
   w.index = blockWriterNew(INDEX_RESTART_INTERVAL);
   w.out = bufferNew();
@@ -175,7 +197,7 @@ export function tableWriterAdd(
   ) return LSM_OUT_OF_MEMORY;
   if (w.bitsPerKey != 0) {
     if (!bufferReserve(w.hashes, 8)) return LSM_OUT_OF_MEMORY;
-    store<u64>(bufferTake(w.hashes, 8), xxh64(key, keyLength, w.seed));
+    store<u64>(bufferTake(w.hashes, 8), xxh64(key, keyLength, FILTER_SEED));
   }
   w.entries++;
   if (deleted) w.tombstones++;
@@ -236,11 +258,15 @@ function indexPending(w: TableWriter, next: u32, nextLength: u32): bool {
       length = shared + 1;
     }
   }
-  const handle = memory.data(16);
-  let end = varintWrite(<u32>handle, w.pendingOffset);
-  end = varintWrite(end, w.pendingStored);
+  const stored = w.pendingStored;
   w.pendingStored = 0;
-  return blockWriterAdd(w.index, key, length, <u32>handle, end - <u32>handle, false);
+  return addHandle(w.index, key, length, w.pendingOffset, stored);
+}
+
+function addHandle(index: u32, key: u32, keyLength: u32, offset: u32, stored: u32): bool {
+  const handle = <u32>memory.data(16);
+  const end = varintWrite(varintWrite(handle, offset), stored);
+  return blockWriterAdd(index, key, keyLength, handle, end - handle, false);
 }
 
 /** Completes the file; false when out of memory. It must hold an entry. */
@@ -248,10 +274,17 @@ export function tableWriterFinish(ptr: u32, epochFrom: f64, epochTo: f64, dropsA
   const w = changetype<TableWriter>(ptr);
   if (changetype<BlockWriter>(w.data).count != 0 && !endBlock(w)) return false;
   if (w.pendingStored != 0 && !indexPending(w, 0, 0)) return false;
+  w.filterOffset = w.fileBytes;
   if (w.bitsPerKey != 0 && !storeFilter(w)) return false;
-  w.indexOffset = w.fileBytes;
-  w.indexStored = storeBlock(w, w.index);
-  if (w.indexStored == 0) return false;
+  const cursor = blockCursorNew();
+  const partition = blockWriterNew(INDEX_RESTART_INTERVAL);
+  const top = blockWriterNew(TOP_LEVEL_RESTART_INTERVAL);
+  const isStored = cursor != 0 && partition != 0 && top != 0 &&
+    storeIndex(w, cursor, partition, top);
+  blockCursorFree(cursor);
+  blockWriterFree(partition);
+  blockWriterFree(top);
+  if (!isStored) return false;
   return storeProperties(w, <u64>epochFrom, <u64>epochTo, dropsApplied);
 }
 
@@ -260,11 +293,55 @@ function storeFilter(w: TableWriter): bool {
   const bytes = filterBytes(keys, w.bitsPerKey);
   const filter = alloc(bytes);
   if (filter == 0) return false;
-  filterBuild(filter, bufferData(w.hashes), keys, w.bitsPerKey, w.seed);
-  w.filterOffset = w.fileBytes;
-  w.filterStored = storePart(w, filter, bytes, false);
+  filterBuild(filter, bufferData(w.hashes), keys, w.bitsPerKey, FILTER_SEED);
+  let at = FILTER_HEADER_BYTES;
+  while (at < bytes && storePart(w, filter + at, min<u32>(bytes - at, PARTITION_BYTES), false) != 0) {
+    at += PARTITION_BYTES;
+  }
   free(filter);
-  return w.filterStored != 0;
+  w.filterStored = w.fileBytes - w.filterOffset;
+  return at >= bytes;
+}
+
+/** Cuts the index into partitions, and stores them and the top-level index. */
+function storeIndex(w: TableWriter, cursor: u32, partition: u32, top: u32): bool {
+  if (!blockWriterFinish(w.index)) return false;
+  const all = changetype<BlockWriter>(w.index).data;
+  if (!blockCursorSet(cursor, bufferData(all), bufferLength(all))) unreachable();
+  const bytesMax = min<u32>(w.blockBytes >> 2, INDEX_PARTITION_BYTES);
+  const entry = changetype<BlockCursor>(cursor);
+  for (let i: u32 = 0; i < w.blocks; i++) {
+    const code = blockCursorNext(cursor);
+    if (code == LSM_OUT_OF_MEMORY) return false;
+    if (code != LSM_FOUND) unreachable();
+    const length = blockCursorKeyLength(cursor);
+    if (
+      changetype<BlockWriter>(partition).count >= INDEX_PARTITION_ENTRIES_MIN &&
+      blockWriterBytes(partition) + length + PER_ENTRY_BYTES > bytesMax &&
+      !storePartition(w, partition, top)
+    ) return false;
+    if (
+      !blockWriterAdd(partition, blockCursorKey(cursor), length, entry.value, entry.valueLength, false)
+    ) return false;
+  }
+  if (blockCursorNext(cursor) != LSM_END) unreachable();
+  if (!storePartition(w, partition, top)) return false;
+  w.indexOffset = w.fileBytes;
+  w.indexStored = storeBlock(w, top);
+  return w.indexStored != 0;
+}
+
+/** Stores an index partition, and adds it to the top-level index by its last key. */
+function storePartition(w: TableWriter, partition: u32, top: u32): bool {
+  if (!blockWriterFinish(partition)) return false;
+  const p = changetype<BlockWriter>(partition);
+  const offset = w.fileBytes;
+  const stored = storePart(w, bufferData(p.data), bufferLength(p.data), w.compress);
+  if (
+    stored == 0 || !addHandle(top, bufferData(p.lastKey), bufferLength(p.lastKey), offset, stored)
+  ) return false;
+  blockWriterReset(partition);
+  return true;
 }
 
 function storeProperties(
@@ -306,7 +383,7 @@ function storeProperties(
   store<u32>(f, stored, 20);
   store<u32>(f, w.number, 24);
   store<u32>(f, FORMAT_VERSION, 28);
-  store<u32>(f, 0, 32);
+  store<u32>(f, tableWriterFilterProbes(changetype<u32>(w)), 32);
   store<u32>(f, crc32c(0, f, 36), 36);
   store<u64>(f, TABLE_MAGIC, 40);
   return true;
@@ -382,4 +459,10 @@ export function tableWriterFilterOffset(ptr: u32): u32 {
 
 export function tableWriterFilterStored(ptr: u32): u32 {
   return changetype<TableWriter>(ptr).filterStored;
+}
+
+/** 0 without a filter. */
+export function tableWriterFilterProbes(ptr: u32): u32 {
+  const bitsPerKey = changetype<TableWriter>(ptr).bitsPerKey;
+  return bitsPerKey == 0 ? 0 : filterProbes(bitsPerKey);
 }

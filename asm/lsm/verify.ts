@@ -12,15 +12,17 @@ import {
   bufferSetLength,
 } from "../base/buffer";
 import { bytesCompare, bytesCopy } from "../base/bytes";
-import {
-  blockBytesOf,
-  blockData,
-  cacheFind,
-  cachePin,
-  cacheUnpin,
-} from "./cache";
+import { blockBytesOf, blockData, cacheFind, cacheForgetSlot } from "./cache";
 import { SLICE_ENTRIES } from "./compact";
-import { filterIsSound, filterMayHold } from "./filter";
+import {
+  FILTER_HEADER_BYTES,
+  FILTER_SEED,
+  filterIsSound,
+  filterMayHold,
+  filterSetHeader,
+  LINE_BYTES,
+  PARTITION_BYTES,
+} from "./filter";
 import {
   runEntry,
   runFree,
@@ -37,7 +39,7 @@ import {
   LSM_OUT_OF_MEMORY,
   need,
 } from "./status";
-import { Table } from "./version";
+import { Table, tableFillFilterSlot, tableFilterSlot } from "./table";
 
 @unmanaged
 class Verify {
@@ -45,7 +47,9 @@ class Verify {
   /** Where the run finds its only table. */
   table: u32;
   previous: u32;
+  /** A copy of the whole filter; 0 until it is being read. */
   filter: u32;
+  partitionsCopied: u32;
   entries: f64;
   tombstones: f64;
 }
@@ -71,7 +75,7 @@ export function verifyNew(version: u32, table: u32): u32 {
 export function verifyFree(ptr: u32): void {
   const v = changetype<Verify>(ptr);
   runFree(v.run);
-  cacheUnpin(v.filter);
+  if (v.filter != 0) free(v.filter);
   bufferDelete(v.previous);
   free(ptr);
 }
@@ -89,21 +93,9 @@ export function verifyTombstones(ptr: u32): f64 {
 export function verifyRun(ptr: u32): i32 {
   const v = changetype<Verify>(ptr);
   const table = changetype<Table>(v.table);
-  if (table.filterStored != 0 && v.filter == 0) {
-    const filter = cacheFind(table.number, table.filterOffset);
-    if (filter == 0) {
-      return need(
-        table.number,
-        table.filterOffset,
-        table.filterStored,
-        HEAT_META,
-      );
-    }
-    if (!filterIsSound(blockData(filter), blockBytesOf(filter))) {
-      return corrupt(table.number, table.filterOffset);
-    }
-    cachePin(filter);
-    v.filter = filter;
+  if (table.filterStored != 0) {
+    const code = table.isPartitioned ? copyPartitions(v, table) : copyFilter(v, table);
+    if (code != LSM_FOUND) return code;
   }
   for (let i: u32 = 0; i < SLICE_ENTRIES; i++) {
     const code = runNext(v.run);
@@ -125,6 +117,42 @@ export function verifyRun(ptr: u32): i32 {
   return LSM_BUDGET;
 }
 
+/** Copies a filter that is one block. */
+function copyFilter(v: Verify, table: Table): i32 {
+  if (v.filter != 0) return LSM_FOUND;
+  const block = cacheFind(table.number, table.filterOffset);
+  if (block == 0) {
+    return need(table.number, table.filterOffset, table.filterStored, HEAT_META);
+  }
+  const bytes = blockBytesOf(block);
+  if (!filterIsSound(blockData(block), bytes)) {
+    return corrupt(table.number, table.filterOffset);
+  }
+  v.filter = alloc(bytes);
+  if (v.filter == 0) return LSM_OUT_OF_MEMORY;
+  memory.copy(v.filter, blockData(block), bytes);
+  return LSM_FOUND;
+}
+
+/** Joins the partitions of a filter. */
+function copyPartitions(v: Verify, table: Table): i32 {
+  if (v.filter == 0) {
+    v.filter = alloc(FILTER_HEADER_BYTES + table.filterLines * LINE_BYTES);
+    if (v.filter == 0) return LSM_OUT_OF_MEMORY;
+    filterSetHeader(v.filter, table.filterLines, table.filterProbes, FILTER_SEED);
+  }
+  for (; v.partitionsCopied < table.filterPartitions; v.partitionsCopied++) {
+    const code = tableFillFilterSlot(table, v.partitionsCopied);
+    if (code != LSM_FOUND) return code;
+    const slot = tableFilterSlot(table, v.partitionsCopied);
+    const block = load<u32>(slot);
+    const target = v.filter + FILTER_HEADER_BYTES + v.partitionsCopied * PARTITION_BYTES;
+    memory.copy(target, blockData(block), blockBytesOf(block));
+    cacheForgetSlot(slot);
+  }
+  return LSM_FOUND;
+}
+
 /** Whether a key is above the one before, inside the table's range, and in its filter. */
 function isInPlace(v: Verify, table: Table, key: u32, length: u32): bool {
   if (
@@ -137,5 +165,5 @@ function isInPlace(v: Verify, table: Table, key: u32, length: u32): bool {
   ) return false;
   return bytesCompare(table.first, table.firstLength, key, length) <= 0 &&
     bytesCompare(key, length, table.last, table.lastLength) <= 0 &&
-    (v.filter == 0 || filterMayHold(blockData(v.filter), key, length));
+    (v.filter == 0 || filterMayHold(v.filter, key, length));
 }

@@ -3,8 +3,6 @@
  * version, adds tables to it, and never changes it after; it frees a version
  * when nothing runs on it, and a table when no version holds it.
  *
- *   table   +0 number  +4 index offset, stored bytes  +12 filter offset, stored
- *           bytes  +20 drops applied  +24 first key (ptr, length)  +32 last key
  *   version per level a buffer of u32 tables: level 0 the newest first, the
  *           others in order of their keys, which do not overlap
  *           drops: buffer of 20 bytes each: u32 number, from (ptr, length), to (ptr, length)
@@ -22,59 +20,10 @@ import {
   bufferTake,
 } from "../base/buffer";
 import { bytesCompare, bytesCopy } from "../base/bytes";
+import { Table } from "./table";
 
 export const LEVELS: u32 = 7;
 const DROP_BYTES: u32 = 20;
-
-@unmanaged
-export class Table {
-  number: u32;
-  indexOffset: u32;
-  indexStored: u32;
-  filterOffset: u32;
-  filterStored: u32;
-  dropsApplied: u32;
-  first: u32;
-  firstLength: u32;
-  last: u32;
-  lastLength: u32;
-}
-
-/** A table with keys from `first` to `last`; 0 when out of memory. A filter of 0 bytes is none. */
-export function tableNew(
-  number: u32,
-  indexOffset: u32,
-  indexStored: u32,
-  filterOffset: u32,
-  filterStored: u32,
-  dropsApplied: u32,
-  first: u32,
-  firstLength: u32,
-  last: u32,
-  lastLength: u32,
-): u32 {
-  const head = <u32>offsetof<Table>();
-  const ptr = alloc(head + firstLength + lastLength);
-  if (ptr == 0) return 0;
-  const t = changetype<Table>(ptr);
-  t.number = number;
-  t.indexOffset = indexOffset;
-  t.indexStored = indexStored;
-  t.filterOffset = filterOffset;
-  t.filterStored = filterStored;
-  t.dropsApplied = dropsApplied;
-  t.first = ptr + head;
-  t.firstLength = firstLength;
-  t.last = ptr + head + firstLength;
-  t.lastLength = lastLength;
-  bytesCopy(t.first, first, firstLength);
-  bytesCopy(t.last, last, lastLength);
-  return ptr;
-}
-
-export function tableFree(ptr: u32): void {
-  free(ptr);
-}
 
 /** An empty version; 0 when out of memory. */
 export function versionNew(): u32 {

@@ -3,7 +3,7 @@
 import type { Files, PositionedFile } from "../../base/interfaces.ts";
 import type { LsmCore } from "../../core/mod.ts";
 import { LsmCorruption } from "./errors.ts";
-import { OUT_OF_MEMORY } from "./codes.ts";
+import { HEAT_PARTITION, OUT_OF_MEMORY } from "./codes.ts";
 import { tableName } from "./names.ts";
 
 /** Bytes read at once, at most, by whoever goes through a table from front to back. */
@@ -257,7 +257,8 @@ interface Ahead {
 
 /**
  * Reads the blocks of tables in their order, the more at once the longer that
- * goes on. One user at a time.
+ * goes on. One user at a time. Filters and indexes lie apart from the data, so
+ * they are read on their own and leave what was read ahead in place.
  */
 export class ReadAhead {
   readonly #source: BlockFiles;
@@ -291,6 +292,9 @@ export class ReadAhead {
   ): number {
     const have = this.#find(number, offset, stored);
     if (have !== null) return this.#source.admit(number, offset, have, heat);
+    if (heat >= HEAT_PARTITION) {
+      return this.#source.loadNow(number, offset, stored, heat);
+    }
     const bytes = new Uint8Array(this.#bytesFor(number, offset, stored));
     const count = this.#source.aheadNow(number, offset, bytes);
     return this.#keep(number, offset, stored, bytes, count, heat);
@@ -305,6 +309,9 @@ export class ReadAhead {
   ): Promise<number> {
     const have = this.#find(number, offset, stored);
     if (have !== null) return this.#source.admit(number, offset, have, heat);
+    if (heat >= HEAT_PARTITION) {
+      return await this.#source.load(number, offset, stored, heat);
+    }
     const bytes = new Uint8Array(this.#bytesFor(number, offset, stored));
     const count = await this.#source.ahead(number, offset, bytes);
     return this.#keep(number, offset, stored, bytes, count, heat);

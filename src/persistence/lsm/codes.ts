@@ -1,5 +1,6 @@
 /** Results and limits of the LSM store's module: `asm/lsm/status.ts` says what each means. */
 export {
+  HEAT_PARTITION,
   HEAT_SCAN,
   LSM_BUDGET as BUDGET,
   LSM_CORRUPT as CORRUPT,

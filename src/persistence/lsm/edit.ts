@@ -116,7 +116,7 @@ export function wholeState(state: State): Edit {
 }
 
 // Numbers of fields are part of the format: docs/internals/formats/lsm.md.
-const ADDED = 1;
+const ADDED_FORMAT_1 = 1;
 const REMOVED = 2;
 const DROP_ADDED = 3;
 const DROP_REMOVED = 4;
@@ -124,6 +124,7 @@ const EPOCH = 5;
 const MARK = 6;
 const NEXT_NUMBER = 7;
 const LAST_DROP = 8;
+const ADDED = 9;
 
 export function encodeEdit(edit: Edit): Uint8Array<ArrayBuffer> {
   const out = new ByteWriter();
@@ -133,7 +134,7 @@ export function encodeEdit(edit: Edit): Uint8Array<ArrayBuffer> {
     out.u32(number);
   }
   for (const { level, table } of edit.added ?? []) {
-    out.u8(ADDED);
+    out.u8(table.format === 1 ? ADDED_FORMAT_1 : ADDED);
     out.u8(level);
     writeTableInfo(out, table);
   }
@@ -179,8 +180,11 @@ export function decodeEdit(bytes: Uint8Array): Edit {
   } = {};
   while (!record.isAtEnd) {
     const tag = record.u8();
-    if (tag === ADDED) {
-      added.push({ level: readLevel(record), table: readTableInfo(record) });
+    if (tag === ADDED || tag === ADDED_FORMAT_1) {
+      added.push({
+        level: readLevel(record),
+        table: readTableInfo(record, tag === ADDED),
+      });
     } else if (tag === REMOVED) {
       removed.push({ level: readLevel(record), number: record.u32() });
     } else if (tag === DROP_ADDED) {

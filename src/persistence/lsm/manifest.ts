@@ -14,12 +14,13 @@ import { directoryOf } from "../../base/path.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { applyEdit, decodeEdit, type Edit, encodeEdit } from "./edit.ts";
 import { EMPTY_STATE, type State, wholeState } from "./edit.ts";
-import { LsmCorruption } from "./errors.ts";
+import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import { CURRENT, CURRENT_NEW, manifestName, parseName } from "./names.ts";
 
 export type Checksum = (bytes: Uint8Array) => number;
 
-const FORMAT_VERSION = 1;
+/** Version 1 is read too: it differs only in having no SSTables of format 2. */
+const FORMAT_VERSION = 2;
 /** "AiKvLSMM" */
 const MAGIC = 0x4d4d534c764b6941n;
 const HEADER_BYTES = 16;
@@ -28,11 +29,11 @@ const RECORD_HEADER_BYTES = 8;
 /** A log as long as this is written anew, as the state it leads to. */
 const ROTATE_BYTES = 4 * 1024 * 1024;
 
-function header(checksum: Checksum): Uint8Array<ArrayBuffer> {
+function header(version: number, checksum: Checksum): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(HEADER_BYTES);
   const view = new DataView(bytes.buffer);
   view.setBigUint64(0, MAGIC, true);
-  view.setUint32(8, FORMAT_VERSION, true);
+  view.setUint32(8, version, true);
   view.setUint32(12, checksum(bytes.subarray(0, 12)), true);
   return bytes;
 }
@@ -57,16 +58,14 @@ export interface ManifestContents {
 /**
  * Reads a manifest. A record that is not sound is taken for one that was never
  * finished only if nothing sound is behind it; else throws `LsmCorruption`.
+ * Throws `LsmUnusable` if a later release wrote it.
  */
 export function readManifest(
   name: string,
   bytes: Uint8Array,
   checksum: Checksum,
 ): ManifestContents {
-  const expected = header(checksum);
-  if (!expected.every((byte, i) => byte === bytes[i])) {
-    throw new LsmCorruption(name, 0, "invalid manifest header");
-  }
+  checkHeader(name, bytes, checksum);
   let state = EMPTY_STATE;
   let offset = HEADER_BYTES;
   while (offset < bytes.length) {
@@ -94,6 +93,25 @@ export function readManifest(
     offset += RECORD_HEADER_BYTES + payload.length;
   }
   return { state, torn: null };
+}
+
+function checkHeader(
+  name: string,
+  bytes: Uint8Array,
+  checksum: Checksum,
+): void {
+  const version = bytes.length < HEADER_BYTES
+    ? 0
+    : new DataView(bytes.buffer, bytes.byteOffset).getUint32(8, true);
+  const expected = header(version, checksum);
+  if (version === 0 || !expected.every((byte, i) => byte === bytes[i])) {
+    throw new LsmCorruption(name, 0, "invalid manifest header");
+  }
+  if (version > FORMAT_VERSION) {
+    throw new LsmUnusable(
+      `${name} has format version ${version}, and this release reads versions up to ${FORMAT_VERSION}`,
+    );
+  }
 }
 
 function recordAt(
@@ -228,7 +246,7 @@ export async function writeWholeManifest(
   state: State,
   checksum: Checksum,
 ): Promise<number> {
-  const head = header(checksum);
+  const head = header(FORMAT_VERSION, checksum);
   const whole = record(wholeState(state), checksum);
   const bytes = new Uint8Array(head.length + whole.length);
   bytes.set(head);

@@ -3,13 +3,18 @@
  * valid blocks, and the key ranges of the others.
  */
 
-import type { LsmCore } from "../../core/mod.ts";
+import {
+  LSM_FILTER_HEADER_BYTES,
+  LSM_FILTER_LINE_BYTES,
+  LSM_FILTER_PARTITION_STORED_BYTES,
+  LSM_TRAILER_BYTES as TRAILER_BYTES,
+  type LsmCore,
+} from "../../core/mod.ts";
 import { compareBytes } from "./byte_codec.ts";
 import { HEAT_SCAN, OUT_OF_MEMORY } from "./codes.ts";
 import type { TableInfo } from "./table_info.ts";
 
-/** Compression (u8), bytes of the block (u32) and checksum (u32). */
-const TRAILER_BYTES = 9;
+/** The last field of a trailer. */
 const CHECKSUM_BYTES = 4;
 const COMPRESSED_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -28,6 +33,13 @@ export interface LostRange {
   readonly unverifiedKeys: readonly Uint8Array[];
 }
 
+/** An entry of an index: where a block is, and a key that none of its keys is above. */
+interface Handle {
+  readonly last: Uint8Array;
+  readonly offset: number;
+  readonly bytes: number;
+}
+
 /** The bytes of a table's file, however damaged or short. */
 export class Salvage {
   readonly #core: LsmCore;
@@ -40,38 +52,104 @@ export class Salvage {
     this.#file = file;
   }
 
-  /** The table's Bloom filter; `null` if it has none that can be read. */
+  /**
+   * The table's Bloom filter as one block; `null` if it has none that can be read.
+   * The lines of a corrupt partition have all bits set.
+   */
   get filter(): Uint8Array | null {
-    return this.#block(this.#table.filterOffset, this.#table.filterStored);
+    const { format, filterOffset, filterStored, filterProbes } = this.#table;
+    if (format === 1 || filterStored === 0) {
+      return this.#block(filterOffset, filterStored);
+    }
+    const filter = new Uint8Array(LSM_FILTER_HEADER_BYTES + filterStored);
+    let end = LSM_FILTER_HEADER_BYTES;
+    for (
+      let at = 0;
+      at < filterStored;
+      at += LSM_FILTER_PARTITION_STORED_BYTES
+    ) {
+      const stored = Math.min(
+        filterStored - at,
+        LSM_FILTER_PARTITION_STORED_BYTES,
+      );
+      const lines = this.#block(filterOffset + at, stored);
+      const start = end;
+      end += stored - TRAILER_BYTES;
+      if (lines?.length === end - start) filter.set(lines, start);
+      else filter.fill(0xff, start, end);
+    }
+    const header = new DataView(filter.buffer);
+    header.setUint32(
+      0,
+      (end - LSM_FILTER_HEADER_BYTES) / LSM_FILTER_LINE_BYTES,
+      true,
+    );
+    header.setUint32(4, filterProbes, true);
+    return filter.subarray(0, end);
   }
 
   /** Hands over the entries that can be read, in order; returns what cannot. */
   run(take: (entry: BlockEntry) => void): LostRange[] {
-    const { indexOffset, indexStored } = this.#table;
-    const index = this.#block(indexOffset, indexStored);
-    if (index === null) return this.#runWithoutIndex(take);
     const lost: LostRange[] = [];
     let after: Uint8Array | null = null;
-    for (const [last, handle] of validEntries(index)) {
-      const reader = new VarintReader(handle!);
-      const [offset, bytes] = [reader.next(), reader.next()];
-      const block = this.#block(offset, bytes);
-      if (block !== null) validEntries(block).forEach(take);
-      else {
-        const unverifiedKeys = this.#guessKeys(offset, bytes);
-        lost.push({ offset, bytes, after, last, unverifiedKeys });
+    let end = 0;
+    // The last key of the corrupt part of the index that precedes the next handle.
+    let unindexed: Uint8Array | null = null;
+    const passUnindexed = (to: number) => {
+      if (unindexed === null) return;
+      lost.push(...this.#runWithoutIndex(take, end, to, after, unindexed));
+      after = unindexed;
+      unindexed = null;
+    };
+    for (const partition of this.#indexPartitions()) {
+      const handles = this.#handles(partition.offset, partition.bytes);
+      if (handles === null) unindexed = partition.last;
+      for (const { last, offset, bytes } of handles ?? []) {
+        passUnindexed(offset);
+        const block = this.#block(offset, bytes);
+        if (block !== null) validEntries(block).forEach(take);
+        else {
+          const unverifiedKeys = this.#guessKeys(offset, bytes);
+          lost.push({ offset, bytes, after, last, unverifiedKeys });
+        }
+        after = last;
+        end = offset + bytes;
       }
-      after = last;
     }
+    const { format, filterOffset, filterStored, indexOffset } = this.#table;
+    passUnindexed(
+      format === 1 && filterStored === 0 ? indexOffset : filterOffset,
+    );
     return lost;
   }
 
-  /** Finds the end of each block by its checksum, up to the first corrupt one. */
-  #runWithoutIndex(take: (entry: BlockEntry) => void): LostRange[] {
-    const { filterOffset, filterStored, indexOffset, last } = this.#table;
-    const end = filterStored === 0 ? indexOffset : filterOffset;
-    let after: Uint8Array | null = null;
-    for (let offset = 0; offset < end;) {
+  /** The partitions of the index. A whole index, or a corrupt top-level one, counts as one. */
+  #indexPartitions(): Handle[] {
+    const { format, last, indexOffset: offset, indexStored: bytes } =
+      this.#table;
+    const partitions = format === 1 ? null : this.#handles(offset, bytes);
+    return partitions ?? [{ last, offset, bytes }];
+  }
+
+  /** The entries of a block of the index; `null` if it is corrupt. */
+  #handles(offset: number, bytes: number): Handle[] | null {
+    const block = this.#block(offset, bytes);
+    if (block === null) return null;
+    return validEntries(block).map(([last, handle]) => {
+      const reader = new VarintReader(handle!);
+      return { last, offset: reader.next(), bytes: reader.next() };
+    });
+  }
+
+  /** Finds the end of each block from `start` to `end` by its checksum, up to the first corrupt one. */
+  #runWithoutIndex(
+    take: (entry: BlockEntry) => void,
+    start: number,
+    end: number,
+    after: Uint8Array | null,
+    last: Uint8Array,
+  ): LostRange[] {
+    for (let offset = start; offset < end;) {
       const bytes = this.#storedBytesAt(offset, end);
       const block = this.#block(offset, bytes);
       if (block === null) {

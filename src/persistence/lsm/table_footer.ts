@@ -47,7 +47,8 @@ export function readTableFile(
   if (view.getUint32(36, true) !== core.crc32c(footer.subarray(0, 36))) {
     throw new LsmCorruption(name, at, "footer checksum mismatch");
   }
-  if (view.getUint32(28, true) !== LSM_FORMAT_VERSION) {
+  const format = view.getUint32(28, true);
+  if (format < 1 || format > LSM_FORMAT_VERSION) {
     throw new LsmCorruption(name, at, "unsupported format version");
   }
   if (view.getUint32(24, true) !== number) {
@@ -60,6 +61,7 @@ export function readTableFile(
   const handles = {
     filterOffset: view.getUint32(0, true),
     filterStored: view.getUint32(4, true),
+    filterProbes: view.getUint32(32, true),
     indexOffset: view.getUint32(8, true),
     indexStored: view.getUint32(12, true),
   };
@@ -72,7 +74,7 @@ export function readTableFile(
   );
   core.x.cacheUnpin(block);
   try {
-    return { ...handles, ...readProperties(bytes), fileBytes, number };
+    return { ...handles, ...readProperties(bytes), format, fileBytes, number };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new LsmCorruption(name, offset, "invalid SSTable properties");

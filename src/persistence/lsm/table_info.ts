@@ -1,9 +1,19 @@
+import { strict as assert } from "node:assert";
+import {
+  LSM_FILTER_LINE_BYTES,
+  LSM_FILTER_PARTITION_STORED_BYTES,
+  LSM_FILTER_PROBES_MAX,
+  LSM_FORMAT_VERSION,
+  LSM_TRAILER_BYTES,
+} from "../../core/mod.ts";
 import type { ByteReader, ByteWriter } from "./byte_codec.ts";
 import { compareBytes } from "./byte_codec.ts";
 
 /** A table as the manifest describes it: enough to use it without opening it. */
 export interface TableInfo {
   readonly number: number;
+  /** The format version of its file. From 2 on, its filter and index are partitioned. */
+  readonly format: number;
   readonly fileBytes: number;
   /** Its first key and its last. */
   readonly first: Uint8Array;
@@ -18,11 +28,14 @@ export interface TableInfo {
   readonly epochTo: number;
   /** Drops with higher numbers hide entries of it. */
   readonly dropsApplied: number;
+  /** The top-level index, or the whole index in format 1. */
   readonly indexOffset: number;
   readonly indexStored: number;
   readonly filterOffset: number;
-  /** 0 when it has no filter. */
+  /** The size of all partitions; 0 when it has no filter. */
   readonly filterStored: number;
+  /** 0 without a filter, and in format 1, whose filter holds this number. */
+  readonly filterProbes: number;
 }
 
 /** Hides the keys from `from` up to, not including, `to` in older tables. */
@@ -48,9 +61,29 @@ export function writeTableInfo(out: ByteWriter, table: TableInfo): void {
   out.u32(table.indexStored);
   out.u32(table.filterOffset);
   out.u32(table.filterStored);
+  if (table.format === 1) return;
+  assert.ok(isValidFormat(table), "the SSTable's format and filter are valid");
+  out.u8(table.format);
+  out.u8(table.filterProbes);
 }
 
-export function readTableInfo(record: ByteReader): TableInfo {
+/** Whether a table's format is a partitioned one, and its filter consists of whole lines. */
+function isValidFormat(table: TableInfo): boolean {
+  const { format, filterStored, filterProbes } = table;
+  if (format < 2 || format > LSM_FORMAT_VERSION) return false;
+  if (filterStored === 0) return true;
+  const lastBytes = (filterStored - 1) % LSM_FILTER_PARTITION_STORED_BYTES + 1 -
+    LSM_TRAILER_BYTES;
+  return lastBytes > 0 && lastBytes % LSM_FILTER_LINE_BYTES === 0 &&
+    table.filterOffset + filterStored <= table.indexOffset &&
+    filterProbes >= 1 && filterProbes <= LSM_FILTER_PROBES_MAX;
+}
+
+/** @param hasFormat whether the descriptor names its format, as from format 2 on */
+export function readTableInfo(
+  record: ByteReader,
+  hasFormat: boolean,
+): TableInfo {
   const table = {
     number: record.u32(),
     fileBytes: record.u32(),
@@ -67,7 +100,12 @@ export function readTableInfo(record: ByteReader): TableInfo {
     indexStored: record.u32(),
     filterOffset: record.u32(),
     filterStored: record.u32(),
+    format: hasFormat ? record.u8() : 1,
+    filterProbes: hasFormat ? record.u8() : 0,
   };
+  if (hasFormat && !isValidFormat(table)) {
+    throw new RangeError("invalid SSTable format or filter");
+  }
   if (compareBytes(table.first, table.last) > 0) {
     throw new RangeError("SSTable keys are out of order");
   }

@@ -1,7 +1,7 @@
 /** Tables on their way to the disk: from the module's writer into files. */
 
 import type { Files, OpenFile } from "../../base/interfaces.ts";
-import { type LsmCore, present } from "../../core/mod.ts";
+import { LSM_FORMAT_VERSION, type LsmCore, present } from "../../core/mod.ts";
 import { removeIfThere } from "./manifest.ts";
 import { tableName } from "./names.ts";
 import type { TableInfo } from "./table_info.ts";
@@ -53,7 +53,6 @@ export class TableOutput {
         this.#options.blockBytes,
         this.#options.compress,
         this.#options.bitsPerKey,
-        number,
       ));
     }
     return this.#writer;
@@ -112,6 +111,7 @@ export class TableOutput {
     const w = this.#writer;
     return {
       number: this.#numbers[this.#next - 1],
+      format: LSM_FORMAT_VERSION,
       fileBytes: x.tableWriterFileBytes(w) >>> 0,
       first: this.#core.bytes(
         x.tableWriterFirstKey(w),
@@ -130,6 +130,7 @@ export class TableOutput {
       indexStored: x.tableWriterIndexStored(w) >>> 0,
       filterOffset: x.tableWriterFilterOffset(w) >>> 0,
       filterStored: x.tableWriterFilterStored(w) >>> 0,
+      filterProbes: x.tableWriterFilterProbes(w),
     };
   }
 

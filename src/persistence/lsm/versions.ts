@@ -126,10 +126,12 @@ export function makeTable(core: LsmCore, info: TableInfo): number {
   const keys = core.put(first, last);
   return present(core.x.tableNew(
     info.number,
+    info.format,
     info.indexOffset,
     info.indexStored,
     info.filterOffset,
     info.filterStored,
+    info.filterProbes,
     info.dropsApplied,
     keys,
     first.length,

@@ -52,6 +52,14 @@ class Cursor {
     this.k.call.free(ptr);
     return code;
   }
+  /** The value of the first entry at or above a key, and whether it is that key's; or the code. */
+  find(key: string): [value: string | null, isExact: boolean] | number {
+    const ptr = this.k.put(key);
+    const code = this.k.call.blockCursorFind(this.#cursor, ptr, key.length);
+    this.k.call.free(ptr);
+    if (code !== FOUND) return code;
+    return [this.entry[1], this.k.get(this.#cursor + 36, 1)[0] === 1];
+  }
   get entry(): Entry {
     const { k } = this;
     const key = k.text(
@@ -115,6 +123,34 @@ Deno.test("seeking finds the first entry at or above a key", () => {
   cursor.free();
 });
 
+Deno.test("finding agrees with seeking, for keys that are prefixes of each other and for long ones", () => {
+  const k = new Kernels("aikv_lsm_invariants");
+  const below = random(5);
+  const randomKey = () =>
+    Array.from({ length: below(6) }, () => ["a", "b", "c".repeat(70)][below(3)])
+      .join("");
+  for (const interval of [1, 4, 16]) {
+    const entries = [...new Set(Array.from({ length: 150 }, randomKey))].sort()
+      .map((
+        key,
+        i,
+      ): Entry => [
+        key,
+        i % 9 === 0 ? null : `${i}`.padEnd([0, 63, 64, 8191, 8192][below(5)]),
+      ]);
+    const cursor = new Cursor(k, write(k, entries, interval));
+    for (let i = 0; i < 1000; i++) {
+      const target = randomKey().slice(0, below(2) ? Infinity : below(200));
+      const entry = entries.find(([key]) => key >= target);
+      const expected = entry === undefined
+        ? END
+        : [entry[1], entry[0] === target];
+      assert.deepEqual(cursor.find(target), expected, target);
+    }
+    cursor.free();
+  }
+});
+
 Deno.test("shared beginnings of keys are stored once", () => {
   const k = new Kernels("aikv_lsm_invariants");
   const entries: Entry[] = [...Array(64).keys()].map((i) => [
@@ -148,6 +184,9 @@ Deno.test("a block that was changed gives corrupt or entries inside it, never mo
       below(4) === 0 ? block.slice(0, below(block.length)) : block,
     );
     if (cursor.isSound) {
+      const other = new Cursor(k, cursor.block);
+      other.find("key:xxxxx5");
+      other.free();
       let code = below(2) ? cursor.seek("key:xx5") : cursor.next();
       for (let i = 0; code === FOUND; i++) {
         cursor.entry;

@@ -6,12 +6,19 @@
 
 import { strict as assert } from "node:assert";
 import { LsmCore } from "../../../../src/core/mod.ts";
+import {
+  checkStore,
+  type LsmStore,
+} from "../../../../src/persistence/lsm/mod.ts";
+import { readState } from "../../../../src/persistence/lsm/recovery.ts";
+import { Salvage } from "../../../../src/persistence/lsm/salvage.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import {
   bytes,
   DIRECTORY,
   lsmModule,
   openStore,
+  read,
   readAll,
   SMALL,
   text,
@@ -31,14 +38,25 @@ const ENTRIES: readonly Entry[] = [
   ["user:1007:x", ""],
 ].sort(([a], [b]) => a! < b! ? -1 : 1) as Entry[];
 
-async function makeStore(compress: boolean): Promise<MemoryFiles> {
+/** Enough for several partitions of the filter and of the index. */
+const MANY_ENTRIES: readonly Entry[] = [
+  ...ENTRIES,
+  ...[...Array(900).keys()].map((i): Entry => [`v${1000 + i}`, ""]),
+];
+const PROBES = 6;
+
+async function makeStore(
+  compress: boolean,
+  entries = ENTRIES,
+): Promise<MemoryFiles> {
   const files = new MemoryFiles();
   const store = await openStore(files, {
     ...SMALL,
     compress,
+    batchBytes: 1 << 20,
     level0Compact: 100,
   });
-  await write(store, ENTRIES, "mark");
+  await write(store, entries, "mark");
   await store.close();
   return files;
 }
@@ -111,7 +129,7 @@ function readBlock(block: Uint8Array, interval: number) {
 }
 
 Deno.test("a table is what the document says", async () => {
-  const files = await makeStore(false);
+  const files = await makeStore(false, MANY_ENTRIES);
   const name = files.readDirectory(DIRECTORY).find((n) => n.endsWith(".sst"))!;
   const file = files.readFile(`${DIRECTORY}/${name}`);
   const number = Number(name.slice(0, -4));
@@ -125,11 +143,27 @@ Deno.test("a table is what the document says", async () => {
     propertiesAt,
     propertiesStored,
   ] = Array.from({ length: 6 }, footer.u32);
-  assert.deepEqual([footer.u32(), footer.u32(), footer.u32()], [number, 1, 0]);
+  assert.deepEqual([footer.u32(), footer.u32(), footer.u32()], [
+    number,
+    2,
+    PROBES,
+  ]);
   assert.equal(footer.u32(), core.crc32c(file.subarray(-48, -12)));
   assert.equal(text(footer.take(8)), "AiKvLSMT");
 
-  const index = readBlock(readStored(file, number, indexAt, indexStored), 4);
+  const top = readBlock(readStored(file, number, indexAt, indexStored), 1);
+  let end = filterAt + filterStored;
+  const index = top.flatMap(({ key, value }) => {
+    const handle = new Reader(value);
+    const [offset, stored] = [handle.varint(), handle.varint()];
+    assert.equal(offset, end);
+    end += stored;
+    const partition = readBlock(readStored(file, number, offset, stored), 4);
+    assert.equal(partition.at(-1)!.key, key);
+    return partition;
+  });
+  assert.equal(end, indexAt);
+  assert.ok(top.length > 2);
   const entries: Entry[] = [];
   for (const { key: bound, value } of index) {
     const handle = new Reader(value);
@@ -141,20 +175,20 @@ Deno.test("a table is what the document says", async () => {
       entries.push([key, deleted ? null : text(value)]);
     }
   }
-  assert.deepEqual(entries, ENTRIES);
+  assert.deepEqual(entries, MANY_ENTRIES);
   assert.ok(index.length > 2);
 
   const properties = new Reader(
     readStored(file, number, propertiesAt, propertiesStored),
   );
   assert.deepEqual([properties.u32(), properties.u32()], [number, 0]);
-  const deleted = ENTRIES.filter(([, value]) => value === null).length;
+  const deleted = MANY_ENTRIES.filter(([, value]) => value === null).length;
   const sum = (of: (entry: Entry) => string) =>
-    ENTRIES.reduce((total, entry) => total + of(entry).length, 0);
+    MANY_ENTRIES.reduce((total, entry) => total + of(entry).length, 0);
   assert.deepEqual(Array.from({ length: 6 }, properties.u64), [
     1,
     1,
-    ENTRIES.length,
+    MANY_ENTRIES.length,
     deleted,
     sum(([key]) => key),
     sum(([, value]) => value ?? ""),
@@ -165,11 +199,14 @@ Deno.test("a table is what the document says", async () => {
     properties.u32,
   );
   assert.equal(zero, 0);
-  assert.equal(text(properties.take(firstBytes)), ENTRIES[0][0]);
-  assert.equal(text(properties.take(lastBytes)), ENTRIES.at(-1)![0]);
+  assert.equal(text(properties.take(firstBytes)), MANY_ENTRIES[0][0]);
+  assert.equal(text(properties.take(lastBytes)), MANY_ENTRIES.at(-1)![0]);
 
-  const filter = readStored(file, number, filterAt, filterStored);
-  for (const [key] of ENTRIES) assert.ok(mayHold(filter, key), key);
+  const filter = new Uint8Array([
+    ...readStored(file, number, filterAt, 969),
+    ...readStored(file, number, filterAt + 969, filterStored - 969),
+  ]);
+  for (const [key] of MANY_ENTRIES) assert.ok(mayHold(filter, key), key);
   const others = [...Array(1000).keys()].filter((i) =>
     mayHold(filter, `x${i}`)
   );
@@ -178,16 +215,14 @@ Deno.test("a table is what the document says", async () => {
 
 /** The filter as the document has it, in arithmetic of its own. */
 function mayHold(filter: Uint8Array, key: string): boolean {
-  const reader = new Reader(filter);
-  const [lines, probes] = [reader.u32(), reader.u32()];
-  const seed = reader.view.getBigUint64(8, true);
+  const lines = filter.length / 64;
   const ptr = core.put(bytes(key));
-  const hash = BigInt.asUintN(64, core.x.xxh64(ptr, bytes(key).length, seed));
+  const hash = BigInt.asUintN(64, core.x.xxh64(ptr, bytes(key).length, 0n));
   const line = Number((hash >> 32n) * BigInt(lines) >> 32n);
   let bits = Number(hash & 0xffffffffn);
-  for (let probe = 0; probe < probes; probe++) {
+  for (let probe = 0; probe < PROBES; probe++) {
     const bit = bits >>> 23;
-    if ((filter[16 + line * 64 + (bit >> 3)] >> (bit & 7) & 1) === 0) {
+    if ((filter[line * 64 + (bit >> 3)] >> (bit & 7) & 1) === 0) {
       return false;
     }
     bits = Math.imul(bits, 0x9e3779b1) >>> 0;
@@ -201,7 +236,7 @@ Deno.test("a manifest is what the document says", async () => {
   const file = files.readFile(`${DIRECTORY}/${name}`);
   const reader = new Reader(file);
   assert.equal(text(reader.take(8)), "AiKvLSMM");
-  assert.equal(reader.u32(), 1);
+  assert.equal(reader.u32(), 2);
   assert.equal(reader.u32(), core.crc32c(file.subarray(0, 12)));
   const records: Reader[] = [];
   while (reader.at < file.length) {
@@ -213,7 +248,7 @@ Deno.test("a manifest is what the document says", async () => {
   }
   assert.equal(records.length, 2);
   const edit = records[1];
-  assert.deepEqual([edit.u8(), edit.u8()], [1, 0], "a table, to level 0");
+  assert.deepEqual([edit.u8(), edit.u8()], [9, 0], "a table, to level 0");
   const number = edit.u32();
   assert.equal(
     edit.u32(),
@@ -223,41 +258,110 @@ Deno.test("a manifest is what the document says", async () => {
   assert.deepEqual([edit.bytes(), edit.bytes()], ["", "user:1039"]);
   assert.deepEqual([edit.u64(), edit.u64()], [ENTRIES.length, 6]);
   edit.take(8 * 4 + 4 * 5);
+  assert.deepEqual([edit.u8(), edit.u8()], [2, PROBES], "format and probes");
   assert.deepEqual([edit.u8(), edit.u64()], [5, 1], "the epoch");
   assert.deepEqual([edit.u8(), edit.u64()], [7, number + 1], "the next number");
   assert.deepEqual([edit.u8(), edit.bytes()], [6, "mark"]);
   assert.equal(edit.at, edit.data.length);
 });
 
-const FOLDER = new URL("./golden/", import.meta.url);
+const FORMAT_1 = new URL("./golden/", import.meta.url);
+const FORMAT_2 = new URL("./golden/format_2/", import.meta.url);
 
-Deno.test("a store that version 1 wrote is read, and would be written the same", async () => {
-  const made = await makeStore(true);
+function loadGolden(folder: URL): MemoryFiles {
+  const files = new MemoryFiles();
+  for (const { name, isFile } of Deno.readDirSync(folder)) {
+    if (!isFile) continue;
+    const path = `${DIRECTORY}/${name.slice(0, -".bin".length)}`;
+    files.open(path, { mode: "create-new" })
+      .write(Deno.readFileSync(new URL(name, folder)));
+  }
+  return files;
+}
+
+/** Checks a store by a scan, by lookups and by a scrub. */
+async function assertHolds(store: LsmStore, entries: readonly Entry[]) {
+  assert.deepEqual(
+    await readAll(store),
+    entries.filter(([, value]) => value !== null),
+  );
+  for (const [key, value] of entries) {
+    assert.equal(await read(store, key), value);
+    assert.equal(await read(store, `${key}?`), null);
+  }
+  const first = await store.scrubNext();
+  assert.ok(first);
+  while (await store.scrubNext() !== first);
+  assert.deepEqual(store.corruptions, []);
+}
+
+function tableFormats(files: MemoryFiles): number[] {
+  return files.readDirectory(DIRECTORY).filter((name) => name.endsWith(".sst"))
+    .sort().map((name) => files.readFile(`${DIRECTORY}/${name}`).at(-20)!);
+}
+
+Deno.test("a store that version 1 wrote is read, and compaction converts it", async () => {
+  const files = loadGolden(FORMAT_1);
+  let store = await openStore(files);
+  assert.equal(store.epoch, 1);
+  assert.deepEqual(store.mark, bytes("mark"));
+  await assertHolds(store, ENTRIES);
+  await write(store, [ENTRIES[5]]);
+  await store.close();
+  assert.deepEqual(tableFormats(files), [1, 2]);
+  store = await openStore(files);
+  await assertHolds(store, ENTRIES);
+  await store.compactAll();
+  assert.deepEqual(new Set(tableFormats(files)), new Set([2]));
+  await assertHolds(store, ENTRIES);
+  await store.close();
+});
+
+Deno.test("a table of version 1 with a corrupt filter, index or properties is salvaged without loss", async () => {
+  for (const field of [0, 8, 16]) {
+    const files = loadGolden(FORMAT_1);
+    files.damage(`${DIRECTORY}/000002.sst`, (data) => {
+      data[new Reader(data.subarray(field - 48)).u32()] ^= 1;
+    });
+    const own = await LsmCore.start(lsmModule(), 0);
+    const found = await checkStore(
+      files,
+      DIRECTORY,
+      own,
+      () => Promise.resolve(),
+    );
+    assert.equal(found!.problems.length, 1);
+    const [table] = readState(files, DIRECTORY, (b) =>
+      own.crc32c(b))!.state.levels[0];
+    const entries: Entry[] = [];
+    const lost = new Salvage(
+      own,
+      table,
+      files.readFile(`${DIRECTORY}/000002.sst`),
+    )
+      .run(([key, value]) => entries.push([text(key), value && text(value)]));
+    assert.deepEqual({ lost, entries }, { lost: [], entries: ENTRIES });
+  }
+});
+
+Deno.test("a store that version 2 wrote is read, and would be written the same", async () => {
+  const made = await makeStore(true, MANY_ENTRIES);
   const names = made.readDirectory(DIRECTORY).filter((name) => name !== "LOCK");
   if (Deno.env.get("AIKV_UPDATE_GOLDEN") === "1") {
-    Deno.mkdirSync(FOLDER, { recursive: true });
+    Deno.mkdirSync(FORMAT_2, { recursive: true });
     for (const name of names) {
       Deno.writeFileSync(
-        new URL(`${name}.bin`, FOLDER),
+        new URL(`${name}.bin`, FORMAT_2),
         made.readFile(`${DIRECTORY}/${name}`),
       );
     }
   }
-  const files = new MemoryFiles();
-  for (const { name } of Deno.readDirSync(FOLDER)) {
-    const data = Deno.readFileSync(new URL(name, FOLDER));
-    const path = `${DIRECTORY}/${name.slice(0, -".bin".length)}`;
-    files.open(path, { mode: "create-new" }).write(data);
-    assert.deepEqual(made.readFile(path), data, name);
+  const files = loadGolden(FORMAT_2);
+  for (const name of names) {
+    const path = `${DIRECTORY}/${name}`;
+    assert.deepEqual(made.readFile(path), files.readFile(path), name);
   }
   const store = await openStore(files);
-  assert.equal(store.epoch, 1);
-  assert.deepEqual(store.mark, bytes("mark"));
-  assert.deepEqual(
-    await readAll(store),
-    ENTRIES.filter(([, value]) => value !== null),
-  );
-  assert.ok(await store.scrubNext());
-  assert.deepEqual(store.corruptions, []);
+  await assertHolds(store, MANY_ENTRIES);
   await store.close();
 });

@@ -36,7 +36,10 @@ function table(number: number, first: string, last: string): TableInfo {
     indexOffset: 500,
     indexStored: 20,
     filterOffset: 400,
-    filterStored: 100,
+    filterStored: 73,
+    ...(number % 2 === 0
+      ? { format: 1, filterProbes: 0 }
+      : { format: 2, filterProbes: 6 }),
   };
 }
 
@@ -115,6 +118,42 @@ Deno.test("edits that do not fit are refused", () => {
       assert.ok(error instanceof RangeError, String(error));
     }
   }
+});
+
+Deno.test("a descriptor with an unknown format or an impossible filter is refused", () => {
+  const valid = encodeEdit({
+    added: [{ level: 0, table: table(1, "a", "b") }],
+  });
+  // It ends with u32 filter offset, u32 filter size, u8 format and u8 probes.
+  for (
+    const [at, byte] of [
+      [-1, 0],
+      [-1, 17],
+      [-2, 1],
+      [-2, 3],
+      [-6, 72],
+      [-6, 9],
+      [-8, 1],
+    ]
+  ) {
+    assert.throws(
+      () => decodeEdit(valid.with(at, byte)),
+      /invalid SSTable format/,
+    );
+  }
+});
+
+Deno.test("a manifest of a later format is refused as that, not as corrupt", () => {
+  const header = new Uint8Array([...bytes("AiKvLSMM"), 3, 0, 0, 0, 0, 0, 0, 0]);
+  new DataView(header.buffer).setUint32(
+    12,
+    checksum(header.subarray(0, 12)),
+    true,
+  );
+  assert.throws(() => readManifest("MANIFEST-000001", header, checksum), {
+    name: "LsmUnusable",
+    message: /has format version 3/,
+  });
 });
 
 async function written(edits: readonly Edit[]) {

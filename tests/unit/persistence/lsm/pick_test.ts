@@ -38,6 +38,8 @@ function table(
     indexStored: 0,
     filterOffset: 0,
     filterStored: 0,
+    filterProbes: 0,
+    format: 2,
   };
 }
 
