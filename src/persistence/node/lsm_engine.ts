@@ -39,7 +39,9 @@ import { HeldClients } from "../../server/clients/held_clients.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
+import { Reclaimer } from "./lsm_reclaim.ts";
 import { Prefetch } from "./prefetch.ts";
+import { WriteThrottle } from "./write_throttle.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
@@ -67,9 +69,10 @@ const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 /**
  * Keys in the order of a hash touch all tables of the next level, whose cost is
  * the same for few tables and many: so more of them gather first. A look-up asks
- * each for its filter only.
+ * each for its filter only. A full level 0 stays below the 32 files that a merge
+ * keeps open.
  */
-const LEVEL_0 = { level0Compact: 8, level0Slow: 16, level0Stop: 24 };
+const LEVEL_0 = { level0Compact: 8, level0Slow: 22, level0Stop: 30 };
 
 /**
  * Keys are in the order of a hash, so a block is read for one of them: a small
@@ -82,12 +85,14 @@ export interface LsmEngineParts {
   readonly core: Core;
   readonly config: Config;
   readonly clock: Clock;
+  readonly process: { blocksRead(): number };
   readonly log: Logs;
   readonly trace: Trace;
   readonly json: JsonDocuments;
   readonly keyspace: Keyspace;
   readonly lifecycle: Lifecycle;
   readonly debug: { readonly activeExpire: boolean };
+  readonly stats: { readonly commandsProcessed: number };
   readonly turns: { readonly nowMs: number };
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
@@ -129,7 +134,9 @@ export class LsmEngine implements StorageEngine {
   readonly keys: KeyStore;
   readonly prefetch: Prefetch;
   readonly maintenance: LsmMaintenance;
+  readonly throttle: WriteThrottle;
   readonly #parts: LsmEngineParts;
+  readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
   readonly #stalled = new HeldClients();
   memoryMax = 0;
@@ -143,6 +150,16 @@ export class LsmEngine implements StorageEngine {
     this.keys = keys;
     this.prefetch = new Prefetch(parts, keys);
     this.#shareMemory();
+    this.throttle = new WriteThrottle(keys.store, () => {
+      parts.updateLane();
+      if (!this.throttle.isHolding) this.#stalled.resumeAll();
+    });
+    this.#reclaimer = new Reclaimer({
+      clock: parts.clock,
+      log: parts.appendOnly,
+      keys,
+      commandsProcessed: () => parts.stats.commandsProcessed,
+    });
     this.maintenance = new LsmMaintenance({
       server: parts,
       keys,
@@ -224,6 +241,7 @@ export class LsmEngine implements StorageEngine {
 
   /** Begins a checkpoint: the base of the log, as it were. Throws `OutOfMemory`. */
   startCheckpoint(): BaseFile {
+    this.#reclaimer.noteCheckpoint();
     return new BackgroundSave(
       this.#parts.persistence.saveParts(),
       this.keys.checkpoint(),
@@ -259,6 +277,8 @@ export class LsmEngine implements StorageEngine {
     this.prefetch.cron(parts.turns.nowMs);
     this.#shareMemory();
     this.maintenance.cron();
+    this.#reclaimer.cron();
+    this.throttle.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
     if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
     const { maxmemory, lsmChurn } = parts.config.values;
@@ -347,7 +367,7 @@ export class LsmEngine implements StorageEngine {
 
   // ------------------------------------------------------------------- stalls
 
-  /** A client's command waits until a checkpoint has made room. */
+  /** A client's command waits until a checkpoint has made room, or for the throttle. */
   add(client: Client): void {
     this.#stalls++;
     this.#stalled.add(client);
