@@ -7,8 +7,8 @@
  *
  * Each server is loaded once, and is idle before the next is measured. The other loads
  * run in alternating rounds, each after a warm-up of half its length. CPU time is that
- * of all of a server's threads, per request. The files stay in the page cache if the
- * machine has room for them.
+ * of all of a server's threads, per request. A server's files are read into the page
+ * cache before each round; a note says so if it had to read from the device anyway.
  *
  * Kvrocks has one worker, a block cache of half of `maxmemory`, and otherwise its defaults.
  */
@@ -17,7 +17,7 @@ import { parseArgs } from "node:util";
 import { sleep } from "./_client.ts";
 import { BenchServer, DEFAULT_SERVER, machineFacts } from "./_process.ts";
 import { inTurn } from "./_rounds.ts";
-import { formatRate, markdownTable, median } from "./_statistics.ts";
+import { formatMib, formatRate, markdownTable, median } from "./_statistics.ts";
 import { type Mix, StringLoad, uniform, zipf } from "./_string_load.ts";
 
 const text = { type: "string" } as const;
@@ -35,6 +35,7 @@ const { values } = parseArgs({
   },
 });
 
+const MIB = 1024 * 1024;
 const KEYS = Number(values.keys);
 const MAXMEMORY_MIB = Number(values["maxmemory-mib"]);
 const SECONDS = Number(values.seconds);
@@ -93,6 +94,34 @@ async function untilIdle(server: BenchServer): Promise<void> {
   }
 }
 
+/** Reads all files under a directory: the kernel may reclaim those of an idle server. */
+function fillPageCache(directory: string): void {
+  const buffer = new Uint8Array(MIB);
+  for (const { name, isDirectory } of Deno.readDirSync(directory)) {
+    if (isDirectory) {
+      fillPageCache(`${directory}/${name}`);
+      continue;
+    }
+    try {
+      using file = Deno.openSync(`${directory}/${name}`);
+      while (file.readSync(buffer) !== null);
+    } catch (error) {
+      // A compaction may have removed it.
+      if (!(error instanceof Deno.errors.NotFound)) throw error;
+    }
+  }
+}
+
+/** The bytes that a server has read from devices; NaN where the kernel does not say. */
+function deviceBytesOf(server: BenchServer): number {
+  try {
+    const text = Deno.readTextFileSync(`/proc/${server.pid}/io`);
+    return Number(/^read_bytes: (\d+)/m.exec(text)?.[1]);
+  } catch {
+    return NaN;
+  }
+}
+
 function cpuUsOf(server: BenchServer): number {
   const { userUs, systemUs } = server.cpuTime();
   return userUs + systemUs;
@@ -104,10 +133,15 @@ async function measure(
   send: () => Promise<number>,
 ): Promise<Result> {
   const beforeUs = cpuUsOf(server);
+  const beforeBytes = deviceBytesOf(server);
   const startMs = performance.now();
   const requests = await send();
   const perSecond = requests * 1000 / (performance.now() - startMs);
   await untilIdle(server);
+  const deviceBytes = deviceBytesOf(server) - beforeBytes;
+  if (deviceBytes >= MIB) {
+    console.error(`${server.label} read ${formatMib(deviceBytes)} from disk.`);
+  }
   return { perSecond, cpuUs: (cpuUsOf(server) - beforeUs) / requests };
 }
 
@@ -119,6 +153,7 @@ async function measureRounds(
   const results = servers.map((): Result[] => []);
   for (let round = 0; round < Number(values.rounds); round++) {
     for (const server of inTurn(servers, round)) {
+      fillPageCache(server.directory);
       await load.run(server, mix, SECONDS / 2);
       if (mix.readShare < 1) await untilIdle(server);
       results[servers.indexOf(server)].push(
