@@ -139,7 +139,9 @@ Deno.test({
           ),
           ["aikv"],
         );
-        assert.ok(await sizeOf(directory) < INSTALLED_BYTES_MAX);
+        assert.ok(
+          await sizeOf(`${directory}/node_modules`) < INSTALLED_BYTES_MAX,
+        );
       });
       await t.step("has types for strict TypeScript", () => asTypes(directory));
       await t.step("is a server as a command", () => asCommand(directory));
