@@ -66,6 +66,7 @@ export class ClusterPair implements AsyncDisposable {
       TestCluster.create(NODE_COUNT),
     ]);
     if (hasReplica) await Promise.all([redis, aikv].map(addReplica));
+    await Promise.all([redis, aikv].map(untilConnected));
     return new ClusterPair(
       await sideOf(redis, protocol),
       await sideOf(aikv, protocol),
@@ -116,6 +117,19 @@ async function addReplica(cluster: TestCluster): Promise<void> {
   await cluster.settle();
   await client.call("CLUSTER", "REPLICATE", await nodeIdOf(ofMaster));
   await untilReplicated(cluster);
+}
+
+/** A Redis node can know all slots before its own link to each node is up. */
+async function untilConnected({ nodes }: TestCluster): Promise<void> {
+  const deadlineMs = performance.now() + WAIT_MS_MAX;
+  for (const node of nodes) {
+    using client = await node.connect();
+    for (;; await sleep(20)) {
+      const lines = String(await client.call("CLUSTER", "NODES"));
+      if (!lines.includes("disconnected")) break;
+      assert(performance.now() < deadlineMs, lines);
+    }
+  }
 }
 
 async function untilReplicated({ nodes }: TestCluster): Promise<void> {
