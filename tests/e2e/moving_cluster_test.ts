@@ -13,6 +13,7 @@ import {
   sleep,
   type TestServer,
 } from "../_support/mod.ts";
+import { ConnectionClosedError } from "../_support/resp_client.ts";
 import { slotOfKey } from "../_support/slots.ts";
 
 const SLOTS = 16384;
@@ -128,7 +129,10 @@ class Breaker {
         continue;
       }
       using client = await nodes[turn % nodes.length].connect();
-      await client.call("CLIENT", "KILL", "TYPE", kind);
+      await client.call("CLIENT", "KILL", "TYPE", kind).catch((error) => {
+        // The cutover disconnects all clients of the old cluster, this one too.
+        if (!(error instanceof ConnectionClosedError)) throw error;
+      });
     }
   }
 
