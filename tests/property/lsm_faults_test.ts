@@ -101,7 +101,10 @@ class Run {
     const next = new Map(
       [...this.model].filter(([key]) => key < from || key >= to),
     );
+    const { doubtful } = this;
     await this.change(next, () => this.store.dropRange(bytes(from), bytes(to)));
+    // An empty range writes nothing, so changes that failed before it stay in doubt.
+    if (from >= to) this.doubtful = doubtful;
   }
 
   async read(): Promise<void> {

@@ -160,7 +160,11 @@ for (const [name, options] of Object.entries(SERVERS)) {
           await world.run(200);
         }
         if (random.chance(0.15)) await evictSome(world, master);
-        if (random.chance(0.1)) await master.call("DEBUG", "RELOAD");
+        if (random.chance(0.1)) {
+          // It is refused while a replica's full sync runs.
+          await untilReplicated(world, replica);
+          await master.call("DEBUG", "RELOAD");
+        }
         if (round % 8 === 4) await restart(world, random, master, write);
         await assertMirrored(world, master);
         if (random.chance(0.3)) await untilReplicated(world, replica);
