@@ -228,7 +228,7 @@ export class Replicas {
     const parts = this.#parts;
     const { log, stream, settings } = parts;
     const link = this.#newLink(port, traits, isOldKind);
-    const problem = this.#problemOf(link);
+    const problem = this.#problemOf(link, parts.newerTypesInUse());
     if (problem !== undefined) {
       log.warning(`Rejected replica ${link.name}: ${problem}`);
       return problem;
@@ -342,8 +342,11 @@ export class Replicas {
   }
 
   /** The reason why a replica cannot have the data, if there is any. */
-  #problemOf(link: ReplicaLink): string | undefined {
-    const type = this.#forms.missingType(link, this.#parts.newerTypesInUse());
+  #problemOf(
+    link: ReplicaLink,
+    newerTypes: readonly TypeTraits[],
+  ): string | undefined {
+    const type = this.#forms.missingType(link, newerTypes);
     return type === undefined
       ? this.#parts.problemOf(this.#requestOf(link))
       : `ERR this replica's release of AiKv does not support ${
@@ -354,11 +357,10 @@ export class Replicas {
   /** Closes replicas that cannot hold the data any more; the next try tells them why. */
   refuseUnfit(): void {
     const { stream } = this.#parts;
-    for (const type of this.#parts.newerTypesInUse()) {
-      stream.noteForeign(typeCapability(type));
-    }
+    const newerTypes = this.#parts.newerTypesInUse();
+    for (const type of newerTypes) stream.noteForeign(typeCapability(type));
     for (const link of this.links) {
-      const problem = this.#problemOf(link) ??
+      const problem = this.#problemOf(link, newerTypes) ??
         (this.#forms.isInDoubt(link)
           ? "a full sync is needed to confirm that its Redis version supports the data"
           : undefined);
