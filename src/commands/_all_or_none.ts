@@ -4,9 +4,9 @@ import { OutOfMemory } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 
 /**
- * Makes changes that count as one. `change` returns a negative number when memory
- * runs out, all that it has done is taken back then, and OutOfMemory is thrown;
- * any other number is returned.
+ * Makes changes that count as one. When memory runs out, `change` returns a negative
+ * number or throws OutOfMemory; all that it has done is rolled back then, and
+ * OutOfMemory is thrown. Any other number is returned.
  */
 export function allOrNone(call: Call, change: () => number): number {
   const { x } = call;
@@ -14,7 +14,12 @@ export function allOrNone(call: Call, change: () => number): number {
   const mark = isNested ? x.undoMark() : 0;
   const dirty = x.dirtyCount();
   if (!isNested) x.undoBegin();
-  const result = change();
+  let result = -1;
+  try {
+    result = change();
+  } catch (error) {
+    if (!(error instanceof OutOfMemory)) throw error;
+  }
   if (result < 0) {
     if (!x.undoRollback(mark)) {
       throw new Error(`no memory to undo ${call.entry.fullName}`);
@@ -29,10 +34,14 @@ export function allOrNone(call: Call, change: () => number): number {
 
 /**
  * Like `allOrNone`, but without the cost of an undo log while there is ample memory
- * for the command's arguments.
+ * for the command's arguments and, if `hash` is not 0, for converting that entry's hash.
  */
-export function allOrNoneIfScarce(call: Call, change: () => number): number {
-  if (call.x.hashSetMayFail(0) !== 0) return allOrNone(call, change);
+export function allOrNoneIfScarce(
+  call: Call,
+  change: () => number,
+  hash: number = 0,
+): number {
+  if (call.x.hashSetMayFail(hash) !== 0) return allOrNone(call, change);
   const result = change();
   if (result < 0) throw new OutOfMemory();
   return result;

@@ -201,7 +201,7 @@ function restoreHandler(call: Call): void {
 /** Contents of a payload: a document, or what the core keeps for `restoreStore`. */
 type Decoded = { readonly root: JsonValue } | "value";
 
-/** Stores the contents of a payload; false when out of memory. */
+/** Stores the contents of a payload. Out of memory, it returns false or throws `OutOfMemory`. */
 function store(
   call: Call,
   decoded: Decoded,
@@ -221,13 +221,8 @@ function store(
       frequency,
     ) !== 0;
   }
-  try {
-    const entry = json.store(db, keyPtr, keyLength, decoded.root);
-    return x.restoreDocument(db, entry, whenMs, idleSeconds, frequency) !== 0;
-  } catch (error) {
-    if (error instanceof OutOfMemory) return false;
-    throw error;
-  }
+  const entry = json.store(db, keyPtr, keyLength, decoded.root);
+  return x.restoreDocument(db, entry, whenMs, idleSeconds, frequency) !== 0;
 }
 
 /** Decodes the payload; if it is not sound, replies and returns undefined. */

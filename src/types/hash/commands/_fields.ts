@@ -1,7 +1,10 @@
 /** Helpers that the hash commands share. */
 
 import { FIELD_ABSENT, FIELD_EXPIRED, FIELD_FOUND } from "../../../core/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
+import {
+  allOrNone,
+  allOrNoneIfScarce,
+} from "../../../commands/_all_or_none.ts";
 import type { Call } from "../../../commands/call.ts";
 import { type FieldList, indexesOf } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
@@ -58,10 +61,7 @@ export function changeFields(
   entry: number,
   change: () => number,
 ): number {
-  if (call.x.hashSetMayFail(entry)) return allOrNone(call, change);
-  const result = change();
-  if (result < 0) call.keyspace.need(0);
-  return result;
+  return allOrNoneIfScarce(call, change, entry);
 }
 
 /**
