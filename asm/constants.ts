@@ -48,6 +48,7 @@ export {
   ENCODING_HASHTABLE,
   ENCODING_INT,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_RAW,
   ENCODING_TABLE,
 } from "./keyspace/entry";
@@ -68,6 +69,8 @@ export {
   VALUE_HEAD_BYTES,
   VALUE_START_BYTES,
 } from "./keyspace/cold_value";
+export { PAGE_KEY_BYTES } from "./paged/checkpoint";
+export { PAGE_CORRUPT, PAGE_NO_MEMORY } from "./paged/host";
 export { NODE_BYTES as EXPIRY_NODE_BYTES } from "./keyspace/expires";
 export {
   FORMAT_COMMANDS,

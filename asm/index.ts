@@ -334,6 +334,13 @@ export {
   coldRoom,
   coldWants,
 } from "./keyspace/cold_fetch";
+export { pagingRun } from "./keyspace/paging";
+export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
+export { pageRoom } from "./paged/pool";
+export {
+  pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedWorkBegin,
+  pagesBegin, pagesChangedBytes, pagesConfigure, pagesCount, pagesSwapped,
+} from "./paged/value";
 export { coldSeed, storedType } from "./keyspace/cold_value";
 export { coldReload } from "./keyspace/cold_reload";
 export { storedIsCold, storedMatches } from "./commands/stored_keys";
@@ -458,3 +465,4 @@ export {
   scriptLookupsRestore, scriptMark,
 } from "./commands/script_run";
 export { rdbVerified, rdbVerifiedReset } from "./rdb/packs";
+export { undoRelease } from "./keyspace/undo_apply";

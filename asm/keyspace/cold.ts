@@ -34,6 +34,8 @@
 import { alloc, free, memoryUseReserve, reserveOpen } from "../base/memory";
 import { keySlot, SLOT_COUNT } from "../base/crc16";
 import { siphash } from "../base/siphash";
+import { pagesArrived, pagesLeave } from "../paged/checkpoint";
+import { pagedLeave } from "../paged/value";
 import {
   databaseCold,
   databaseDict,
@@ -409,6 +411,8 @@ function slotsCounted(): bool {
 export function coldLeave(): bool {
   const next = nextPeriod();
   if (next == 0 || !slotsCounted()) return false;
+  pagesLeave();
+  pagedLeave();
   leavingPeriods = dirtyPeriods;
   period = next;
   dirtyPeriods |= 1 << next;
@@ -466,6 +470,7 @@ function digAgain(cold: u32, keys: u32, graves: u32): void {
  * before. Not while an undo log is open.
  */
 export function coldArrived(isWhole: bool): void {
+  pagesArrived(isWhole);
   hasArrived = isWhole;
   if (isWhole) dirtyPeriods &= ~leavingPeriods;
   leavingPeriods = 0;

@@ -1,10 +1,14 @@
 /** Keys on their way from the store into memory, and out of it. */
-import { alloc, free, usableSize } from "../base/memory";
+import { alloc, free, memoryUsed, usableSize } from "../base/memory";
 import { decodedEntry, decodeValue } from "../rdb/decode";
 import { readActiveTimes } from "../types/stream/rdb_decode";
 import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
 import { RDB_JSON, RDB_STRING } from "../rdb/layout";
-import { problem, problemReset } from "../rdb/problem";
+import { problem, PROBLEM_LENGTH, problemNote, problemReset } from "../rdb/problem";
+import { pagesBytes, pagesEvictOne } from "../paged/evict";
+import { pagedHasFrames, pagedLoadHead, pagedUnload } from "../paged/value";
+import { NO_TYPE, typeOfRdbType } from "../types/table";
+import { valueFree } from "../types/value";
 import { unbless } from "./blessed";
 import {
   buryKey,
@@ -20,6 +24,7 @@ import {
   keyHead,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
+  VALUE_PAGED,
   VALUE_TIMES,
 } from "./cold_value";
 import { databaseCold, databaseDict } from "./database";
@@ -28,10 +33,12 @@ import { keysFind, keysScan } from "./database_keys";
 import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import {
   ENCODING_INT,
+  ENCODING_PAGED,
   ENTRY_EXPIRES,
   ENTRY_INLINE,
   entryBody,
   entryExpires,
+  entryIsPaged,
   entryKey,
   entryKeyLength,
   entryNew,
@@ -204,7 +211,9 @@ export function entryOfStored(
   const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
   const value = stored + head;
   const valueLength = bytes - head;
-  const entry = type == RDB_STRING
+  const entry = flags & VALUE_PAGED
+    ? pagedEntry(type, key, length, value, valueLength, expires)
+    : type == RDB_STRING
     ? textEntry(key, length, value, valueLength, flags >> 4, expires)
     : collectionEntry(type, key, length, value, valueLength, flags);
   if (entry != 0 && expires) {
@@ -244,6 +253,31 @@ function textEntry(
   memory.copy(data, value, valueLength);
   store<u32>(body, data);
   store<u32>(body, valueLength, 4);
+  return entry;
+}
+
+function pagedEntry(
+  type: u32,
+  key: u32,
+  length: u32,
+  value: u32,
+  valueLength: u32,
+  expires: bool,
+): u32 {
+  problemReset();
+  const tag = typeOfRdbType(type);
+  if (tag == NO_TYPE) problemNote(PROBLEM_LENGTH);
+  const place = inputPause();
+  inputBegin(value, valueLength);
+  const paged = pagedLoadHead(<u32>tag);
+  inputEnd();
+  inputResume(place);
+  if (paged == 0) return 0;
+  const entry = entryNew(key, length, <u32>tag | ENCODING_PAGED << 4, expires ? ENTRY_EXPIRES : 0, 8);
+  if (entry == 0) {
+    pagedUnload(paged);
+    valueFree(<u32>tag, ENCODING_PAGED, paged);
+  } else store<u64>(entryBody(entry), <u64>paged);
   return entry;
 }
 
@@ -330,8 +364,20 @@ export const COLD_EVICT_NONE: i32 = 0;
 export const COLD_EVICT_DONE: i32 = 1;
 const COLD_EVICT_DIRTY: i32 = -1;
 
+/** Bytes of pages to evict before the next key, so that both leave in proportion to their memory. */
+let pageDebt: f64 = 0;
+/** What pages pay when no key can leave. */
+const PAGE_DEBT_STEP: f64 = 16384;
+
+function evictPage(): bool {
+  const before = pagesBytes();
+  if (!pagesEvictOne(false)) pageDebt = 0;
+  pageDebt -= before - pagesBytes();
+  return pagesBytes() != before;
+}
+
 /**
- * Takes a key out of memory that the store has, chosen as `evictPickAny` does: 1,
+ * Takes a clean page out of memory, or a key that the store has, chosen as `evictPickAny` does: 1,
  * -1 if the chosen one must stay for now, 0 if there is none. Keys that expire
  * before `horizonMs` stay: only from memory do they go in time.
  */
@@ -341,16 +387,23 @@ export function coldEvict(
   samples: u32,
   horizonMs: f64,
 ): i32 {
+  if (pageDebt > 0 && evictPage()) return COLD_EVICT_DONE;
   const entry = evictPickAny(how, volatileOnly, samples);
-  if (entry == 0) return COLD_EVICT_NONE;
-  if (!mayLeave(entry, horizonMs)) return COLD_EVICT_DIRTY;
+  if (entry == 0 || !mayLeave(entry, horizonMs)) {
+    pageDebt = PAGE_DEBT_STEP;
+    if (evictPage()) return COLD_EVICT_DONE;
+    return entry == 0 && pagesBytes() == 0 ? COLD_EVICT_NONE : COLD_EVICT_DIRTY;
+  }
+  const before = memoryUsed();
   coldDrop(evictDb(), entry);
+  pageDebt += (before - memoryUsed()) * pagesBytes() / (before - pagesBytes());
   return COLD_EVICT_DONE;
 }
 
 /** Whether the store has all of the entry, its expiry after `horizonMs` included. */
 function mayLeave(entry: u32, horizonMs: f64): bool {
   if (isDirty(entry)) return false;
+  if (entryIsPaged(entry) && pagedHasFrames(valuePtr(entry))) return false;
   if (entryExpires(entry) && <f64>entryWhen(entry) <= horizonMs) return false;
   const fieldMs = fieldExpiresWhen(entry);
   return fieldMs == 0 || <f64>fieldMs > horizonMs;
@@ -386,5 +439,6 @@ export function coldDrop(db: u32, entry: u32): void {
     entryExpires(entry),
   );
   takeOut(db, entry);
+  if (entryIsPaged(entry)) pagedUnload(valuePtr(entry));
   entryFree(entry);
 }

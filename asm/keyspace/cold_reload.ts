@@ -17,6 +17,7 @@ import { attach, takeOut } from "./attach";
 import {
   entryEpoch,
   entryExpires,
+  entryIsPaged,
   entryKey,
   entryKeyLength,
   entryLru,
@@ -34,6 +35,8 @@ export function coldReload(
   text: u32,
   textLength: u32,
 ): bool {
+  // Pages have the same form in memory as in the store.
+  if (entryIsPaged(entry)) return true;
   const start = rdbOutLength();
   if (text == 0) coldWrite(coldSpace(db), entry);
   else {

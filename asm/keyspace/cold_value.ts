@@ -4,6 +4,7 @@
  *   key     u32 space | u16 slot | u32 hash | name      numbers big-endian
  *   value   u8 type of RDB | u8 flags | u24 access | [i64 expiry, ms] | value
  *   flags   bit 0: it expires   bit 1: times behind the value
+ *           bit 2: the value is the head of a paged one (paged/layout.ts)
  *           bits 4-7: encoding of a string
  *
  * The hash, seeded per store, puts the keys of a slot in an order that SCAN can
@@ -21,6 +22,9 @@
  */
 import { keySlot } from "../base/crc16";
 import { xxh64 } from "../base/xxh64";
+import { putPageKey } from "../paged/checkpoint";
+import { pagedId } from "../paged/layout";
+import { pagedSaveHead } from "../paged/value";
 import { encodeAs, rdbTypeOf } from "../rdb/encode";
 import { encodeActiveTimes } from "../types/stream/rdb_encode";
 import { RDB_JSON, RDB_MODULE_2, RDB_STREAM_2 } from "../rdb/layout";
@@ -40,6 +44,7 @@ import {
   entryExpires,
   entryFlags,
   entryInlineLength,
+  entryIsPaged,
   entryIsString,
   entryKey,
   entryKeyLength,
@@ -55,6 +60,7 @@ export const KEY_HEAD_BYTES: u32 = 10;
 export const VALUE_HEAD_BYTES: u32 = 5;
 export const VALUE_EXPIRES: u32 = 1;
 export const VALUE_TIMES: u32 = 2;
+export const VALUE_PAGED: u32 = 4;
 /** Added to the space of a database: that of its times. */
 export const SPACE_OF_TIMES: u32 = 0x80000000;
 /** Lengths of key and value in front of a record. */
@@ -152,22 +158,29 @@ export function coldWrite(space: u32, entry: u32): void {
   const start = recordBegin();
   putKey(space, name, length);
   const form = rdbTypeOf(entry);
-  const hasTimes = form == RDB_STREAM_2;
-  const flags = isString
+  const isPaged = entryIsPaged(entry);
+  const hasTimes = form == RDB_STREAM_2 && !isPaged;
+  const flags = isPaged ? VALUE_PAGED : isString
     ? entryEncoding(entry) << 4
     : hasTimes
     ? VALUE_TIMES
     : 0;
   putValueHead(form, flags, entryLru(entry), whenMs);
-  if (isString) putBytes(entry);
+  if (isString && !isPaged) putBytes(entry);
   else {
     const compresses = rdbCompresses();
     rdbCompress(false);
-    encodeAs(entry, form);
+    if (isPaged) pagedSaveHead(valuePtr(entry));
+    else encodeAs(entry, form);
     rdbCompress(compresses);
     if (hasTimes) encodeActiveTimes(valuePtr(entry));
   }
   recordEnd(start, KEY_HEAD_BYTES + length, 0);
+  if (isPaged) {
+    // Page 0 names the value's owner, so that pages without one can be collected.
+    putPageKey(pagedId(valuePtr(entry)), 0, KEY_HEAD_BYTES + length, false);
+    putKey(space, name, length);
+  }
   if (whenMs != 0) putTime(space, whenMs, name, length);
   const fieldMs = fieldExpiresWhen(entry);
   if (fieldMs != 0) putTime(space, fieldMs, name, length);

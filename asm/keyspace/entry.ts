@@ -36,6 +36,8 @@ export const ENCODING_LISTPACK: u32 = 3;
 export const ENCODING_HASHTABLE: u32 = 5;
 /** A set of which a member has had an expiry: a hash's table, its values empty. */
 export const ENCODING_TABLE: u32 = 10;
+/** A value whose elements are in pages of the LSM store (paged/layout.ts). */
+export const ENCODING_PAGED: u32 = 15;
 
 export const ENTRY_EXPIRES: u32 = 1;
 export const ENTRY_LONG_KEY: u32 = 2;
@@ -94,6 +96,13 @@ export function entryIsString(entry: u32): bool {
 @inline
 export function entryEncoding(entry: u32): u32 {
   return load<u32>(entry) >> 4 & 15;
+}
+
+/** Whether the value of an entry of any type is paged. */
+// @ts-ignore: decorator
+@inline
+export function entryIsPaged(entry: u32): bool {
+  return <u32>load<u8>(entry) - (ENCODING_PAGED << 4) < TAG_ESCAPE;
 }
 
 /** The encoding of an entry of any type: ENCODING_RAW if the tag is escaped. */

@@ -10,11 +10,12 @@ import {
   entryBody,
   entryEncoding,
   entryFlags,
+  entryIsPaged,
   entryIsString,
   entryType,
   valuePtr,
 } from "./entry";
-import { put32, put8, undoValueDefer, undoValueFresh } from "./undo";
+import { put32, put8, undoResume, undoSuspend, undoValueDefer, undoValueFresh } from "./undo";
 import { entryOperations } from "../types/table";
 
 /** Whether the value of a string is in a block of its own. */
@@ -29,7 +30,7 @@ export function isLongString(entry: u32): bool {
 // @ts-ignore: decorator
 @inline
 function valueOf(entry: u32): u32 {
-  return entryIsString(entry) ? entry : valuePtr(entry);
+  return entryIsString(entry) && !entryIsPaged(entry) ? entry : valuePtr(entry);
 }
 
 /** Elements of the value, or bytes of a string. */
@@ -39,7 +40,7 @@ export function entryLength(entry: u32): u32 {
 
 /** Frees what the entry owns outside its own block; a large collection later. */
 export function entryFreeValue(entry: u32): void {
-  if (!entryIsString(entry)) {
+  if (!entryIsString(entry) || entryIsPaged(entry)) {
     valueDrop(entryType(entry), entryEncoding(entry), valuePtr(entry));
   } else if (isLongString(entry)) free(load<u32>(entryBody(entry)));
 }
@@ -59,7 +60,9 @@ export function entryUsage(entry: u32): f64 {
 /** Gives `copy` a copy of all that the entry has outside its block; false when out of memory. */
 export function entryCopyValue(entry: u32, copy: u32): bool {
   if (entryIsString(entry) && !isLongString(entry)) return true;
+  const wasOpen = undoSuspend();
   const value = entryOperations(entry).copy(entryEncoding(entry), valueOf(entry));
+  undoResume(wasOpen);
   if (value != 0) store<u32>(entryBody(copy), value);
   return value != 0;
 }

@@ -29,6 +29,7 @@ import {
   memoryRecap,
   memoryUncap,
 } from "../base/memory";
+import { pagesAreLost, pagesStopWriting, pagesWriteSome } from "../paged/checkpoint";
 import { outFailed, outTruncate, rdbOutLength } from "../rdb/out";
 import {
   recordAccess,
@@ -94,6 +95,9 @@ export const FORMAT_STORE: u32 = 2;
 const STEP_DONE: i32 = 0;
 const STEP_MORE: i32 = 1;
 const STEP_BROKEN: i32 = -1;
+
+/** Bytes of dirty pages that a step of a checkpoint writes. */
+const PAGE_BYTES_A_STEP: u32 = 65536;
 
 /** Whether a snapshot is under way. */
 export let snapshotOn: bool = false;
@@ -366,7 +370,9 @@ export function snapshotStep(positions: u32): i32 {
       positions--;
       writeGraves();
     }
-    if (walkGraves < dictsCount) return broken ? STEP_BROKEN : STEP_MORE;
+    const hasMore = walkGraves < dictsCount || pagesWriteSome(PAGE_BYTES_A_STEP);
+    if (pagesAreLost) broken = true;
+    if (hasMore) return broken ? STEP_BROKEN : STEP_MORE;
   }
   if (broken) return STEP_BROKEN;
   if (walkDb < dictsCount || documentsWait()) return STEP_MORE;
@@ -415,6 +421,7 @@ export function snapshotLose(dict: u32): void {
 /** Ends the snapshot, whole or not. */
 export function snapshotEnd(): void {
   snapshotOn = false;
+  if (format == FORMAT_STORE) pagesStopWriting();
   documentsDrop();
   release();
 }

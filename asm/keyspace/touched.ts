@@ -18,6 +18,7 @@ import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
 import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
 import { observedChange, observedRemoval } from "./observed";
+import { pagingNote } from "./paging_queue";
 import { mayBeObserved } from "./subscriptions";
 
 /** Bits of `listening`: this log, and that of the key observers. */
@@ -68,7 +69,7 @@ export function dirtyCount(): f64 {
 @inline
 export function touched(db: u32, entry: u32, changes: u32): void {
   dirty += <f64>changes;
-  changed(entry);
+  changed(db, entry);
   if (listening) noteOver(db, entry, entry);
 }
 
@@ -77,7 +78,7 @@ export function touched(db: u32, entry: u32, changes: u32): void {
 @inline
 export function touchedOver(db: u32, entry: u32, old: u32): void {
   dirty++;
-  changed(entry);
+  changed(db, entry);
   if (listening) noteOver(db, entry, old);
 }
 
@@ -98,14 +99,19 @@ export function touchedForObservers(db: u32, entry: u32): void {
 /** Notes a change that concerns only the store and the order of eviction. */
 // @ts-ignore: decorator
 @inline
-export function changed(entry: u32): void {
+export function changed(db: u32, entry: u32): void {
   touchChanged(entry);
-  if (newMarks != 0) markChanged(entry, entry);
+  if (newMarks != 0) changedAboveStore(db, entry);
+}
+
+function changedAboveStore(db: u32, entry: u32): void {
+  markChanged(entry, entry);
+  pagingNote(db, entry);
 }
 
 /** Notes a change that WATCH does not see, such as one to a stream's consumer groups. */
 export function entryChanged(db: u32, entry: u32): void {
-  changed(entry);
+  changed(db, entry);
   touchedForObservers(db, entry);
 }
 

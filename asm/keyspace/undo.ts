@@ -55,6 +55,10 @@ export const UNDO_FIELD_EXPIRY: u8 = 23;
 export const UNDO_JSON: u8 = 24;
 /** The key of the empty entry `a` was in the LSM store only, and unreadable. */
 export const UNDO_DISCARDED: u8 = 25;
+/** The frame `a` of a page had the before-image `b` (paged/pool.ts). */
+export const UNDO_PAGE: u8 = 26;
+/** A record that is no longer needed. */
+export const UNDO_NOTHING: u8 = 27;
 
 export const UNDO_RECORD_BYTES: u32 = 24;
 
@@ -80,9 +84,25 @@ export function undoIsOpen(): bool {
   return undoOpen;
 }
 
+/** The highest place that a rollback may go to. A page needs one before-image after it. */
+export let undoLatestMark: u32 = 1;
+
+/** For undo_apply.ts: no later mark is in use. */
+export function undoSetLatestMark(mark: u32): void {
+  undoLatestMark = mark;
+}
+
+/** The place of the next record; never 0. */
+// @ts-ignore: decorator
+@inline
+export function undoPlace(): u32 {
+  return bufferLength(undoLog) + 1;
+}
+
 /** The place to roll back to; never 0. */
 export function undoMark(): u32 {
-  return bufferLength(undoLog) + 1;
+  undoLatestMark = undoPlace();
+  return undoLatestMark;
 }
 
 /** Makes sure the next records fit; call before changing anything. */

@@ -15,6 +15,7 @@ import {
   bufferSetLength,
 } from "../base/buffer";
 import { free, memoryUseReserve, resize } from "../base/memory";
+import { pageCommit, pageRelease, pageUndo } from "../paged/pool";
 import { jsonCommit, jsonUndo } from "../types/json/json";
 import { valueDrop, valueFree } from "../types/value";
 import { attach, detach } from "./attach";
@@ -69,6 +70,8 @@ import {
   UNDO_JSON,
   UNDO_LENGTH,
   UNDO_MOVED,
+  UNDO_NOTHING,
+  UNDO_PAGE,
   UNDO_RECORD_BYTES,
   UNDO_REMOVED,
   UNDO_REPLACED,
@@ -81,6 +84,7 @@ import {
   undoBegin,
   undoClose,
   undoLog,
+  undoSetLatestMark,
 } from "./undo";
 
 /** Keeps what was done: frees what only the log still held. */
@@ -120,9 +124,28 @@ export function undoCommit(): void {
       case UNDO_JSON:
         jsonCommit();
         break;
+      case UNDO_PAGE:
+        pageCommit(a, load<u32>(at, 12), offset + 1);
+        break;
     }
   }
   bufferReset(undoLog);
+  undoSetLatestMark(1);
+}
+
+/**
+ * Releases the only mark that is in use: from here on, a rollback takes back everything.
+ * So a page keeps just its first before-image, however many commands a script runs.
+ */
+export function undoRelease(mark: u32): void {
+  for (let offset = bufferLength(undoLog); offset >= mark;) {
+    offset -= UNDO_RECORD_BYTES;
+    const at = bufferData(undoLog) + offset;
+    if (load<u8>(at) == UNDO_PAGE && pageRelease(load<u32>(at, 8), load<u32>(at, 12))) {
+      store<u8>(at, UNDO_NOTHING);
+    }
+  }
+  undoSetLatestMark(1);
 }
 
 /** A reshaped or moved entry's value belongs to the old shell again. */
@@ -228,6 +251,9 @@ function undoMemory(kind: u8, a: u32, b: u32, c: i64): bool {
       memory.copy(a, b + 4, load<u32>(b));
       free(b);
       return true;
+    case UNDO_PAGE:
+      pageUndo(a, b);
+      return true;
     case UNDO_FRESH:
       free(a);
       return true;
@@ -266,6 +292,7 @@ export function undoRollback(mark: u32): bool {
   memoryUseReserve(false);
   observedRewind();
   bufferSetLength(undoLog, end);
+  undoSetLatestMark(end + 1);
   if (mark == 0) bufferReset(undoLog);
   else undoBegin();
   return ok;

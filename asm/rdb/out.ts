@@ -93,6 +93,11 @@ function room(bytes: u32): bool {
   return !failed;
 }
 
+/** The address of so many bytes that the caller fills; 0 when out of memory. */
+export function outReserve(bytes: u32): u32 {
+  return room(bytes) ? bufferTake(out, bytes) : 0;
+}
+
 export function putByte(value: u32): void {
   if (room(1)) store<u8>(bufferTake(out, 1), <u8>value);
 }

@@ -15,7 +15,7 @@
  * A class that lacks a required operation does not compile. A tag, RDB type or module name
  * that is taken traps when the core is instantiated, and an unregistered tag when it is used.
  *
- * `value` is the pointer in the entry; of a string, which may have none, it is the entry.
+ * `value` is the pointer in the entry; of a string that is not paged, it is the entry.
  * `rdbType`, `save` and `rewrite` can run in the middle of another command, so they must
  * leave shared walks and views alone (rdb/out.ts).
  */

@@ -1,6 +1,6 @@
 /** Changes of which all are made or, when memory runs out, none. */
 
-import { OutOfMemory } from "../keyspace/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 
 /**
@@ -15,10 +15,14 @@ export function allOrNone(call: Call, change: () => number): number {
   const dirty = x.dirtyCount();
   if (!isNested) x.undoBegin();
   let result = -1;
+  let failure: Error | undefined = undefined;
   try {
     result = change();
   } catch (error) {
-    if (!(error instanceof OutOfMemory)) throw error;
+    if (!(error instanceof OutOfMemory || error instanceof StoreUnreadable)) {
+      throw error;
+    }
+    failure = error;
   }
   if (result < 0) {
     if (!x.undoRollback(mark)) {
@@ -26,7 +30,7 @@ export function allOrNone(call: Call, change: () => number): number {
     }
     // Nothing has changed, so nothing is propagated.
     x.dirtyAdd(dirty - x.dirtyCount());
-    throw new OutOfMemory();
+    throw failure ?? new OutOfMemory();
   }
   if (!isNested) x.undoCommit();
   return result;

@@ -52,10 +52,17 @@ export const PERSISTENCE_OPTIONS = [
     "Size of the LSM engine's block cache. It counts towards `maxmemory`.",
     { form: "memory", isImmutable: true, since: "aikv" },
   ),
+  number(
+    "lsm-paging-threshold",
+    16n << 10n,
+    [0n, 64n << 20n],
+    "Size from which the LSM engine stores a collection in pages, so that a command reads and writes only the pages that it touches.",
+    { form: "memory", since: "aikv" },
+  ),
   bool(
     "lsm-churn",
     false,
-    "For tests: evict keys from memory before every command, and run checkpoints continuously.",
+    "For tests: evict keys from memory before every command, store collections in tiny pages, and run checkpoints continuously.",
     { since: "aikv" },
   ),
   string("dbfilename", "dump.rdb", "Name of the RDB file in `dir`.", {

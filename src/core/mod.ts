@@ -31,6 +31,7 @@ const MAXIMUM_PAGES = 65536;
  * the command.
  */
 export interface ColdStore {
+  readonly pages: PageHost;
   /** Looks up a key of the store; the length of its value, now at `coldRoom`, or -1. */
   fetch(keyPtr: number, keyLength: number): number;
   /** Stores the document of a text; its entry, or 0 when out of memory. */
@@ -45,6 +46,15 @@ export interface ColdStore {
   fetchFailed(problem: number): never;
   /** Whether an error is one that these throw, after which the server continues. */
   isFetchFailure(error: unknown): boolean;
+}
+
+/** What paged values need from the host; asm/paged/host.ts describes each function. */
+export interface PageHost {
+  fetchPage(keyPtr: number, reader: number, isOptional: boolean): number;
+  pageFailed(code: number): never;
+  swapOut(ptr: number, length: number): number;
+  swapIn(ptr: number, length: number, offset: number): boolean;
+  pagingDue(): void;
 }
 
 /** A running WASM core. */
@@ -131,6 +141,15 @@ export class Core {
           started.core!.cold!.fetchDocument(db, key, keyLength, text, length),
         fetchFailed: (problem: number) =>
           started.core!.cold!.fetchFailed(problem),
+        fetchPage: (key: number, reader: number, isOptional: number) =>
+          started.core!.cold!.pages.fetchPage(key, reader, isOptional !== 0),
+        pageFailed: (code: number) =>
+          started.core!.cold!.pages.pageFailed(code),
+        swapOut: (ptr: number, length: number) =>
+          started.core!.cold!.pages.swapOut(ptr, length),
+        swapIn: (ptr: number, length: number, offset: number) =>
+          started.core!.cold!.pages.swapIn(ptr, length, offset),
+        pagingDue: () => started.core!.cold!.pages.pagingDue(),
       },
     });
     const x = instance.exports as unknown as Exports;

@@ -211,7 +211,7 @@ function put(
       touchedBefore(db, old, TYPE_STRING);
       overwrite(db, old, value, length, data, how, whenMs);
       dirtyAdd(1);
-      changed(old);
+      changed(db, old);
       return old;
     }
   }

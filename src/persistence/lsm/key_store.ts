@@ -15,11 +15,13 @@ import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption } from "./errors.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
+import { PageStore } from "./page_store.ts";
 import { problemText } from "../rdb/problems.ts";
 import { SlotCounts } from "./slot_counts.ts";
 import { allTimesRange, serverKey, spaceRange } from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
 import { StoredKeys } from "./stored_keys.ts";
+import type { SwapFile } from "./swap_file.ts";
 
 const LIBRARIES = serverKey("libraries");
 const BLESSED = serverKey("blessed");
@@ -31,6 +33,7 @@ const SLOW_FETCH_MS = 0.5;
 export interface KeyStoreParts {
   readonly core: Core;
   readonly store: LsmStore;
+  readonly swap: SwapFile;
   readonly keyspace: Keyspace;
   readonly documents: Documents;
   /** Code of each library of functions. */
@@ -58,6 +61,7 @@ export class KeyStore implements ColdStore {
   readonly store: LsmStore;
   /** For commands that look at all keys. */
   readonly stored: StoredKeys;
+  readonly pages: PageStore;
   readonly observerState: StoredObserverState;
   readonly #parts: KeyStoreParts;
   readonly #core: Core;
@@ -102,6 +106,18 @@ export class KeyStore implements ColdStore {
       store,
       (error) => this.#unreadable(error),
     );
+    this.pages = new PageStore({
+      core,
+      swap: parts.swap,
+      read: (key, visit) => {
+        try {
+          return store.visitNow(key, visit);
+        } catch (error) {
+          throw this.#unreadable(error);
+        }
+      },
+      whenSettled: parts.whenSettled,
+    });
     this.observerState = new StoredObserverState(store);
     this.#due = new DueKeys(core, store, (error) => this.#unreadable(error));
     this.#slotCounts = core.hasSlots ? new SlotCounts(core, store) : undefined;
@@ -111,6 +127,9 @@ export class KeyStore implements ColdStore {
     core.x.coldSeed(BigInt(`0x${this.#seed}`));
     const nextSpace = mark?.nextSpace ?? 1;
     if (core.x.coldBegin(nextSpace) === 0) throw new OutOfMemory();
+    if (core.x.pagesBegin(mark?.nextPagedId ?? 1) === 0) {
+      throw new OutOfMemory();
+    }
     if (mark?.isImporting) {
       for (const { space } of mark.databases) this.#abandoned.add(space);
     } else this.#place(mark?.databases ?? []);
@@ -339,6 +358,7 @@ export class KeyStore implements ColdStore {
         ...x.coldIsEstimated(database) ? { isEstimated: true } : {},
       })),
       nextSpace: x.coldNextSpace() >>> 0,
+      ...x.pagedNextId() > 1 ? { nextPagedId: x.pagedNextId() } : {},
       abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
       isImporting: this.isImporting,
     };

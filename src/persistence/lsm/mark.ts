@@ -25,6 +25,8 @@ export interface Mark {
   readonly databases: readonly StoredDatabase[];
   /** The first space that no database has had. */
   readonly nextSpace: number;
+  /** The first ID that no paged value has had; absent if there has been none. */
+  readonly nextPagedId?: number;
   /** Spaces of databases that were emptied, perhaps not dropped yet. */
   readonly abandoned: readonly number[];
   /** Data are being taken over from a file: what is there is not all. */

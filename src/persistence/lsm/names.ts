@@ -3,6 +3,7 @@
 export const CURRENT = "CURRENT";
 export const CURRENT_NEW = "CURRENT.new";
 export const LOCK = "LOCK";
+export const SWAP = "SWAP";
 /** Behind the name of a table that no version holds but that may hold data. */
 export const ASIDE = ".aside";
 

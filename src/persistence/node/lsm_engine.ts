@@ -35,6 +35,8 @@ import {
   type ObserverStates,
   type SaveParts,
 } from "../mod.ts";
+import { SWAP } from "../lsm/names.ts";
+import { SwapFile } from "../lsm/swap_file.ts";
 import { HeldClients } from "../../server/clients/held_clients.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
@@ -54,6 +56,10 @@ const CHECKPOINT_RETRY_MS = 1000;
 /** Shares of `maxmemory` that the log, or deleted keys, may take up before a checkpoint. */
 const LOG_SHARE = 1 / 4;
 const GRAVES_SHARE = 1 / 16;
+/** Share of the memory for data that dirty pages may take before a checkpoint. */
+const DIRTY_PAGES_SHARE = 1 / 3;
+/** Share by which one command may exceed the memory for data before it evicts pages itself. */
+const COMMAND_SHARE = 1 / 8;
 /** Memory that Deno takes with an empty data set, and garbage. */
 const PROCESS_BYTES = 128 * 1024 * 1024;
 /** Of the memory that the core has, so much is in use where keys come and go. */
@@ -150,6 +156,11 @@ export class LsmEngine implements StorageEngine {
     this.keys = keys;
     this.prefetch = new Prefetch(parts, keys);
     this.#shareMemory();
+    this.#configurePages();
+    parts.config.onChange(["lsm-churn", "lsm-paging-threshold"], () => {
+      this.#configurePages();
+      return null;
+    });
     this.throttle = new WriteThrottle(keys.store, () => {
       parts.updateLane();
       if (!this.throttle.isHolding) this.#stalled.resumeAll();
@@ -196,6 +207,14 @@ export class LsmEngine implements StorageEngine {
     const keys = new KeyStore({
       core,
       store,
+      swap: new SwapFile(
+        environment.files,
+        `${values.lsmDir}/${SWAP}`,
+        ({ message }) =>
+          log.storage.warning(
+            `The swap file of the LSM store failed: ${message}`,
+          ),
+      ),
       keyspace,
       documents: json,
       savedLibraries: () => scripting.savedLibraries(),
@@ -237,6 +256,14 @@ export class LsmEngine implements StorageEngine {
     this.#parts.limitLane(0);
   }
 
+  #configurePages(): void {
+    const { core: { x }, config: { values } } = this.#parts;
+    const { lsmChurn, lsmPagingThreshold } = values;
+    x.pagesConfigure(lsmChurn ? 0 : lsmPagingThreshold, lsmChurn ? 1 : 0);
+    const bytes = lsmChurn ? 0 : this.memoryMax;
+    x.pagesSetBudget(bytes * (1 + COMMAND_SHARE), bytes * COMMAND_SHARE);
+  }
+
   // -------------------------------------------------------------- checkpoints
 
   /** Begins a checkpoint: the base of the log, as it were. Throws `OutOfMemory`. */
@@ -276,6 +303,7 @@ export class LsmEngine implements StorageEngine {
     }
     this.prefetch.cron(parts.turns.nowMs);
     this.#shareMemory();
+    this.#configurePages();
     this.maintenance.cron();
     this.#reclaimer.cron();
     this.throttle.cron();
@@ -285,8 +313,10 @@ export class LsmEngine implements StorageEngine {
     if (
       lsmChurn ||
       parts.appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
+      x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
       x.coldGravesBytes() > maxmemory * GRAVES_SHARE
     ) this.#needCheckpoint();
+    if (this.keys.pages.cron(isTimeUp)) return true;
     return parts.debug.activeExpire && !parts.keyspace.isExpiryPaused &&
       this.keys.fetchDue(parts.turns.nowMs, isTimeUp);
   }
@@ -358,6 +388,8 @@ export class LsmEngine implements StorageEngine {
   /** Takes all keys out of memory that the store has; how many. */
   evictAll(): number {
     const { keyspace, core, turns: { nowMs } } = this.#parts;
+    if (core.x.undoIsOpen() === 0) this.keys.pages.convert();
+    core.x.pagesEvictAll();
     let evicted = 0;
     for (let db = 0; db < keyspace.databases; db++) {
       evicted += core.x.coldEvictAll(db, nowMs) >>> 0;

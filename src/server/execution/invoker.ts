@@ -21,6 +21,10 @@ const DENYOOM = FLAG_BITS.denyoom;
 
 type Handler = (call: Call) => void;
 
+function hasKeys(entry: CommandEntry): boolean {
+  return entry.firstKey !== 0 || (entry.flagBits & FLAG_BITS.movablekeys) !== 0;
+}
+
 /** Parts of the server that running a handler uses. */
 export interface InvokerParts extends SavepointParts {
   readonly engine: unknown;
@@ -77,11 +81,15 @@ export class Invoker {
     const isWrite = (entry.flagBits & WRITE) !== 0;
     const runsScript = this.#runsScript[entry.id] !== 0;
     // A reply begun before memory ran out, or a key could not be read, is taken back.
-    const mayFail = isWrite || runsScript || this.#parts.engine !== undefined;
+    const hasEngine = this.#parts.engine !== undefined;
+    const mayFail = isWrite || runsScript || hasEngine;
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputLength(output) : 0;
-    const hasSavepoint = isWrite && call.client.isScript &&
-      this.#savepoint.set();
+    const isLogged = mayFail && call.client.isScript && x.undoIsOpen() !== 0;
+    const hasSavepoint = isWrite &&
+      (isLogged || hasEngine && hasKeys(entry) && x.pagedNextId() > 1);
+    if (hasSavepoint) this.#savepoint.set();
+    if (hasEngine) x.pagedWorkBegin();
     let failure: OutOfMemory | StoreUnreadable | undefined = undefined;
     call.effect.reset();
     if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
@@ -100,7 +108,10 @@ export class Invoker {
     if (failure !== undefined && hasSavepoint) {
       this.#savepoint.rollBack(dirty);
       call.suppressEffect();
-    }
+    } else if (hasSavepoint) this.#savepoint.release();
+    // A read may have thrown while it had the script's undo log suspended.
+    else if (failure !== undefined && isLogged) x.undoBegin();
+    if (failure !== undefined && hasEngine) x.pagedAbort();
     const hasChanged = x.dirtyCount() !== dirty;
     // A script that failed for a command's lack of memory has been rolled back.
     const isShort = runsScript

@@ -1,7 +1,10 @@
 /**
- * A savepoint before a write within a script. While the undo log is open, a primitive
- * that runs out of memory stops halfway and relies on a rollback. The script may catch
+ * A savepoint before a write that can fail halfway. While the undo log is open, a
+ * primitive that runs out of memory stops and relies on a rollback. A script may catch
  * the error with `redis.pcall` and commit, so the write is rolled back by itself.
+ *
+ * A write to a paged value can meet an unreadable page at any point. Outside a script,
+ * its savepoint opens the undo log, and ends it.
  */
 
 import type { Services } from "../../commands/services.ts";
@@ -12,10 +15,11 @@ export interface SavepointParts {
   readonly outcomes: Outcomes;
 }
 
-/** Positions in the undo log, the effects and the deferred outcomes. Scripts do not nest, so one is enough. */
+/** Positions in the undo log, the effects and the deferred outcomes. Writes do not nest, so one is enough. */
 export class Savepoint {
   readonly #parts: SavepointParts;
   readonly #services: Services;
+  /** 0 if the savepoint has opened the undo log. */
   #undoMark = 0;
   #effectsMark = 0;
   #outcomesMark = 0;
@@ -25,14 +29,24 @@ export class Savepoint {
     this.#services = services;
   }
 
-  /** Sets the savepoint; false if no undo log is open. */
-  set(): boolean {
+  /** Sets the savepoint. `release` or `rollBack` must follow. */
+  set(): void {
     const { core: { x }, effects } = this.#services;
-    if (x.undoIsOpen() === 0) return false;
-    this.#undoMark = x.undoMark();
+    const { outcomes } = this.#parts;
+    this.#undoMark = x.undoIsOpen() === 0 ? 0 : x.undoMark();
     this.#effectsMark = effects.mark();
-    this.#outcomesMark = this.#parts.outcomes.mark();
-    return true;
+    this.#outcomesMark = outcomes.mark();
+    if (this.#undoMark !== 0) return;
+    x.undoBegin();
+    outcomes.hold();
+  }
+
+  /** Keeps what was done since the savepoint. */
+  release(): void {
+    const { x } = this.#services.core;
+    if (this.#undoMark !== 0) return x.undoRelease(this.#undoMark);
+    x.undoCommit();
+    this.#parts.outcomes.release();
   }
 
   /** Rolls back to the savepoint, at which the count of changes was `dirty`. */
@@ -44,5 +58,6 @@ export class Savepoint {
     effects.truncate(this.#effectsMark);
     this.#parts.outcomes.truncate(this.#outcomesMark);
     x.dirtyAdd(dirty - x.dirtyCount());
+    this.release();
   }
 }

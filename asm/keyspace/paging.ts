@@ -1,0 +1,47 @@
+/** The conversion of large values to paged ones. */
+import { bufferData, bufferLength, bufferReset, bufferSetLength } from "../base/buffer";
+import { pagedOperations } from "../paged/operations";
+import { pagedPlaced, pagedWorkBegin } from "../paged/value";
+import { markChanged } from "./cold";
+import { databaseDict, databasesCount } from "./database";
+import { keysLocate } from "./database_keys";
+import { ENCODING_PAGED, entryBody, entryType } from "./entry";
+import { entryFreeValue } from "./entry_value";
+import { pagingQueue, QUEUED_BYTES, wantsPaging } from "./paging_queue";
+import { snapshotKeep, snapshotOn } from "./snapshot";
+import { undoOpen } from "./undo";
+
+/**
+ * Replaces the value of an entry with a paged one of the same contents. It records
+ * nothing, so no undo log may refer to the entry. If it throws, the entry is unchanged.
+ */
+export function entryToPages(entry: u32): void {
+  const tag = entryType(entry);
+  const operations = pagedOperations(tag);
+  const paged = operations.create();
+  if (!operations.absorb(paged, entry)) unreachable();
+  entryFreeValue(entry);
+  store<u8>(entry, <u8>(tag | ENCODING_PAGED << 4));
+  store<u32>(entryBody(entry), paged);
+  pagedPlaced(paged);
+}
+
+/** Converts a value of the queue; true while more remain. After a throw, `pagedAbort` must follow. */
+export function pagingRun(): bool {
+  if (undoOpen) unreachable();
+  if (bufferLength(pagingQueue) == 0) return false;
+  const length = bufferLength(pagingQueue) - QUEUED_BYTES;
+  const at = bufferData(pagingQueue) + length;
+  const hash = load<u64>(at);
+  const entry = load<u32>(at, 8);
+  const db = load<u32>(at, 12);
+  if (length == 0) bufferReset(pagingQueue);
+  else bufferSetLength(pagingQueue, length);
+  if (db < databasesCount() && keysLocate(databaseDict(db), entry, hash) && wantsPaging(entry)) {
+    if (snapshotOn) snapshotKeep(db, entry);
+    pagedWorkBegin();
+    entryToPages(entry);
+    markChanged(entry, entry);
+  }
+  return length != 0;
+}

@@ -1,0 +1,168 @@
+/**
+ * Dirty pages on their way into the store, in the same batch as the dirty entries.
+ *
+ * Periods are even numbers, and a checkpoint begins a new one. It writes the pages of
+ * the periods before, in steps, or at once when one is about to change. A page that it
+ * has written gets the odd number in between. So the arrival of a checkpoint makes all
+ * of its pages clean without visiting them.
+ *
+ *   key of a page   u32 SPACE_OF_PAGES | u64 ID of the value | u64 page number, big-endian
+ */
+import {
+  outFail,
+  outFailed,
+  outReserve,
+  outTruncate,
+  putRaw,
+  rdbOutLength,
+} from "../rdb/out";
+import {
+  CHANGED,
+  CLEAN,
+  enqueue,
+  FRAME_DELETED,
+  FRAME_NEW,
+  FRAME_PERIOD,
+  FRAME_VALUE,
+  frameBlock,
+  frameDropSwapped,
+  frameFree,
+  frameHas,
+  frameId,
+  frameLength,
+  frameSet,
+  LEAVING,
+  PARKED,
+  queueFirst,
+  queueMove,
+  SPENT,
+  UNUSED,
+  WRITTEN,
+} from "./frame";
+import { swapRead } from "./swap";
+
+/** No database has this space, nor the expiry index of one. */
+export const SPACE_OF_PAGES: u32 = 0x80000000;
+export const PAGE_KEY_BYTES: u32 = 20;
+
+/** The lengths of a record of a batch (asm/lsm/batch.ts), and its key. */
+const record: u32 = <u32>memory.data(32, 8);
+
+export let period: u32 = 2;
+/** The last period that the running checkpoint writes; 0 if none is running. */
+let leavingPeriod: u32 = 0;
+/** The last period that the store has. */
+let storedPeriod: u32 = 0;
+/** Whether the running checkpoint still takes pages, and whether it has missed one. */
+let isWriting: bool = false;
+export let pagesAreLost: bool = false;
+/** Bytes of memory that the pages of this period take, about. */
+export let changedBytes: i64 = 0;
+
+// @ts-ignore: decorator
+@inline
+export function changedBytesAdd(bytes: i64): void {
+  changedBytes += bytes;
+}
+
+/** The key of a page, valid until the next call. */
+export function pageKey(id: u64, number: u64): u32 {
+  store<u32>(record, bswap<u32>(SPACE_OF_PAGES), 8);
+  store<u64>(record, bswap<u64>(id), 12);
+  store<u64>(record, bswap<u64>(number), 20);
+  return record + 8;
+}
+
+// @ts-ignore: decorator
+@inline
+export function frameIsDirty(frame: u32): bool {
+  return load<u32>(frame, FRAME_PERIOD) > storedPeriod;
+}
+
+/** Whether the running checkpoint has yet to write the page. */
+export function frameIsLeaving(frame: u32): bool {
+  return isWriting && frameIsDirty(frame) &&
+    load<u32>(frame, FRAME_PERIOD) <= leavingPeriod;
+}
+
+/** Moves a frame to the queue that its state belongs in. */
+export function frameRequeue(frame: u32): void {
+  if (frameIsLeaving(frame)) return;
+  const hasBlock = frameBlock(frame) != 0;
+  if (!frameIsDirty(frame)) enqueue(hasBlock ? CLEAN : UNUSED, frame);
+  else if (load<u32>(frame, FRAME_PERIOD) == leavingPeriod + 1) {
+    enqueue(hasBlock ? WRITTEN : SPENT, frame);
+  } else enqueue(hasBlock ? CHANGED : PARKED, frame);
+}
+
+/** Adds the lengths and the key of a page's record to the batch. */
+export function putPageKey(id: u64, number: u64, length: u32, isDeletion: bool): void {
+  pageKey(id, number);
+  store<u32>(record, PAGE_KEY_BYTES);
+  store<u32>(record, length << 1 | <u32>isDeletion, 4);
+  putRaw(record, 8 + PAGE_KEY_BYTES);
+}
+
+/** Adds a leaving page to the batch. An orphan is freed. */
+export function frameWrite(frame: u32): void {
+  const start = rdbOutLength();
+  const isDeleted = frameHas(frame, FRAME_DELETED);
+  const length = isDeleted ? 0 : frameLength(frame);
+  putPageKey(frameId(frame), load<u64>(frame), length, isDeleted);
+  if (frameBlock(frame) != 0) putRaw(frameBlock(frame), length);
+  else if (!isDeleted) {
+    const to = outReserve(length);
+    if (to != 0 && !swapRead(frame, to)) outFail();
+  }
+  if (outFailed()) {
+    outTruncate(start);
+    pagesAreLost = true;
+  }
+  if (load<u32>(frame, FRAME_VALUE) == 0) return frameFree(frame);
+  if (frameBlock(frame) != 0) frameDropSwapped(frame);
+  frameSet(frame, FRAME_NEW, false);
+  store<u32>(frame, leavingPeriod + 1, FRAME_PERIOD);
+  frameRequeue(frame);
+}
+
+/** A checkpoint begins. Not while an undo log is open. */
+export function pagesLeave(): void {
+  if (leavingPeriod != 0) unreachable();
+  leavingPeriod = period;
+  period += 2;
+  isWriting = true;
+  pagesAreLost = false;
+  changedBytes = 0;
+  queueMove(PARKED, LEAVING);
+  queueMove(CHANGED, LEAVING);
+}
+
+/** Writes about `bytes` of the leaving pages; true while more remain. */
+export function pagesWriteSome(bytes: u32): bool {
+  const start = rdbOutLength();
+  for (let frame = queueFirst(LEAVING); frame != 0; frame = queueFirst(LEAVING)) {
+    if (rdbOutLength() - start >= bytes || pagesAreLost) return true;
+    frameWrite(frame);
+  }
+  return false;
+}
+
+/** The batch takes no more pages. Those that it has not got wait for the next one. */
+export function pagesStopWriting(): void {
+  isWriting = false;
+  for (let frame = queueFirst(LEAVING); frame != 0; frame = queueFirst(LEAVING)) {
+    if (load<u32>(frame, FRAME_VALUE) == 0) frameFree(frame);
+    else frameRequeue(frame);
+  }
+}
+
+/** The checkpoint is in the store, or has failed. Not while an undo log is open. */
+export function pagesArrived(isWhole: bool): void {
+  if (leavingPeriod == 0) return;
+  if (isWhole && (queueFirst(LEAVING) != 0 || pagesAreLost)) unreachable();
+  pagesStopWriting();
+  if (isWhole) storedPeriod = leavingPeriod + 1;
+  leavingPeriod = 0;
+  queueMove(WRITTEN, isWhole ? CLEAN : CHANGED);
+  queueMove(SPENT, isWhole ? UNUSED : PARKED);
+}

@@ -1,0 +1,145 @@
+/**
+ * Pages leave memory: clean ones by CLOCK, and dirty ones to the swap file. That
+ * happens between commands, and within one that has filled the memory.
+ *
+ * Within a command, two kinds of page stay: those that the last RECENT_OPERATIONS
+ * operations on trees have used, and the leaves that cursors stand on.
+ */
+import { usedBytes } from "../base/memory";
+import { changedBytes, changedBytesAdd } from "./checkpoint";
+import {
+  blockBytes,
+  CHANGED,
+  CLEAN,
+  enqueue,
+  FRAME_BYTES,
+  FRAME_REFERENCED,
+  FRAME_USED,
+  frameBlock,
+  frameCount,
+  frameFree,
+  frameHas,
+  frameLength,
+  frameSet,
+  PARKED,
+  queueFirst,
+  UNUSED,
+} from "./frame";
+import { swapOut } from "./swap";
+
+const RECENT_OPERATIONS: u32 = 16;
+const HOLDERS_MAX: u32 = 64;
+/** Frames that CLOCK passes over before it takes a referenced one, and before it gives up. */
+const SECOND_CHANCES_MAX: u32 = 256;
+const STEPS_MAX: u32 = 512;
+
+/** Addresses of the words in which cursors keep their leaf's frame. */
+const holders: u32 = <u32>memory.data(HOLDERS_MAX * 4, 4);
+let holderCount: u32 = 0;
+let operation: u32 = 0;
+/** Memory in use from which a command evicts pages, and the bytes of pages that it leaves. */
+let commandBytesMax: u64 = u64.MAX_VALUE;
+let keptBytes: u64 = 0;
+
+/** Sets the memory in use from which a command evicts pages, and the bytes of pages that it leaves. */
+export function pagesSetBudget(bytesMax: f64, kept: f64): void {
+  commandBytesMax = <u64>bytesMax;
+  keptBytes = <u64>kept;
+}
+
+/** Bytes of memory that the pool takes. */
+export function pagesBytes(): f64 {
+  return <f64>(blockBytes + <u64>frameCount * FRAME_BYTES);
+}
+
+/** An operation on a tree begins. */
+// @ts-ignore: decorator
+@inline
+export function operationBegin(): void {
+  operation++;
+}
+
+/** Registers a word of static memory. The frame that it names stays in memory. */
+export function holderAdd(word: u32): void {
+  if (holderCount == HOLDERS_MAX) unreachable();
+  store<u32>(holders + (holderCount++ << 2), word);
+}
+
+// @ts-ignore: decorator
+@inline
+function isRecent(frame: u32): bool {
+  return operation - load<u32>(frame, FRAME_USED) < RECENT_OPERATIONS;
+}
+
+/** Notes the first use of a page that has come into memory. */
+// @ts-ignore: decorator
+@inline
+export function frameUseFirst(frame: u32): void {
+  store<u32>(frame, operation, FRAME_USED);
+}
+
+/** Notes a use. Uses in quick succession count as one, so a scan displaces no hot page. */
+// @ts-ignore: decorator
+@inline
+export function frameUse(frame: u32): void {
+  if (!isRecent(frame)) frameSet(frame, FRAME_REFERENCED, true);
+  frameUseFirst(frame);
+}
+
+function isPinned(frame: u32): bool {
+  if (isRecent(frame)) return true;
+  for (let i: u32 = 0; i < holderCount; i++) {
+    if (load<u32>(load<u32>(holders + (i << 2))) == frame) return true;
+  }
+  return false;
+}
+
+/** The frame of a queue that CLOCK chooses; 0 if there is none. */
+function victim(queue: u32, isInCommand: bool): u32 {
+  for (let step: u32 = 0; step < STEPS_MAX; step++) {
+    const frame = queueFirst(queue);
+    if (frame == 0) return 0;
+    const isSpared = step < SECOND_CHANCES_MAX && frameHas(frame, FRAME_REFERENCED);
+    if (!isSpared && !(isInCommand && isPinned(frame))) return frame;
+    frameSet(frame, FRAME_REFERENCED, false);
+    enqueue(queue, frame);
+  }
+  return 0;
+}
+
+/** Frees a clean frame; false if there is none. */
+export function pagesEvictOne(isInCommand: bool): bool {
+  let frame = queueFirst(UNUSED);
+  if (frame == 0) frame = victim(CLEAN, isInCommand);
+  if (frame != 0) frameFree(frame);
+  return frame != 0;
+}
+
+/** Frees all clean frames. Only between commands. */
+export function pagesEvictAll(): void {
+  while (pagesEvictOne(false));
+}
+
+/** Frees up to `limit` frames that a checkpoint has made needless; true while more remain. */
+export function pagesTidy(limit: u32): bool {
+  for (; limit != 0 && queueFirst(UNUSED) != 0; limit--) frameFree(queueFirst(UNUSED));
+  return queueFirst(UNUSED) != 0;
+}
+
+function swapOne(): bool {
+  if (changedBytes <= <i64>keptBytes) return false;
+  const frame = victim(CHANGED, true);
+  if (frame == 0 || frameBlock(frame) != 0 && !swapOut(frame)) return false;
+  changedBytesAdd(-<i64>frameLength(frame));
+  enqueue(PARKED, frame);
+  return true;
+}
+
+/** Called before a command brings a page into memory, or makes one. */
+export function pagesMakeRoom(): void {
+  while (usedBytes() > commandBytesMax && blockBytes > keptBytes) {
+    // Clean pages that the command needs again and again stay while many are dirty.
+    const isMostlyDirty = changedBytes > <i64>(blockBytes - (blockBytes >> 2));
+    if (!(isMostlyDirty && swapOne() || pagesEvictOne(true) || swapOne())) return;
+  }
+}

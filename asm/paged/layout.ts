@@ -1,0 +1,130 @@
+/**
+ * The head of a paged value: a large value whose elements are records in B+ trees of
+ * pages (docs/internals/decisions/0061-paged-values.md). An entry with ENCODING_PAGED
+ * points to it. The store has the first STORED_BYTES (docs/internals/formats/pages.md).
+ *
+ *   head, 128 bytes                      tree, 24 bytes
+ *   +0   u64 ID of the value             +0  u64 root page; 0 if the tree is empty
+ *   +8   u64 next page number            +8  u64 bytes of the records, about
+ *   +16  two trees                       +16 u32 records
+ *   +64  40 bytes for the type           +20 u8  height
+ *   +104 u32 the type's `rest`           +21 u8  TREE_* flags
+ *   +108 u32 reader                      +22 u8  log2 of a leaf's bytes
+ *   +112 u32 first of its frames         +23 u8  log2 of an inner page's bytes
+ *   +116 u32 tag of its type
+ *   +120 u32 1 if freeing it does not delete the value
+ */
+
+export const HEAD_BYTES: u32 = 128;
+export const STORED_BYTES: u32 = 104;
+export const HEAD_NEXT_PAGE: u32 = 8;
+export const HEAD_REST: u32 = 104;
+export const HEAD_READER: u32 = 108;
+export const HEAD_FRAMES: u32 = 112;
+export const HEAD_TAG: u32 = 116;
+export const HEAD_IS_UNLOADED: u32 = 120;
+export const TREES: u32 = 2;
+
+const HEAD_TREES: u32 = 16;
+const HEAD_OWN: u32 = 64;
+const TREE_BYTES: u32 = 24;
+
+export const TREE_SIZE: u32 = 8;
+export const TREE_COUNT: u32 = 16;
+export const TREE_HEIGHT: u32 = 20;
+export const TREE_FLAGS: u32 = 21;
+export const TREE_LEAF_SHIFT: u32 = 22;
+export const TREE_INNER_SHIFT: u32 = 23;
+
+/** Inner pages count the records below them, so that records have ranks. */
+export const TREE_COUNTED: u32 = 1;
+/** The tree is the second of its head. */
+export const TREE_SECOND: u32 = 2;
+/** Keys begin with a number of 32 or 64 bits. Without either, records have no keys. */
+export const TREE_KEY_32: u32 = 4;
+export const TREE_KEY_64: u32 = 8;
+
+export const HEIGHT_MAX: u32 = 48;
+export const RECORDS_MAX: u32 = 0x7fffffff;
+
+// @ts-ignore: decorator
+@inline
+export function pagedId(paged: u32): u64 {
+  return load<u64>(paged);
+}
+
+/** The first (0) or second (1) tree of a value. */
+// @ts-ignore: decorator
+@inline
+export function pagedTree(paged: u32, index: u32): u32 {
+  return paged + HEAD_TREES + index * TREE_BYTES;
+}
+
+/**
+ * The address of 40 bytes that are the type's own, and 0 at first. They are stored and
+ * copied with the head, and are changed through the undo log's functions.
+ */
+// @ts-ignore: decorator
+@inline
+export function pagedOwn(paged: u32): u32 {
+  return paged + HEAD_OWN;
+}
+
+/** A pointer to what the type keeps in memory beside the pages, or 0 (operations.ts). */
+// @ts-ignore: decorator
+@inline
+export function pagedRest(paged: u32): u32 {
+  return load<u32>(paged, HEAD_REST);
+}
+
+// @ts-ignore: decorator
+@inline
+export function treeFlags(tree: u32): u32 {
+  return <u32>load<u8>(tree, TREE_FLAGS);
+}
+
+/** The head that a tree is part of. */
+// @ts-ignore: decorator
+@inline
+export function treeValue(tree: u32): u32 {
+  return tree - HEAD_TREES - (treeFlags(tree) & TREE_SECOND ? TREE_BYTES : 0);
+}
+
+// @ts-ignore: decorator
+@inline
+export function treeRoot(tree: u32): u64 {
+  return load<u64>(tree);
+}
+
+/** The number of records. */
+// @ts-ignore: decorator
+@inline
+export function treeLength(tree: u32): u32 {
+  return load<u32>(tree, TREE_COUNT);
+}
+
+// @ts-ignore: decorator
+@inline
+export function treeHeight(tree: u32): u32 {
+  return <u32>load<u8>(tree, TREE_HEIGHT);
+}
+
+// @ts-ignore: decorator
+@inline
+export function treeIsCounted(tree: u32): bool {
+  return (treeFlags(tree) & TREE_COUNTED) != 0;
+}
+
+/** Bytes of the number that keys begin with: 0, 4 or 8. */
+// @ts-ignore: decorator
+@inline
+export function treeKeyBytes(tree: u32): u32 {
+  return treeFlags(tree) & (TREE_KEY_32 | TREE_KEY_64);
+}
+
+/** The size from which a page of a level is split. */
+// @ts-ignore: decorator
+@inline
+export function treePageBytes(tree: u32, level: u32): u32 {
+  return 1 << <u32>load<u8>(tree + <u32>(level != 0), TREE_LEAF_SHIFT);
+}

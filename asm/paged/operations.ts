@@ -1,0 +1,49 @@
+/**
+ * What a type provides so that its large values can be paged, beside its branches for
+ * ENCODING_PAGED in the table of types (types/table.ts). Only plain tags can have it.
+ */
+
+/** A row of the table. A type that is never paged has none. */
+@unmanaged
+export class PagedOperations {
+  /**
+   * The bytes of a value that is not paged, estimated in constant time; 0 if its encoding
+   * stays whole. It runs after every write, also on a value that is about to be deleted.
+   */
+  weight!: (entry: u32) => f64;
+  /** An empty paged value (`pagedNew`), built with the undo log suspended. */
+  create!: () => u32;
+  /**
+   * Adds all elements of a value in any other encoding after those of a paged value, and
+   * leaves the source alone. False if they contradict each other, as a duplicate does.
+   */
+  absorb!: (paged: u32, entry: u32) => bool;
+  /**
+   * Writes the next piece of a paged value as `save` would (rewrite/progress.ts); true
+   * while more remain. The value does not change between pieces, but cursors are lost.
+   */
+  savePiece!: (entry: u32, rdbType: u32) => bool;
+
+  /** Optional: writes the `rest` of a head for the store (rdb/out.ts), without reading pages. */
+  saveRest: ((paged: u32) => void) | null;
+  /** Optional: reads that back (rdb/input.ts), and returns the `rest`, or 0 after a problem. */
+  loadRest: ((paged: u32) => u32) | null;
+}
+
+const ROW_BYTES: u32 = 32;
+const rows: u32 = <u32>memory.data(16 * ROW_BYTES, 8);
+
+/** The row of a plain tag, which a type fills when it is registered. */
+// @ts-ignore: decorator
+@inline
+export function pagedOperations(tag: u32): PagedOperations {
+  if (offsetof<PagedOperations>() > ROW_BYTES) ERROR("a row is too small");
+  return changetype<PagedOperations>(rows + (tag & 15) * ROW_BYTES);
+}
+
+/** Whether values of a type can be paged. */
+// @ts-ignore: decorator
+@inline
+export function isPageable(tag: u32): bool {
+  return load<u32>(rows + (tag & 15) * ROW_BYTES) != 0;
+}

@@ -1,0 +1,51 @@
+/** Steps that insertions and removals share, on the path of a cursor. */
+import { put32, put64, put8, undoReserve } from "../keyspace/undo";
+import { cursorTree, pathFrame, pathIndex } from "./cursor";
+import { operationBegin } from "./evict";
+import { frameBlock } from "./frame";
+import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
+import {
+  TREE_COUNT,
+  TREE_HEIGHT,
+  TREE_SIZE,
+  treeHeight,
+  treeIsCounted,
+  treeLength,
+} from "./layout";
+import { childAt } from "./page";
+import { pageWrite } from "./pool";
+
+/** Starts a change: brings the cursor's path into memory, so that nothing fails halfway. */
+export function changeBegin(cursor: u32): void {
+  operationBegin();
+  if (!undoReserve(64)) hostPageFailed(PAGE_NO_MEMORY);
+  const height = treeHeight(cursorTree(cursor));
+  for (let level: u32 = 0; level < height; level++) pathFrame(cursor, level);
+}
+
+/** The frame of the page on the path at a level, ready to be changed. */
+export function pathWrite(cursor: u32, level: u32): u32 {
+  const frame = pathFrame(cursor, level);
+  pageWrite(frame);
+  return frame;
+}
+
+export function treeSetRoot(tree: u32, number: u64, height: u32): void {
+  put64(tree, number);
+  put8(tree + TREE_HEIGHT, height);
+}
+
+export function treeAddBytes(tree: u32, bytes: i64): void {
+  put64(tree + TREE_SIZE, <u64>max<i64>(load<i64>(tree, TREE_SIZE) + bytes, 0));
+}
+
+/** Counts records that were added or removed below a level of the path. */
+export function pathAddCount(cursor: u32, level: u32, change: i32): void {
+  const tree = cursorTree(cursor);
+  put32(tree + TREE_COUNT, treeLength(tree) + <u32>change);
+  if (!treeIsCounted(tree)) return;
+  for (; level < treeHeight(tree); level++) {
+    const child = childAt(frameBlock(pathWrite(cursor, level)), pathIndex(cursor, level));
+    store<u32>(child, load<u32>(child, 8) + <u32>change, 8);
+  }
+}
