@@ -103,6 +103,12 @@ export const JSON_HEAP_SHARE = 0.5;
 /** Replies that may wait for a client when a JSON command adds to them. */
 export const JSON_REPLY_BYTES_MAX = 1024 * 1024 * 1024;
 
+/**
+ * The size of a value that the LSM engine stores whole: a JSON document, a vector set or
+ * a Bloom filter. A compaction holds several versions of it in its 4 GiB at once.
+ */
+export const WHOLE_VALUE_BYTES_MAX = 256 * 1024 * 1024;
+
 /** Messages a client is given in one turn before its output limit is looked at. */
 export const PUSH_CHECK_BYTES = 1024 * 1024;
 

@@ -13,6 +13,10 @@ export const OUT_OF_RANGE = "ERR index out of range";
 export const DB_OUT_OF_RANGE = "ERR DB index is out of range";
 export const OUT_OF_MEMORY =
   "OOM command not allowed when used memory > 'maxmemory'.";
+export const OUT_OF_DISK =
+  "OOM command not allowed when used disk space > 'lsm-max-disk'.";
+export const WHOLE_VALUE_TOO_LARGE =
+  "ERR the value would exceed 256 MiB, the limit for its type with storage-engine lsm";
 export const STRING_TOO_LONG =
   "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 export const WOULD_OVERFLOW = "ERR increment or decrement would overflow";

@@ -14,6 +14,7 @@ import {
   graphOf,
   SET_ATTRIBUTES,
   SET_NAMES,
+  SET_TEXT_BYTES,
   setCount,
 } from "./layout";
 import { elementName, elementNameLength } from "./names";
@@ -27,6 +28,7 @@ function checkNames(set: u32): u32 {
   if (treeCount(root) != setCount(set)) return CHECK_COUNT;
   let before: u32 = 0;
   let attributes: u32 = 0;
+  let textBytes: u32 = 0;
   for (let leaf = treeFirst(root); leaf != 0; leaf = leafAfter(leaf)) {
     for (let i: u32 = 0; i < nodeCount(leaf); i++) {
       const element = leafElement(leaf, i);
@@ -43,9 +45,12 @@ function checkNames(set: u32): u32 {
         if (order >= 0) return CHECK_NAMES;
       }
       before = element;
-      if (load<u32>(element, ELEMENT_ATTRIBUTES) != 0) attributes++;
+      const block = load<u32>(element, ELEMENT_ATTRIBUTES);
+      if (block != 0) attributes++;
+      textBytes += elementNameLength(element) + (block == 0 ? 0 : load<u32>(block));
     }
   }
+  if (textBytes != load<u32>(set, SET_TEXT_BYTES)) return CHECK_ATTRIBUTES;
   return attributes == load<u32>(set, SET_ATTRIBUTES) ? 0 : CHECK_ATTRIBUTES;
 }
 

@@ -16,6 +16,7 @@ export {
   vectorSetAttributesCount,
   vectorSetAttributesReply,
   vectorSetCount,
+  vectorSetDataBytes,
   vectorSetDimension,
   vectorSetHas,
   vectorSetInputDimension,

@@ -9,6 +9,7 @@
  *                  +52 u32 elements with attributes
  *                  +56 u32 number of the set, as no other has it
  *                  +60 u32 while it is being freed: leaf of the tree to free next
+ *                  +64 u32 bytes of all names and attributes
  *   an element     +0  u32 number of its node   +4 u32 attributes: u32 length, bytes
  *                  +8  key header, name (structures/dict/element.ts)
  */
@@ -20,7 +21,8 @@ export const SET_MATRIX: u32 = GRAPH_BYTES + 8;
 export const SET_ATTRIBUTES: u32 = GRAPH_BYTES + 12;
 export const SET_UID: u32 = GRAPH_BYTES + 16;
 export const SET_LEAF: u32 = GRAPH_BYTES + 20;
-export const SET_BYTES: u32 = GRAPH_BYTES + 24;
+export const SET_TEXT_BYTES: u32 = GRAPH_BYTES + 24;
+export const SET_BYTES: u32 = GRAPH_BYTES + 28;
 
 export const ELEMENT_ATTRIBUTES: u32 = 4;
 export const ELEMENT_NAME: u32 = 8;

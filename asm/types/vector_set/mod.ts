@@ -24,6 +24,7 @@ import {
   SET_LEAF,
   SET_MATRIX,
   SET_NAMES,
+  SET_TEXT_BYTES,
   setCount,
 } from "./layout";
 import { nameAdd } from "./names";
@@ -113,6 +114,7 @@ export function vectorSetCopy(set: u32): u32 {
   );
   if (copy != 0) {
     store<u32>(copy, load<u32>(set, SET_ATTRIBUTES), SET_ATTRIBUTES);
+    store<u32>(copy, load<u32>(set, SET_TEXT_BYTES), SET_TEXT_BYTES);
     if (
       !copyMatrix(set, copy) || !graphCopy(graphOf(set), graphOf(copy)) ||
       !copyElements(set, copy)

@@ -18,10 +18,11 @@ import {
   SET_BYTES,
   SET_INPUT,
   SET_NAMES,
+  SET_TEXT_BYTES,
   SET_UID,
   setCount,
 } from "./layout";
-import { elementNew, nameAdd, nameFind, nameRemove } from "./names";
+import { elementNameLength, elementNew, nameAdd, nameFind, nameRemove } from "./names";
 
 const RECORDS: u32 = 16;
 
@@ -77,9 +78,17 @@ export function setFind(set: u32, ptr: u32, length: u32): u32 {
 export function setName(set: u32, ptr: u32, length: u32): u32 {
   if (!undoReserve(TREE_RECORDS + RECORDS)) return 0;
   const element = elementNew(ptr, length, setCount(set));
-  if (element == 0 || nameAdd(set + SET_NAMES, element)) return element;
+  if (element == 0) return 0;
+  if (nameAdd(set + SET_NAMES, element)) {
+    countText(set, <i32>length);
+    return element;
+  }
   undoFree(element);
   return 0;
+}
+
+function countText(set: u32, change: i32): void {
+  put32(set + SET_TEXT_BYTES, load<u32>(set, SET_TEXT_BYTES) + change);
 }
 
 /**
@@ -112,6 +121,7 @@ export function setRemove(set: u32, element: u32): bool {
   if (!nameRemove(set + SET_NAMES, element)) return false;
   if (!undoReserve(RECORDS)) return false;
   dropAttributes(set, element);
+  countText(set, -<i32>elementNameLength(element));
   undoFree(element);
   return true;
 }
@@ -119,6 +129,7 @@ export function setRemove(set: u32, element: u32): bool {
 function dropAttributes(set: u32, element: u32): void {
   const old = load<u32>(element, ELEMENT_ATTRIBUTES);
   if (old == 0) return;
+  countText(set, -load<i32>(old));
   undoFree(old);
   put32(element + ELEMENT_ATTRIBUTES, 0);
   put32(set + SET_ATTRIBUTES, load<u32>(set, SET_ATTRIBUTES) - 1);
@@ -142,6 +153,7 @@ export function setAttributes(
   dropAttributes(set, element);
   if (block == 0) return true;
   put32(element + ELEMENT_ATTRIBUTES, block);
+  countText(set, <i32>length);
   put32(set + SET_ATTRIBUTES, load<u32>(set, SET_ATTRIBUTES) + 1);
   return true;
 }

@@ -2,10 +2,11 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { allOrNoneIfScarce } from "../_all_or_none.ts";
+import { wholeValueBytesMax } from "../_whole_values.ts";
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
-import { FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
+import { FORM_AIKV, FORM_REDIS_7_0, RDB_MODULE_2 } from "../../core/mod.ts";
 import type { JsonValue } from "../../types/json/documents/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
@@ -174,6 +175,10 @@ function restoreHandler(call: Call): void {
   if (ttl < 0n) return reply.error("ERR Invalid TTL value, must be >= 0");
   const decoded = decodeOrReply(call);
   if (decoded === undefined) return;
+  if (!isStorable(call, decoded)) {
+    call.x.restoreDrop();
+    return reply.error(errors.WHOLE_VALUE_TOO_LARGE);
+  }
   const whenMs = ttl === 0n || options.isAbsolute
     ? ttl
     : BigInt.asIntN(64, ttl + BigInt(call.nowMs));
@@ -200,6 +205,14 @@ function restoreHandler(call: Call): void {
 
 /** Contents of a payload: a document, or what the core keeps for `restoreStore`. */
 type Decoded = { readonly root: JsonValue } | "value";
+
+/** Whether the engine can store the contents. Vector sets and Bloom filters are module types. */
+function isStorable(call: Call, decoded: Decoded): boolean {
+  const limit = wholeValueBytesMax(call);
+  if (decoded !== "value") return call.services.json.fits(decoded.root, limit);
+  return call.argLength(3) <= limit ||
+    call.core.u8[call.argPtr(3) >>> 0] !== RDB_MODULE_2;
+}
 
 /** Stores the contents of a payload. Out of memory, it returns false or throws `OutOfMemory`. */
 function store(

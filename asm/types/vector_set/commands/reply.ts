@@ -30,6 +30,7 @@ import {
   ELEMENT_ATTRIBUTES,
   graphOf,
   SET_ATTRIBUTES,
+  SET_TEXT_BYTES,
   SET_INPUT,
   SET_NAMES,
   SET_UID,
@@ -87,6 +88,21 @@ export function vectorSetM(entry: u32): u32 {
 export function vectorSetLevel(entry: u32): u32 {
   const graph = graphOf(valuePtr(entry));
   return nodeAt(graph, graph.entry).level;
+}
+
+/** Bytes of an element besides its vector, links, name and attributes. */
+const ELEMENT_BYTES: u32 = 32;
+
+/**
+ * The size of a set in constant time: its vectors, the room for their links on the lowest
+ * level, names, attributes and the matrix of a projection.
+ */
+export function vectorSetDataBytes(entry: u32): f64 {
+  const set = valuePtr(entry);
+  const graph = graphOf(set);
+  const elementBytes = plainBytes(graph) + (<u32>graph.m << 3) + ELEMENT_BYTES;
+  return <f64>graph.count * <f64>elementBytes + <f64>load<u32>(set, SET_TEXT_BYTES) +
+    4 * <f64>load<u32>(set, SET_INPUT) * <f64>graph.dimension;
 }
 
 /** Elements with attributes. */

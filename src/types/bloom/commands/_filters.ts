@@ -1,5 +1,6 @@
 /** Finding and creating filters, and the memory that they may take. */
 
+import { WHOLE_VALUE_BYTES_MAX } from "../../../base/limits.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   BLOOM_BAD_HEADER,
@@ -18,8 +19,6 @@ export const BAD_DATA = "ERR received bad data";
 /** The iterator that goes with the header of a dump. */
 export const HEADER_ITERATOR = 1n;
 
-/** A compaction of the LSM store holds several versions of a value in its 4 GiB at once. */
-const STORED_BYTES_MAX = 256 * 1024 * 1024;
 /** Like any other write, a filter may take `used_memory` slightly over `maxmemory`. */
 const OVERDRAFT_BYTES = 64 * 1024;
 
@@ -66,7 +65,7 @@ export function sizeMax(call: Call, entry: number): number {
   const { x, services: { config, lsm } } = call;
   const { maxmemory, maxmemoryPolicy } = config.values;
   const { heapBytesMax } = call.keyspace.capacity;
-  if (lsm !== undefined) return Math.min(heapBytesMax, STORED_BYTES_MAX);
+  if (lsm !== undefined) return Math.min(heapBytesMax, WHOLE_VALUE_BYTES_MAX);
   if (maxmemory === 0) return heapBytesMax;
   const size = entry === 0 ? 0 : x.bloomSize(entry);
   const taken = maxmemoryPolicy === "noeviction" ? x.memoryUsed() : size;

@@ -7,6 +7,7 @@ import {
   type JsonLocation,
   JsonObject,
   type JsonPath,
+  JsonUnstorable,
   type JsonValue,
   type JsonWork,
   keysTo,
@@ -194,6 +195,7 @@ function applyUpdates(
 
 function storeNew(call: Call, index: number, value: JsonValue): void {
   const { services: { json }, db } = call;
+  if (!json.fits(value)) throw new JsonUnstorable();
   json.store(db, call.argPtr(index), call.argLength(index), value);
 }
 

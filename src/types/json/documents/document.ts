@@ -25,6 +25,8 @@ export class JsonDocument {
   root: JsonValue;
   /** Number of the last command that looked at it (`JsonWork.allow`). */
   lookedAtBy = 0;
+  /** An upper bound on the length of its text; kept only while it is large and limited. */
+  textBytesMax = Infinity;
 
   constructor(root: JsonValue) {
     this.root = root;

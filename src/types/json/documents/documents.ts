@@ -14,7 +14,7 @@ import { parseCbor } from "./cbor.ts";
 import { JsonDocument, JsonEdit } from "./document.ts";
 import { DOCUMENT_DEPTH_MAX, TEXT_DEPTH_MAX } from "./limits.ts";
 import { parseJson, parseJsonPrefix, type ParseLimits } from "./parse.ts";
-import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
+import { JsonSyntaxError, JsonTooLarge, JsonUnstorable } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
 import { DOCUMENT_BYTES, valueBytes } from "./size.ts";
 import { cloneValue, type JsonValue } from "./value.ts";
@@ -22,6 +22,9 @@ import { JsonWork } from "./work.ts";
 
 /** Memory a command may take besides that of documents, as a share of theirs. */
 const WORK_SHARE = 0.25;
+
+/** A byte of a document takes at most so many in its text, as `\u0001` does. */
+const TEXT_BYTES_PER_BYTE = 6;
 
 /** Encodings in which a whole document is stored. */
 export type DocumentEncoding = "json" | "cbor";
@@ -31,6 +34,8 @@ export class JsonDocuments {
   readonly writer = new JsonWriter();
   /** Budget that is left to the running command. */
   readonly work: JsonWork;
+  /** The size that the running command may give a document, in memory and as text. */
+  #documentBytesMax = Infinity;
   /** For texts of snapshots, which may be written in the midst of another text. */
   readonly #snapshotWriter = new JsonWriter();
   readonly #core: Core;
@@ -58,8 +63,9 @@ export class JsonDocuments {
   }
 
   /** Another command begins that may use documents. */
-  begin(isReplay: boolean): void {
+  begin(isReplay: boolean, documentBytesMax = Infinity): void {
     this.settle();
+    this.#documentBytesMax = documentBytesMax;
     const bytesMax = this.#room + this.#bytesMax * WORK_SHARE;
     this.work.begin(isReplay, bytesMax);
   }
@@ -257,6 +263,7 @@ export class JsonDocuments {
     try {
       result = change(edit);
       if (edit.isEmpty) return result;
+      this.#checkSize(edit, this.#core.x.jsonBytes(entry) + edit.bytes);
       if (this.#core.x.jsonEdited(db, entry, edit.bytes) === 0) {
         throw new OutOfMemory();
       }
@@ -270,6 +277,42 @@ export class JsonDocuments {
       this.#keptBytes += edit.keptBytes;
     } else edit.settle();
     return result;
+  }
+
+  /** @throws JsonUnstorable if an edit grows its document, now of `bytes`, beyond the limit. */
+  #checkSize(
+    { document, bytes: grown, keptBytes }: JsonEdit,
+    bytes: number,
+  ): void {
+    const limit = this.#documentBytesMax;
+    const added = grown + keptBytes;
+    const bound = document.textBytesMax + TEXT_BYTES_PER_BYTE * added;
+    document.textBytesMax = Infinity;
+    if (bytes > limit && grown > 0) throw new JsonUnstorable();
+    if (bytes > limit || bytes * TEXT_BYTES_PER_BYTE <= limit) return;
+    const textBytes = bound <= limit ? bound : this.#textBytes(document.root);
+    if (textBytes > limit && added > 0) throw new JsonUnstorable();
+    document.textBytesMax = textBytes;
+  }
+
+  /** Whether a new document is within a size, in memory and as text. */
+  fits(root: JsonValue, limit: number = this.#documentBytesMax): boolean {
+    if (limit === Infinity) return true;
+    const bytes = DOCUMENT_BYTES + valueBytes(root);
+    return bytes * TEXT_BYTES_PER_BYTE <= limit ||
+      bytes <= limit && this.#textBytes(root) <= limit;
+  }
+
+  #textBytes(root: JsonValue): number {
+    try {
+      return this.#snapshotWriter.write(root).length;
+    } catch (error) {
+      if (error instanceof JsonTooLarge) return Infinity;
+      throw error;
+    } finally {
+      // Gives the room of a large text back.
+      this.#snapshotWriter.begin(COMPACT);
+    }
   }
 
   /**

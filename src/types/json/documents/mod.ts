@@ -34,6 +34,7 @@ export {
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
+  JsonUnstorable,
 } from "./problems.ts";
 export { isSame } from "./same.ts";
 export { COMPACT, type JsonFormat, type JsonWriter } from "./serialize.ts";

@@ -8,7 +8,6 @@ import {
   VECTOR_M_MIN,
   VECTOR_Q8,
 } from "../../../core/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -28,6 +27,7 @@ import {
   readVector,
   replyMismatch,
 } from "./_given.ts";
+import { grow } from "./_growth.ts";
 
 /** `VADD` */
 export const vadd: CommandSpec = {
@@ -99,12 +99,13 @@ function vaddHandler(call: Call): void {
   const found = call.lookupWriteOf(1, TYPE_VECTOR_SET);
   if (found === WRONG) return;
   if (found !== 0 && !suits(call, found, reduced, options)) return;
-  const added = allOrNone(call, () => {
+  const added = grow(call, found, () => {
     const entry = found === 0 ? create(call, reduced, options) : found;
     if (entry === 0) return -1;
     const { candidates, attributes } = options;
     return x.vectorSetAdd(call.db, entry, element, candidates, attributes);
   });
+  if (added === undefined) return;
   if (found === 0) call.notify("new", "new", 1);
   reply.boolean(added === 1);
 }

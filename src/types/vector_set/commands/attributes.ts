@@ -1,6 +1,5 @@
 /** Attributes of elements: JSON text, by which VSIM filters. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -9,6 +8,7 @@ import {
   string,
 } from "../../../commands/spec.ts";
 import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
+import { grow } from "./_growth.ts";
 
 /** `VSETATTR` */
 export const vsetattr: CommandSpec = {
@@ -42,9 +42,10 @@ function vsetattrHandler(call: Call): void {
   const { db, reply, x } = call;
   const entry = call.lookupWriteOf(1, TYPE_VECTOR_SET);
   if (entry === WRONG) return;
-  const isFound = entry !== 0 &&
-    allOrNone(call, () => x.vectorSetPutAttributes(db, entry, 2, 3)) > 0;
-  reply.boolean(isFound);
+  const found = entry === 0
+    ? 0
+    : grow(call, entry, () => x.vectorSetPutAttributes(db, entry, 2, 3));
+  if (found !== undefined) reply.boolean(found > 0);
 }
 
 function vgetattrHandler(call: Call): void {
