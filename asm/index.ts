@@ -343,7 +343,10 @@ export {
 } from "./paged/value";
 export { coldSeed, storedType } from "./keyspace/cold_value";
 export { coldReload } from "./keyspace/cold_reload";
-export { storedIsCold, storedMatches } from "./commands/stored_keys";
+export { coldAccessResize } from "./keyspace/cold_access";
+export {
+  storedEvictionScore, storedIsCold, storedMatches, storedNameMatches,
+} from "./commands/stored_keys";
 export {
   storedRecord, storedRecordsBegin, storedRecordsData, storedRecordsEnd,
   storedRecordsLength,

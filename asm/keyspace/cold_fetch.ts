@@ -19,6 +19,7 @@ import {
   isStored,
   spaceOf,
 } from "./cold";
+import { accessNote, accessRecall } from "./cold_access";
 import {
   KEY_HEAD_BYTES,
   keyHead,
@@ -41,6 +42,7 @@ import {
   entryIsPaged,
   entryKey,
   entryKeyLength,
+  entryLru,
   entryNew,
   entrySetLru,
   entrySetMarks,
@@ -188,7 +190,7 @@ function arrive(db: u32, key: u32, length: u32, bytes: u32): u32 {
   if (<u32>load<u8>(room) == RDB_JSON) return document(db, key, length, bytes);
   const entry = entryOfStored(key, length, room, bytes);
   if (entry == 0) return 0;
-  entrySetLru(entry, load<u32>(room, 1) >> 8);
+  entrySetLru(entry, accessRecall(db, key, length, load<u32>(room, 1) >> 8));
   entrySetMarks(entry, 0);
   if (attach(db, entry)) return entry;
   entryFree(entry);
@@ -305,7 +307,7 @@ function collectionEntry(
  * noticed.
  */
 function document(db: u32, key: u32, length: u32, bytes: u32): u32 {
-  const access = load<u32>(room, 1) >> 8;
+  const access = accessRecall(db, key, length, load<u32>(room, 1) >> 8);
   const expires = (load<u8>(room, 1) & VALUE_EXPIRES) != 0;
   const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
   const whenMs = expires ? load<i64>(room, VALUE_HEAD_BYTES) : 0;
@@ -431,6 +433,7 @@ export function coldEvictAll(db: u32, horizonMs: f64): u32 {
 /** Takes a clean entry out of memory. */
 export function coldDrop(db: u32, entry: u32): void {
   if (INVARIANTS) if (isDirty(entry)) unreachable();
+  accessNote(db, entryKey(entry), entryKeyLength(entry), entryLru(entry));
   coldCount(
     databaseCold(db),
     entryKey(entry),

@@ -91,6 +91,24 @@ export function blockCursorSet(ptr: u32, block: u32, bytes: u32): bool {
   return true;
 }
 
+/**
+ * Puts the cursor at the only entry of a block that has not been read, as the index cursor
+ * and its last handle describe it. Only SUMMARY_BYTES of the value are there.
+ */
+export function blockCursorSetSummary(ptr: u32, index: u32): i32 {
+  const c = changetype<BlockCursor>(ptr);
+  const length = blockCursorKeyLength(index);
+  bufferSetLength(c.key, 0);
+  if (!bufferReserve(c.key, max<u32>(length, 1))) return LSM_OUT_OF_MEMORY;
+  bytesCopy(bufferData(c.key), blockCursorKey(index), length);
+  bufferSetLength(c.key, length);
+  c.value = handleSummary;
+  c.valueLength = handleValueLength;
+  c.deleted = 0;
+  c.at = c.entriesEnd;
+  return LSM_FOUND;
+}
+
 /** The head of an entry that `readHead` read last. */
 let shared: u32 = 0;
 let rest: u32 = 0;
@@ -258,6 +276,13 @@ export function blockCursorFind(ptr: u32, key: u32, keyLength: u32): i32 {
 /** The handle that `handleRead` read last: where a block is, and its stored bytes. */
 export let handleOffset: u32 = 0;
 export let handleStored: u32 = 0;
+/** Address of the start of the block's only value, if the handle has a summary; else 0. */
+export let handleSummary: u32 = 0;
+/** With a summary: the length of that value. */
+export let handleValueLength: u32 = 0;
+
+/** Bytes of a value that a summary repeats. */
+export const SUMMARY_BYTES: u32 = 32;
 
 /** Reads the value of an index entry; false when it is not sound. */
 export function handleRead(ptr: u32, length: u32): bool {
@@ -265,9 +290,15 @@ export function handleRead(ptr: u32, length: u32): bool {
   const at = varintRead(ptr, end);
   if (at == 0) return false;
   handleOffset = varintValue;
-  if (varintRead(at, end) != end) return false;
+  const rest = varintRead(at, end);
+  if (rest == 0) return false;
   handleStored = varintValue;
-  return true;
+  handleSummary = 0;
+  if (rest == end) return true;
+  handleSummary = varintRead(rest, end);
+  handleValueLength = varintValue;
+  return handleSummary != 0 && end - handleSummary == SUMMARY_BYTES &&
+    handleValueLength >= SUMMARY_BYTES;
 }
 
 /** Whether the last handle ends before `offset`, as it must before the block that holds it. */

@@ -84,6 +84,7 @@ export {
 export {
   mergeAddAll,
   mergeCut,
+  mergeEntryTag,
   mergeFill,
   mergeFilled,
   mergeFree,

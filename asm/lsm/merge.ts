@@ -20,6 +20,7 @@ import {
   bufferTake,
 } from "../base/buffer";
 import { bytesCompare, bytesCopy } from "../base/bytes";
+import { SUMMARY_BYTES } from "./block";
 import {
   runEntry,
   runFree,
@@ -29,6 +30,7 @@ import {
   runNext,
   runSeek,
   runSkipBlock,
+  runUseSummaries,
 } from "./run";
 import {
   LSM_END,
@@ -58,11 +60,17 @@ export class Merge {
   end: u32;
   /** Bytes of each value that are wanted. */
   valueBytesMax: u32;
+  /** `mergeFill` gives tombstones too. */
+  fillsTombstones: bool;
 }
 
-/** Of values, `mergeFill` gives so many bytes from now on. */
-export function mergeCut(ptr: u32, valueBytesMax: u32): void {
-  changetype<Merge>(ptr).valueBytesMax = valueBytesMax;
+/** Sets what `mergeFill` gives, once the tables are added. Only that much of a value may be read. */
+export function mergeCut(ptr: u32, valueBytesMax: u32, fillsTombstones: bool): void {
+  const m = changetype<Merge>(ptr);
+  m.valueBytesMax = valueBytesMax;
+  m.fillsTombstones = fillsTombstones;
+  if (valueBytesMax > SUMMARY_BYTES) return;
+  for (let i: u32 = 0; i < bufferLength(m.runs) >> 2; i++) runUseSummaries(runAt(m, i));
 }
 
 /** A walk over nothing; 0 when out of memory. The version must stay. */
@@ -194,6 +202,7 @@ export function mergeSkipBlock(ptr: u32): void {
   runSkipBlock(runAt(m, isSeeking ? m.sought : heapAt(m, 0)));
 }
 
+const FILL_HEAD_BYTES: u32 = 12;
 let filled: u32 = 0;
 
 /** Bytes that the last `mergeFill` wrote. */
@@ -202,8 +211,8 @@ export function mergeFilled(): u32 {
 }
 
 /**
- * Copies the next entries, deleted ones left out, to `target`: u32 key bytes,
- * u32 value bytes, key, value. Returns OUTPUT when there is no room for the
+ * Copies the next entries to `target`: u32 key bytes, u32 value bytes given,
+ * u32 `mergeEntryTag`, key, value. Returns OUTPUT when there is no room for the
  * next, SPLIT when there would be none even in all of `room` (then it stands
  * at that one, and goes on behind it), END, NEED, CORRUPT or OUT_OF_MEMORY;
  * whatever it is, `mergeFilled` bytes are there.
@@ -214,14 +223,15 @@ export function mergeFill(ptr: u32, target: u32, room: u32): i32 {
   while (true) {
     if (!m.isHeld) {
       const code = mergeNext(ptr);
-      if (code == LSM_TOMBSTONE) continue;
-      if (code != LSM_FOUND) return code;
+      if (code == LSM_TOMBSTONE) {
+        if (!m.fillsTombstones) continue;
+      } else if (code != LSM_FOUND) return code;
     }
     m.isHeld = false;
     const keyLength = bufferLength(m.current);
     const entry = runEntry(runAt(m, heapAt(m, 0)));
     const valueLength = min<u32>(entry.valueLength, m.valueBytesMax);
-    const bytes: u32 = 8 + keyLength + valueLength;
+    const bytes: u32 = FILL_HEAD_BYTES + keyLength + valueLength;
     if (bytes > room - filled) {
       if (bytes > room && filled == 0) return LSM_SPLIT;
       m.isHeld = true;
@@ -230,8 +240,9 @@ export function mergeFill(ptr: u32, target: u32, room: u32): i32 {
     const to = target + filled;
     store<u32>(to, keyLength);
     store<u32>(to, valueLength, 4);
-    bytesCopy(to + 8, bufferData(m.current), keyLength);
-    bytesCopy(to + 8 + keyLength, entry.value, valueLength);
+    store<u32>(to, mergeEntryTag(ptr), 8);
+    bytesCopy(to + FILL_HEAD_BYTES, bufferData(m.current), keyLength);
+    bytesCopy(to + FILL_HEAD_BYTES + keyLength, entry.value, valueLength);
     filled += bytes;
   }
 }
@@ -295,9 +306,17 @@ export function mergeValue(ptr: u32): u32 {
   return runEntry(runAt(m, heapAt(m, 0))).value;
 }
 
+/** Bytes at `mergeValue`, at most as many as are wanted. */
 export function mergeValueLength(ptr: u32): u32 {
   const m = changetype<Merge>(ptr);
-  return runEntry(runAt(m, heapAt(m, 0))).valueLength;
+  return min<u32>(runEntry(runAt(m, heapAt(m, 0))).valueLength, m.valueBytesMax);
+}
+
+/** Twice the length of the whole value, plus 1 for a tombstone. */
+export function mergeEntryTag(ptr: u32): u32 {
+  const m = changetype<Merge>(ptr);
+  const entry = runEntry(runAt(m, heapAt(m, 0)));
+  return entry.valueLength << 1 | entry.deleted;
 }
 
 // @ts-ignore: decorator

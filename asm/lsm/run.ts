@@ -13,10 +13,12 @@ import {
   blockCursorNext,
   blockCursorSeek,
   blockCursorSet,
+  blockCursorSetSummary,
   handleIsBefore,
   handleOffset,
   handleRead,
   handleStored,
+  handleSummary,
 } from "./block";
 import {
   blockBytesOf,
@@ -45,6 +47,8 @@ const STAGE_PARTITION: u32 = 2;
 const STAGE_INDEX: u32 = 3;
 const STAGE_DATA: u32 = 4;
 const STAGE_ENTRY: u32 = 5;
+/** The data cursor stands at a summary, which has not been returned yet. */
+const STAGE_SUMMARY: u32 = 6;
 
 @unmanaged
 class Run {
@@ -70,6 +74,13 @@ class Run {
   /** The key that is sought, or no address; it belongs to the caller. */
   target: u32;
   targetLength: u32;
+  /** Summaries in the index stand in for their blocks. */
+  usesSummaries: bool;
+}
+
+/** From now on, only SUMMARY_BYTES of each value need be there. */
+export function runUseSummaries(ptr: u32): void {
+  changetype<Run>(ptr).usesSummaries = true;
 }
 
 /** A walk over tables; 0 when out of memory. Data blocks enter the cache with `heat`. */
@@ -140,7 +151,7 @@ export function runNext(ptr: u32): i32 {
   const r = changetype<Run>(ptr);
   while (true) {
     let code: i32;
-    if (r.stage == STAGE_ENTRY) {
+    if (r.stage >= STAGE_ENTRY) {
       code = nextEntry(r);
     } else if (r.at == r.count) {
       return LSM_END;
@@ -182,7 +193,11 @@ function leaveTable(r: Run): void {
 function nextEntry(r: Run): i32 {
   const tablePtr = load<u32>(r.tables + (r.at << 2));
   let code: i32;
-  if (r.target != 0) {
+  if (r.stage == STAGE_SUMMARY) {
+    code = LSM_FOUND;
+    r.target = 0;
+    r.stage = STAGE_ENTRY;
+  } else if (r.target != 0) {
     code = blockCursorSeek(r.data, r.target, r.targetLength);
     if (code != LSM_OUT_OF_MEMORY) r.target = 0;
   } else {
@@ -252,7 +267,9 @@ function nextBlock(r: Run, table: Table): i32 {
         blockCursorKeyLength(r.top),
       ) > 0
   ) return corrupt(table.number, r.indexOffset);
-  r.stage = STAGE_DATA;
+  const isSummarized = r.usesSummaries && handleSummary != 0 &&
+    blockCursorSetSummary(r.data, r.index) == LSM_FOUND;
+  r.stage = isSummarized ? STAGE_SUMMARY : STAGE_DATA;
   return LSM_FOUND;
 }
 

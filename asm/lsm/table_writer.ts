@@ -5,7 +5,9 @@
  *   table   data blocks | filter partitions | index partitions | top-level
  *           index | properties | footer
  *   index partition  a block: a key at or above all of a data block and below
- *           all of the next -> varint offset, varint stored bytes
+ *           all of the next -> varint offset, varint stored bytes, [summary]
+ *   summary of a block with one large value, whose key is then the index's:
+ *           varint value bytes, the first SUMMARY_BYTES of the value
  *   top-level index  a block: the last key of a partition -> the same of it
  *   properties  PROPERTIES_BYTES fixed, then the first key and the last key:
  *           u32 table number, u32 drops applied, u64 epoch from, u64 epoch to,
@@ -38,6 +40,7 @@ import {
   blockCursorNew,
   blockCursorNext,
   blockCursorSet,
+  SUMMARY_BYTES,
 } from "./block";
 import {
   BlockWriter,
@@ -86,6 +89,9 @@ export const ENTRY_BYTES_MAX: u32 = 1 << 30;
 /** A table ends before this even if asked to go on. */
 const TABLE_BYTES_MAX: u32 = 0x60000000;
 const PER_ENTRY_BYTES: u32 = 16;
+/** An entry gets a summary if its value is larger than this, and its key at most that long. */
+const SUMMARIZED_VALUE_BYTES: u32 = 16 << 10;
+const SUMMARIZED_KEY_BYTES_MAX: u32 = 1024;
 
 @unmanaged
 class TableWriter {
@@ -107,6 +113,8 @@ class TableWriter {
   /** The last data block, which is not in the index yet; stored bytes 0 is none. */
   pendingOffset: u32;
   pendingStored: u32;
+  /** The summary of the last entry; empty if it has none. */
+  summary: u32;
   blocks: u32;
   entries: u64;
   tombstones: u64;
@@ -142,9 +150,10 @@ export function tableWriterNew(
   w.hashes = bufferNew();
   w.firstKey = bufferNew();
   w.lastKey = bufferNew();
+  w.summary = bufferNew();
   if (
     w.data == 0 || w.index == 0 || w.out == 0 || w.hashes == 0 ||
-    w.firstKey == 0 || w.lastKey == 0
+    w.firstKey == 0 || w.lastKey == 0 || w.summary == 0
   ) {
     tableWriterFree(ptr);
     return 0;
@@ -160,6 +169,7 @@ export function tableWriterFree(ptr: u32): void {
   bufferDelete(w.hashes);
   bufferDelete(w.firstKey);
   bufferDelete(w.lastKey);
+  bufferDelete(w.summary);
   free(ptr);
 }
 
@@ -193,7 +203,8 @@ export function tableWriterAdd(
   }
   if (
     !blockWriterAdd(w.data, key, keyLength, value, valueLength, deleted) ||
-    !copyTo(w.lastKey, key, keyLength)
+    !copyTo(w.lastKey, key, keyLength) ||
+    !summarize(w, keyLength, value, valueLength)
   ) return LSM_OUT_OF_MEMORY;
   if (w.bitsPerKey != 0) {
     if (!bufferReserve(w.hashes, 8)) return LSM_OUT_OF_MEMORY;
@@ -204,6 +215,22 @@ export function tableWriterAdd(
   w.keyBytes += keyLength;
   w.valueBytes += valueLength;
   return LSM_FOUND;
+}
+
+/** Notes the summary of an entry, if it is large and therefore alone in its block. */
+function summarize(w: TableWriter, keyLength: u32, value: u32, valueLength: u32): bool {
+  bufferSetLength(w.summary, 0);
+  if (
+    valueLength <= max<u32>(w.blockBytes, SUMMARIZED_VALUE_BYTES) ||
+    keyLength > SUMMARIZED_KEY_BYTES_MAX
+  ) return true;
+  if (changetype<BlockWriter>(w.data).count != 1) unreachable();
+  if (!bufferReserve(w.summary, PER_ENTRY_BYTES + SUMMARY_BYTES)) return false;
+  const start = bufferData(w.summary);
+  const at = varintWrite(start, valueLength);
+  bytesCopy(at, value, SUMMARY_BYTES);
+  bufferSetLength(w.summary, at - start + SUMMARY_BYTES);
+  return true;
 }
 
 function copyTo(buffer: u32, bytes: u32, length: u32): bool {
@@ -250,7 +277,7 @@ function endBlock(w: TableWriter): bool {
 function indexPending(w: TableWriter, next: u32, nextLength: u32): bool {
   let key = bufferData(w.lastKey);
   let length = bufferLength(w.lastKey);
-  if (next != 0) {
+  if (next != 0 && bufferLength(w.summary) == 0) {
     // One byte beyond what they share tells them apart, and is above the last.
     const shared = commonPrefix(key, length, next, nextLength);
     if (shared + 1 < nextLength) {
@@ -260,12 +287,24 @@ function indexPending(w: TableWriter, next: u32, nextLength: u32): bool {
   }
   const stored = w.pendingStored;
   w.pendingStored = 0;
-  return addHandle(w.index, key, length, w.pendingOffset, stored);
+  return addHandle(w.index, key, length, w.pendingOffset, stored, w.summary);
 }
 
-function addHandle(index: u32, key: u32, keyLength: u32, offset: u32, stored: u32): bool {
-  const handle = <u32>memory.data(16);
-  const end = varintWrite(varintWrite(handle, offset), stored);
+/** `summary` is a buffer, or 0. */
+function addHandle(
+  index: u32,
+  key: u32,
+  keyLength: u32,
+  offset: u32,
+  stored: u32,
+  summary: u32,
+): bool {
+  const handle = <u32>memory.data(64);
+  let end = varintWrite(varintWrite(handle, offset), stored);
+  if (summary != 0) {
+    bytesCopy(end, bufferData(summary), bufferLength(summary));
+    end += bufferLength(summary);
+  }
   return blockWriterAdd(index, key, keyLength, handle, end - handle, false);
 }
 
@@ -315,9 +354,10 @@ function storeIndex(w: TableWriter, cursor: u32, partition: u32, top: u32): bool
     if (code == LSM_OUT_OF_MEMORY) return false;
     if (code != LSM_FOUND) unreachable();
     const length = blockCursorKeyLength(cursor);
+    const more = length + PER_ENTRY_BYTES + (entry.valueLength > SUMMARY_BYTES ? entry.valueLength : 0);
     if (
       changetype<BlockWriter>(partition).count >= INDEX_PARTITION_ENTRIES_MIN &&
-      blockWriterBytes(partition) + length + PER_ENTRY_BYTES > bytesMax &&
+      blockWriterBytes(partition) + more > bytesMax &&
       !storePartition(w, partition, top)
     ) return false;
     if (
@@ -338,7 +378,7 @@ function storePartition(w: TableWriter, partition: u32, top: u32): bool {
   const offset = w.fileBytes;
   const stored = storePart(w, bufferData(p.data), bufferLength(p.data), w.compress);
   if (
-    stored == 0 || !addHandle(top, bufferData(p.lastKey), bufferLength(p.lastKey), offset, stored)
+    stored == 0 || !addHandle(top, bufferData(p.lastKey), bufferLength(p.lastKey), offset, stored, 0)
   ) return false;
   blockWriterReset(partition);
   return true;

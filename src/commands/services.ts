@@ -9,6 +9,7 @@ import type * as changes from "./services/changes.ts";
 import type * as cluster from "./services/cluster.ts";
 import type * as execution from "./services/execution.ts";
 import type * as migrate from "./services/migrate_command.ts";
+import type * as persistence from "./services/persistence.ts";
 import type * as replication from "./services/replication.ts";
 
 export type {
@@ -56,7 +57,6 @@ export type {
 export type { HotKeysControl } from "./services/hot_keys.ts";
 export type {
   AofControl,
-  LsmControl,
   LsmFigures,
   Persistence,
   PersistenceFigures,
@@ -76,5 +76,6 @@ export type Blocking = changes.Blocking<Call>;
 export type MoveControl = cluster.MoveControl<Call>;
 export type ClusterControl = cluster.ClusterControl<Call>;
 export type ScriptControl = execution.ScriptControl<Call>;
+export type LsmControl = persistence.LsmControl<Call>;
 export type MigrationControl = migrate.MigrationControl<Call>;
 export type ReplicationControl = replication.ReplicationControl<Call>;

@@ -59,6 +59,13 @@ export const PERSISTENCE_OPTIONS = [
     "Size from which the LSM engine stores a collection in pages, so that a command reads and writes only the pages that it touches.",
     { form: "memory", since: "aikv" },
   ),
+  number(
+    "lsm-max-disk",
+    0n,
+    [0n, 1n << 52n],
+    "Limit on the size of the LSM engine's SSTables; 0 for none. At the limit, `maxmemory-policy` decides whether keys are evicted or writes are refused.",
+    { form: "memory", since: "aikv" },
+  ),
   bool(
     "lsm-churn",
     false,

@@ -22,6 +22,11 @@ const HOW = {
   random: EVICT_RANDOM,
 } as const;
 
+/** How a `maxmemory-policy` chooses, EVICT_*; undefined for `noeviction`. */
+export function evictionKind(policy: string): number | undefined {
+  return HOW[policy.slice(policy.indexOf("-") + 1) as keyof typeof HOW];
+}
+
 /** Kind of access that the core notes, ACCESS_*, for a `maxmemory-policy`. */
 export function accessKind(policy: string): number {
   if (policy.endsWith("-lfu")) return ACCESS_LFU;
@@ -177,7 +182,7 @@ function evictKeys(
 ): EvictionResult {
   const x = keyspace.core.x;
   const policy = settings.maxmemoryPolicy;
-  const how = HOW[policy.slice(policy.indexOf("-") + 1) as keyof typeof HOW];
+  const how = evictionKind(policy)!;
   const volatileOnly = policy.startsWith("volatile") ? 1 : 0;
   for (let evicted = 1;; evicted++) {
     const entry = x.evictPick(how, volatileOnly, settings.maxmemorySamples);

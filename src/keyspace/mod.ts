@@ -19,6 +19,7 @@ export {
   bytesOver,
   evict,
   evictBytes,
+  evictionKind,
   isEvicting,
 } from "./eviction.ts";
 export { StoreUnreadable };

@@ -9,6 +9,7 @@ export {
   type LsmEnvironment,
   LsmStore,
   LsmUnusable,
+  NAME_AT,
   RemoteTables,
   repairReport,
   repairStore,
@@ -17,7 +18,13 @@ export {
   StoredKeys,
   WholeFile,
 } from "./lsm/mod.ts";
-export type { CommandOutput, KeyFilter, LsmStatistics } from "./lsm/mod.ts";
+export type {
+  CommandOutput,
+  KeyFilter,
+  LsmStatistics,
+  Victim,
+  VictimPolicy,
+} from "./lsm/mod.ts";
 export { StoreUnreadable } from "../keyspace/mod.ts";
 
 export { blessedKeys } from "./snapshots/blessed.ts";

@@ -5,39 +5,25 @@
 
 import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
-import { ReplyError } from "../_support/mod.ts";
 import {
   simulate,
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
 import { startCluster } from "../unit/cluster/node/_nodes.ts";
+import {
+  type Command,
+  maintain,
+  metric,
+  noise,
+  pipeline,
+} from "./_lsm_world.ts";
 
 const LSM = 'storage-engine lsm\nsave ""\nmaxmemory 256mb\nhz 2\n';
 const KEYS = 2000;
 const VALUE_BYTES = 1000;
 const DATA_BYTES = KEYS * VALUE_BYTES;
 const MINUTE_MS = 60_000;
-
-type Command = Parameters<SimulatedServer["call"]>;
-
-/** Bytes that do not compress. */
-function noise(world: World, length: number): Uint8Array {
-  return new Uint8Array(world.random.bytes(length));
-}
-
-/** Sends `count` commands in one pipeline. */
-async function pipeline(
-  server: SimulatedServer,
-  count: number,
-  command: (index: number) => Command,
-): Promise<void> {
-  const client = await server.connect();
-  for (let i = 0; i < count; i++) client.post(...command(i));
-  for (let i = 0; i < count; i++) {
-    assert.ok(!(await client.reply() instanceof ReplyError));
-  }
-}
 
 /** Writes the keys, and leaves them in the last level and not in memory. */
 async function fill(
@@ -50,20 +36,13 @@ async function fill(
     KEYS,
     (i) => ["SET", `k${i}`, noise(world, VALUE_BYTES), ...options],
   );
-  for (const step of ["CHECKPOINT", "COMPACT", "EVICT"]) {
-    await server.call("LSM", step);
-    await world.run(1000);
-  }
+  await maintain(world, server, "CHECKPOINT", "COMPACT", "EVICT");
   assert.ok(diskBytes(server) > DATA_BYTES);
 }
 
 /** The size of all files, the write-ahead log included. */
 function diskBytes({ files }: SimulatedServer): number {
   return [...files.contents.values()].reduce((n, { length }) => n + length, 0);
-}
-
-async function metric(server: SimulatedServer, name: string): Promise<number> {
-  return Number(await server.info(`lsm_${name}`));
 }
 
 async function assertShrinks(

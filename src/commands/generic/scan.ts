@@ -86,6 +86,9 @@ const STORE_CURSOR = 2 ** 46;
 /** Bits of a cursor where keys are kept by slot: 14 of them are the slot. */
 const SLOT_CURSOR_BITS = 46;
 
+/** From so many keys that are only on disk, KEYS lets other clients run. */
+const YIELDING_KEYS_MIN = 10_000;
+
 /** Keys past their time that RANDOMKEY puts up with while they may not be removed. */
 const RANDOM_TRIES_MAX = 100;
 
@@ -236,6 +239,15 @@ function stepWithStore(
 }
 
 function keysHandler(call: Call): void {
+  const { lsm } = call.services;
+  const mayYield = lsm !== undefined && call.canBlock && !call.isReplay &&
+    call.x.coldKeys(call.db) >= YIELDING_KEYS_MIN &&
+    slotOfPattern(call, 1) === ANY_SLOT;
+  if (mayYield) lsm.listKeys(call, replyKeys);
+  else replyKeys(call);
+}
+
+function replyKeys(call: Call): void {
   const { reply, db, services: { lsm } } = call;
   const mark = reply.deferred();
   const patternPtr = call.argPtr(1);

@@ -160,7 +160,7 @@ export const lsm: CommandSpec = {
 
 /** Figures by name, for INFO and LSM STATS. */
 export function figureLines(
-  { store, checkpoints, ...figures }: LsmFigures,
+  { store, checkpoints, disk, ...figures }: LsmFigures,
 ): [name: string, value: string | number][] {
   const lines: [string, string | number][] = store.levels.flatMap(
     (level, index) =>
@@ -175,6 +175,10 @@ export function figureLines(
     ...lines,
     ["file_bytes", store.fileBytes],
     ["log_bytes", checkpoints.currentBytes],
+    ["max_disk_bytes", disk.limitBytes],
+    ["live_bytes", disk.liveBytes],
+    ["disk_evicted_keys", disk.evictedKeys],
+    ["disk_limit_reached", Number(disk.isFull)],
     ["write_amplification", round(store.writeAmplification)],
     ["space_amplification", round(store.spaceAmplification)],
     ["memory_bytes", store.memoryBytes],

@@ -63,7 +63,7 @@ export interface Services<Call> {
   readonly migration: MigrationControl<Call>;
   readonly aof: AofControl;
   /** Undefined where all data are in memory. */
-  readonly lsm: LsmControl | undefined;
+  readonly lsm: LsmControl<Call> | undefined;
   readonly replication: ReplicationControl<Call>;
   /** Undefined where the server is no node of a cluster. */
   readonly cluster: ClusterControl<Call> | undefined;

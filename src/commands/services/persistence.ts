@@ -99,9 +99,14 @@ export interface AofControl {
 }
 
 /** The LSM store below the key space. */
-export interface LsmControl {
+export interface LsmControl<Call> {
   /** For commands that look at all keys. */
   readonly stored: StoredKeys;
+  /**
+   * Replies to KEYS later, while other clients are served; only where `call.canBlock`.
+   * `replyNow` replies instead if there can be no checkpoint.
+   */
+  listKeys(call: Call, replyNow: (call: Call) => void): void;
   /** Begins to write what has changed to the store. */
   checkpoint(): RewriteStart;
   /** Takes all keys out of memory that the store has; how many. */
@@ -125,6 +130,15 @@ export interface LsmFigures {
   readonly evicted: number;
   /** Commands that waited for a checkpoint to make room. */
   readonly stalls: number;
+  /** Of `lsm-max-disk`; all 0 without it. */
+  readonly disk: {
+    readonly limitBytes: number;
+    /** The last estimate of the live data in the files. */
+    readonly liveBytes: number;
+    readonly evictedKeys: number;
+    /** Writes that add data are refused. */
+    readonly isFull: boolean;
+  };
   readonly isCompacting: boolean;
   /** Of a scrub by command. */
   readonly tablesToScrub: number;

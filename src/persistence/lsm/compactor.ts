@@ -11,6 +11,12 @@ import {
 } from "./pick.ts";
 import { applyEdit, type Edit, type State } from "./edit.ts";
 import { LsmCorruption } from "./errors.ts";
+import {
+  inheritGarbage,
+  type LiveBytes,
+  liveBytesOf,
+  pickMeasuring,
+} from "./live_bytes.ts";
 import { parseName } from "./names.ts";
 import type { LsmOptions } from "./options.ts";
 import type { StateLog } from "./state_log.ts";
@@ -45,6 +51,8 @@ export class Compactor {
   /** A table's garbage stays the same while the tables below it are compacted. */
   readonly #garbage: Garbage = new WeakMap();
   #reclaiming: Reclaiming | null = null;
+  /** Tables above this size are reclaimed unasked; unless it is infinite, all are measured. */
+  #fileBytesMax = Infinity;
   #running: Promise<void> | null = null;
   #isTaskRunning = false;
   #isClosed = false;
@@ -81,6 +89,18 @@ export class Compactor {
       this.#running = null;
       this.#notify();
     });
+  }
+
+  /** Sets the size from which garbage is reclaimed unasked; `Infinity` for none. */
+  limitSpace(fileBytesMax: number): void {
+    if (fileBytesMax === this.#fileBytesMax) return;
+    this.#fileBytesMax = fileBytesMax;
+    this.wake();
+  }
+
+  /** The live data, as far as they are measured. */
+  get liveBytes(): LiveBytes | undefined {
+    return liveBytesOf(this.#log.state, this.#garbage);
   }
 
   /** Compacts all there is; resolves when that is done, or goes no further. */
@@ -125,13 +145,7 @@ export class Compactor {
 
   async #run(): Promise<void> {
     while (!this.#isClosed) {
-      const { excluded } = this;
-      const { state } = this.#log;
-      const task = pickTask(state, this.#options, this.#pointers, excluded) ??
-        (this.#isSinking
-          ? pickSinking(state, this.#pointers, excluded)
-          : null) ??
-        this.#pickReclaiming();
+      const task = this.#pick();
       if (task === null) {
         this.#isSinking = false;
         return;
@@ -151,6 +165,21 @@ export class Compactor {
       }
       this.#notify();
     }
+  }
+
+  #pick(): Task | MeasureJob | null {
+    const { excluded } = this;
+    const { state } = this.#log;
+    const garbage = this.#garbage;
+    const task = pickTask(state, this.#options, this.#pointers, excluded) ??
+      (this.#isSinking ? pickSinking(state, this.#pointers, excluded) : null);
+    if (this.#fileBytesMax === Infinity) return task ?? this.#pickReclaiming();
+    const isOver = sumBytes(state.levels.flat()) > this.#fileBytesMax;
+    return pickMeasuring(state, garbage, task) ?? task ??
+      (isOver
+        ? pickReclaiming(state, this.#options, garbage, excluded)
+        : null) ??
+      this.#pickReclaiming();
   }
 
   #pickReclaiming(): Task | MeasureJob | null {
@@ -218,6 +247,9 @@ export class Compactor {
     });
     this.onMerge(work);
     const written = await work;
+    if (this.#fileBytesMax !== Infinity) {
+      inheritGarbage(state, this.#garbage, task, written.tables);
+    }
     await this.#commit(task, written.tables, state);
     this.#counters.compactions++;
     this.#counters.compactedReadBytes += written.readBytes;

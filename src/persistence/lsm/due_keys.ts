@@ -6,7 +6,7 @@
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import type { Scan } from "./scan.ts";
-import { allTimesRange, TIME_NAME_AT, timeOf } from "./spaces.ts";
+import { allTimesRange, successor, TIME_NAME_AT, timeOf } from "./spaces.ts";
 import type { LsmStore } from "./store.ts";
 
 /** Pause after there was no memory for a key. */
@@ -119,11 +119,4 @@ export class DueKeys {
       if (!(error instanceof StoreUnreadable)) throw error;
     }
   }
-}
-
-/** The least key that is above this one. */
-function successor(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }

@@ -5,7 +5,12 @@
  */
 
 import { FileError } from "../../base/file_error.ts";
-import type { ColdStore, Core } from "../../core/mod.ts";
+import {
+  type ColdStore,
+  type Core,
+  VALUE_EXPIRES,
+  VALUE_HEAD_BYTES,
+} from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
@@ -13,15 +18,25 @@ import type { Documents } from "../snapshots/snapshot.ts";
 import { Checkpoint } from "./checkpoint.ts";
 import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption } from "./errors.ts";
+import { FreedBytes } from "./freed_bytes.ts";
+import type { LiveBytes } from "./live_bytes.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageStore } from "./page_store.ts";
 import { problemText } from "../rdb/problems.ts";
+import type { Entry } from "./scan.ts";
 import { SlotCounts } from "./slot_counts.ts";
-import { allTimesRange, serverKey, spaceRange } from "./spaces.ts";
+import {
+  allTimesRange,
+  NAME_AT,
+  serverKey,
+  spaceRange,
+  timeKey,
+} from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
 import { StoredKeys } from "./stored_keys.ts";
 import type { SwapFile } from "./swap_file.ts";
+import { Victims } from "./victims.ts";
 
 const LIBRARIES = serverKey("libraries");
 const BLESSED = serverKey("blessed");
@@ -63,6 +78,7 @@ export class KeyStore implements ColdStore {
   readonly stored: StoredKeys;
   readonly pages: PageStore;
   readonly observerState: StoredObserverState;
+  readonly victims: Victims;
   readonly #parts: KeyStoreParts;
   readonly #core: Core;
   readonly #seed: string;
@@ -80,6 +96,9 @@ export class KeyStore implements ColdStore {
    */
   isReplacing = false;
   readonly #due: DueKeys;
+  readonly #freed = new FreedBytes();
+  /** Entries of the expiry index that the next checkpoint deletes. */
+  readonly #staleTimes: Uint8Array[] = [];
   /** The last error of the disk that was logged: reads repeat it. */
   #lastProblem = "";
   #waiters: CheckpointWaiter[] = [];
@@ -120,6 +139,12 @@ export class KeyStore implements ColdStore {
     });
     this.observerState = new StoredObserverState(store);
     this.#due = new DueKeys(core, store, (error) => this.#unreadable(error));
+    this.victims = new Victims({
+      core,
+      store,
+      keyspace: parts.keyspace,
+      onDamage: (error) => this.#unreadable(error),
+    });
     this.#slotCounts = core.hasSlots ? new SlotCounts(core, store) : undefined;
     const mark = decodeMark(store.mark);
     this.#seed = mark?.seed ?? seed;
@@ -365,6 +390,9 @@ export class KeyStore implements ColdStore {
   }
 
   #addServer(batch: Batch): void {
+    this.#freed.seal(this.store.epoch + 1);
+    // These come first, so a key that is set again with the same time keeps its entry.
+    for (const key of this.#staleTimes.splice(0)) batch.delete(key);
     batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
     batch.put(BLESSED, blessedKeys(this.#core, "rdb"));
     this.#slotCounts?.addTo(batch, this.#databasesWithKeys());
@@ -412,6 +440,34 @@ export class KeyStore implements ColdStore {
       this.#abandoned.delete(space);
     }
     await this.#due.dropHandled();
+  }
+
+  // --------------------------------------------------------------- disk space
+
+  /** The live data without evicted keys; undefined while more is about to be deleted. */
+  liveBytes(): LiveBytes | undefined {
+    const live = this.store.liveBytes;
+    const isFlushed = this.#abandoned.size > 0 ||
+      this.#spaces.some((space, db) => space !== this.spaceOf(db));
+    if (live === undefined || isFlushed) return undefined;
+    const freedBytes = this.#freed.after(live.epoch) * live.compression;
+    const fileBytes = Math.max(0, Math.round(live.fileBytes - freedBytes));
+    return { ...live, fileBytes };
+  }
+
+  /** To be called when a stored key has been evicted; returns its uncompressed bytes. */
+  noteEvicted(space: number, { key, value, valueBytes }: Entry): number {
+    let bytes = key.length + valueBytes;
+    if ((value[1] & VALUE_EXPIRES) !== 0) {
+      // With long TTLs, the entries of evicted keys would fill the disk.
+      const whenMs = new DataView(value.buffer, value.byteOffset)
+        .getBigUint64(VALUE_HEAD_BYTES, true);
+      const time = timeKey(space, whenMs, key.subarray(NAME_AT));
+      this.#staleTimes.push(time);
+      bytes += time.length;
+    }
+    this.#freed.add(bytes);
+    return bytes;
   }
 
   // ------------------------------------------------------------------- expiry

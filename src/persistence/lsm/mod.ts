@@ -33,3 +33,4 @@ export {
 } from "./spaces.ts";
 export { type FoundKeys, type KeyFilter, StoredKeys } from "./stored_keys.ts";
 export type { TableWorker } from "./table_worker.ts";
+export type { Victim, VictimPolicy } from "./victims.ts";

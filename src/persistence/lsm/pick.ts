@@ -188,7 +188,12 @@ export function pickReclaiming(
   return null;
 }
 
-function measureJob(state: State, level: number, table: TableInfo): MeasureJob {
+/** The job that measures a table against all that are older. */
+export function measureJob(
+  state: State,
+  level: number,
+  table: TableInfo,
+): MeasureJob {
   const older = state.levels.map((tables, each) => {
     if (each > level) return overlapping(tables, [table]);
     return level === 0 ? tables.slice(tables.indexOf(table) + 1) : [];
@@ -197,7 +202,7 @@ function measureJob(state: State, level: number, table: TableInfo): MeasureJob {
 }
 
 /** The uncompressed bytes of the keys and values of tables. */
-function rawBytes(tables: readonly TableInfo[]): number {
+export function rawBytes(tables: readonly TableInfo[]): number {
   return tables.reduce((sum, each) => sum + each.keyBytes + each.valueBytes, 0);
 }
 

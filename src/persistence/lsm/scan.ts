@@ -18,12 +18,16 @@ import type { Version, Versions } from "./versions.ts";
 /** Entries that are got at once: few at first, since a walk may be short. */
 const CHUNK_BYTES_MIN = 1024;
 const CHUNK_BYTES_MAX = 64 * 1024;
-const HEAD_BYTES = 8;
+const HEAD_BYTES = 12;
 
 /** May share its memory with other entries of a scan. */
 export interface Entry {
   readonly key: Uint8Array<ArrayBuffer>;
   readonly value: Uint8Array<ArrayBuffer>;
+  /** The length of the whole value, of which `value` may be only the start. */
+  readonly valueBytes: number;
+  /** It is a tombstone. Only a scan that asks for them gets any. */
+  readonly isDeleted: boolean;
 }
 
 const NOTHING = new Uint8Array();
@@ -45,12 +49,16 @@ export class Scan {
   #at = 0;
   #chunkBytes = CHUNK_BYTES_MIN;
 
-  /** Of values, no more than `valueBytesMax` are given. */
+  /**
+   * Of values, no more than `valueBytesMax` are given; up to 32, the blocks of large values
+   * are not read. `withTombstones` bounds the work for each entry.
+   */
   constructor(
     core: LsmCore,
     versions: Versions,
     blocks: BlockFiles,
-    valueBytesMax?: number,
+    valueBytesMax = 0xffffffff,
+    withTombstones = false,
   ) {
     this.#core = core;
     this.#versions = versions;
@@ -65,9 +73,7 @@ export class Scan {
       this.close();
       present(0);
     }
-    if (valueBytesMax !== undefined) {
-      core.x.mergeCut(this.#merge, valueBytesMax);
-    }
+    core.x.mergeCut(this.#merge, valueBytesMax, withTombstones ? 1 : 0);
     this.seek(NOTHING);
   }
 
@@ -167,19 +173,25 @@ export class Scan {
     const keyAt = this.#at + HEAD_BYTES;
     const valueAt = keyAt + this.#view.getUint32(this.#at, true);
     const end = valueAt + this.#view.getUint32(this.#at + 4, true);
+    const tag = this.#view.getUint32(this.#at + 8, true);
     this.#at = end;
     return {
       key: this.#chunk.subarray(keyAt, valueAt),
       value: this.#chunk.subarray(valueAt, end),
+      valueBytes: tag >>> 1,
+      isDeleted: (tag & 1) !== 0,
     };
   }
 
   #single(): Entry {
     const { x } = this.#core;
     const merge = this.#merge;
+    const tag = x.mergeEntryTag(merge);
     return {
       key: this.#core.bytes(x.mergeKey(merge), x.mergeKeyLength(merge)),
       value: this.#core.bytes(x.mergeValue(merge), x.mergeValueLength(merge)),
+      valueBytes: tag >>> 1,
+      isDeleted: (tag & 1) !== 0,
     };
   }
 

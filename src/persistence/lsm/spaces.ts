@@ -71,6 +71,20 @@ export function allTimesRange(space: number): KeyRange {
   return spaceRange(space + TIMES);
 }
 
+/** The entry of a key in the expiry index of its space. */
+export function timeKey(
+  space: number,
+  whenMs: bigint,
+  name: Uint8Array,
+): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(TIME_NAME_AT + name.length);
+  const view = new DataView(bytes.buffer);
+  view.setUint32(0, space + TIMES);
+  view.setBigUint64(4, whenMs);
+  bytes.set(name, TIME_NAME_AT);
+  return bytes;
+}
+
 /** The time in a key of `allTimesRange`, milliseconds. */
 export function timeOf(key: Uint8Array): number {
   return Number(
@@ -84,4 +98,11 @@ export function serverKey(name: string): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(4 + text.length);
   bytes.set(text, 4);
   return bytes;
+}
+
+/** The least key that is above this one. */
+export function successor(key: Uint8Array): Uint8Array {
+  const next = new Uint8Array(key.length + 1);
+  next.set(key);
+  return next;
 }

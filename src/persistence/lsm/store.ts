@@ -15,6 +15,7 @@ import { compareBytes } from "./byte_codec.ts";
 import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
 import { Compactor, type ReclaimOutcome } from "./compactor.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
+import type { LiveBytes } from "./live_bytes.ts";
 import { makeDurableDirectory } from "./manifest.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
@@ -359,13 +360,14 @@ export class LsmStore {
    * A walk over the entries as they are now, in the order of their keys, with
    * the beginnings of values if not all is wanted. It must be closed.
    */
-  scan(valueBytesMax?: number): Scan {
+  scan(valueBytesMax?: number, withTombstones = false): Scan {
     this.#counters.scans++;
     return new Scan(
       this.#core,
       this.#log.versions,
       this.#blocks,
       valueBytesMax,
+      withTombstones,
     );
   }
 
@@ -544,6 +546,21 @@ export class LsmStore {
   /** Compacts where that frees enough space, as long as `isAllowed` returns true. */
   reclaim(isAllowed: () => boolean): Promise<ReclaimOutcome> {
     return this.#compactor.reclaim(isAllowed);
+  }
+
+  /** Has garbage measured all the time, and reclaimed while the tables exceed a size. */
+  limitSpace(fileBytesMax: number): void {
+    this.#compactor.limitSpace(fileBytesMax);
+  }
+
+  /** The size of all tables. */
+  get fileBytes(): number {
+    return sumBytes(this.#log.state.levels.flat());
+  }
+
+  /** The live data; known only after `limitSpace`. */
+  get liveBytes(): LiveBytes | undefined {
+    return this.#compactor.liveBytes;
   }
 
   /** Resolves when no compaction is wanted, or none is possible. */

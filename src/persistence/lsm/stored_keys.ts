@@ -35,6 +35,11 @@ const RANDOM_PASSED_MAX = 16;
 /** Most keys that are looked at for one that is in the store only. */
 const RANDOM_LOOKS_MAX = 4096;
 
+/** So many tombstones count as one key in the work of a step. */
+const TOMBSTONES_PER_KEY = 64;
+/** Entries between two pauses of a walk in the background. */
+const PAUSE_ENTRIES = 1024;
+
 /** Random places that are looked at for an average, and keys at each. */
 const TTL_PLACES = 4;
 const TTL_LOOKS = 32;
@@ -48,6 +53,13 @@ export interface KeyFilter {
   readonly type: number;
   /** The only slot of which keys match; -1: all may. */
   readonly slot: number;
+}
+
+/** Which keys a walk in the background wants: those that match and have not expired by `nowMs`. */
+export interface StoredFilter {
+  /** A glob pattern; undefined for any key. */
+  readonly pattern: Uint8Array | undefined;
+  readonly nowMs: number;
 }
 
 const ANY_KEY: KeyFilter = {
@@ -114,7 +126,7 @@ export class StoredKeys {
 
   /**
    * The keys that are there from a place on, in memory as well or not. Looks at
-   * `count` of them, and at all that have the place of the last.
+   * `count` of them, fewer among tombstones, and at all that have the place of the last.
    */
   from(
     db: number,
@@ -123,19 +135,60 @@ export class StoredKeys {
     filter: KeyFilter,
   ): FoundKeys {
     const names: Uint8Array[] = [];
-    using scan = this.#store.scan(VALUE_START_BYTES);
+    using scan = this.#store.scan(VALUE_START_BYTES, true);
     const { from, to } = this.#range(db, place, filter.slot);
     scan.seek(from, to);
     let last = -1;
-    for (let looked = 0;; looked++) {
+    for (let looked = 0;;) {
       const entry = this.#next(scan);
       if (entry === null) return { names, next: undefined };
       const place = placeOf(entry.key);
       if (looked >= count && place !== last) return { names, next: place };
       last = place;
-      if (this.#matches(db, entry, filter, false)) {
+      looked += entry.isDeleted ? 1 / TOMBSTONES_PER_KEY : 1;
+      if (!entry.isDeleted && this.#matches(db, entry, filter, false)) {
         names.push(entry.key.slice(NAME_AT));
       }
+    }
+  }
+
+  /**
+   * Hands over the names that match in a space as the store has it now, whatever happens
+   * in memory or to the store later. It reads in the background, and awaits `pause` after
+   * every few entries. Rejects with `StoreUnreadable`, `OutOfMemory` or what `pause` throws.
+   */
+  async eachStored(
+    space: number,
+    { pattern, nowMs }: StoredFilter,
+    take: (name: Uint8Array) => void,
+    pause: () => Promise<void>,
+  ): Promise<void> {
+    const { x } = this.#core;
+    using scan = this.#store.scan(VALUE_START_BYTES, true);
+    const { from, to } = spaceRange(space);
+    scan.seek(from, to);
+    const patternLength = pattern?.length ?? -1;
+    const patternPtr = x.alloc(Math.max(1, patternLength)) >>> 0;
+    if (patternPtr === 0) throw new OutOfMemory();
+    try {
+      if (pattern !== undefined) this.#core.u8.set(pattern, patternPtr);
+      for (let looked = 1;; looked++) {
+        if (looked % PAUSE_ENTRIES === 0) await pause();
+        const entry = await scan.next();
+        if (entry === null) return;
+        if (entry.isDeleted) continue;
+        const whenMs = expiryOf(entry.value);
+        if (whenMs !== 0 && whenMs < nowMs) continue;
+        const name = entry.key.subarray(NAME_AT);
+        const ptr = this.#put(entry);
+        if (x.storedNameMatches(ptr, name.length, patternPtr, patternLength)) {
+          take(name);
+        }
+      }
+    } catch (error) {
+      throw this.#unreadable(error);
+    } finally {
+      x.free(patternPtr);
     }
   }
 

@@ -38,7 +38,9 @@ import {
 import { SWAP } from "../lsm/names.ts";
 import { SwapFile } from "../lsm/swap_file.ts";
 import { HeldClients } from "../../server/clients/held_clients.ts";
+import type { ListingParts } from "./background_keys.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
+import { DiskLimit, type DiskLimitServer } from "./disk_limit.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
@@ -87,7 +89,7 @@ const LEVEL_0 = { level0Compact: 8, level0Slow: 22, level0Stop: 30 };
 const BLOCK_BYTES = 4 * 1024 - 32;
 
 /** Parts of the server that the engine uses. */
-export interface LsmEngineParts {
+export interface LsmEngineParts extends DiskLimitServer, ListingParts {
   readonly core: Core;
   readonly config: Config;
   readonly clock: Clock;
@@ -99,7 +101,7 @@ export interface LsmEngineParts {
   readonly lifecycle: Lifecycle;
   readonly debug: { readonly activeExpire: boolean };
   readonly stats: { readonly commandsProcessed: number };
-  readonly turns: { readonly nowMs: number };
+  readonly turns: { readonly nowMs: number; tick(): void };
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
   readonly appendOnly: CheckpointLog;
@@ -141,6 +143,7 @@ export class LsmEngine implements StorageEngine {
   readonly prefetch: Prefetch;
   readonly maintenance: LsmMaintenance;
   readonly throttle: WriteThrottle;
+  readonly diskLimit: DiskLimit;
   readonly #parts: LsmEngineParts;
   readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
@@ -171,6 +174,13 @@ export class LsmEngine implements StorageEngine {
       keys,
       commandsProcessed: () => parts.stats.commandsProcessed,
     });
+    this.diskLimit = new DiskLimit({
+      server: parts,
+      keys,
+      throttle: this.throttle,
+      hasChanges: () => this.#reclaimer.hasChanges,
+      needCheckpoint: () => this.#needCheckpoint(),
+    });
     this.maintenance = new LsmMaintenance({
       server: parts,
       keys,
@@ -180,7 +190,11 @@ export class LsmEngine implements StorageEngine {
         this.evict(parts.config.values, () => false);
       },
       evictAll: () => this.evictAll(),
-      figures: () => ({ evicted: this.#evicted, stalls: this.#stalls }),
+      figures: () => ({
+        evicted: this.#evicted,
+        stalls: this.#stalls,
+        disk: this.diskLimit.figures,
+      }),
     });
   }
 
@@ -306,6 +320,7 @@ export class LsmEngine implements StorageEngine {
     this.#configurePages();
     this.maintenance.cron();
     this.#reclaimer.cron();
+    const isEvicting = this.diskLimit.cron(isTimeUp);
     this.throttle.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
     if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
@@ -317,8 +332,10 @@ export class LsmEngine implements StorageEngine {
       x.coldGravesBytes() > maxmemory * GRAVES_SHARE
     ) this.#needCheckpoint();
     if (this.keys.pages.cron(isTimeUp)) return true;
-    return parts.debug.activeExpire && !parts.keyspace.isExpiryPaused &&
+    const isExpiring = parts.debug.activeExpire &&
+      !parts.keyspace.isExpiryPaused &&
       this.keys.fetchDue(parts.turns.nowMs, isTimeUp);
+    return isEvicting || isExpiring;
   }
 
   // ----------------------------------------------------------------- eviction

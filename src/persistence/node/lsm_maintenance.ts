@@ -6,6 +6,7 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { FREE_BATCH } from "../../base/limits.ts";
+import type { Call } from "../../commands/call.ts";
 import type { LsmControl, LsmFigures } from "../../commands/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { JsonDocuments } from "../../types/json/documents/mod.ts";
@@ -18,6 +19,7 @@ import type {
   RewriteStart,
   StoredKeys,
 } from "../mod.ts";
+import { type ListingParts, listKeys } from "./background_keys.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
 
 /** How fast the store is verified by and by: all of a terabyte in twelve days. */
@@ -29,7 +31,7 @@ const RELOAD_BATCH = 256;
 
 /** Parts of the engine that maintenance uses. */
 export interface MaintenanceParts {
-  readonly server: {
+  readonly server: ListingParts & {
     readonly core: Core;
     readonly clock: Clock;
     readonly log: Logs;
@@ -44,7 +46,7 @@ export interface MaintenanceParts {
   evictSome(): void;
   /** Takes all keys out of memory that the store has; how many. */
   evictAll(): number;
-  figures(): { readonly evicted: number; readonly stalls: number };
+  figures(): Pick<LsmFigures, "evicted" | "stalls" | "disk">;
 }
 
 /** A backup that was asked for. */
@@ -90,6 +92,11 @@ export class LsmMaintenance implements LsmControl {
 
   get stored(): StoredKeys {
     return this.#parts.keys.stored;
+  }
+
+  listKeys(call: Call, replyNow: (call: Call) => void): void {
+    listKeys(this.#parts.server, this.#parts.keys, call, replyNow);
+    this.startAwaited();
   }
 
   get #log() {

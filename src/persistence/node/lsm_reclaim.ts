@@ -120,7 +120,7 @@ export class Reclaimer {
       }
     } else {
       this.#checkpointRetry.reset();
-      if (this.#isAllowed && nowMs >= this.#pauseEndMs && this.#hasChanges) {
+      if (this.#isAllowed && nowMs >= this.#pauseEndMs && this.hasChanges) {
         return this.#startCheckpoint(nowMs);
       }
     }
@@ -131,7 +131,8 @@ export class Reclaimer {
     return this.#isOverdue || this.#sample!.atMs >= this.#idleFromMs;
   }
 
-  get #hasChanges(): boolean {
+  /** Whether a checkpoint would change the store. */
+  get hasChanges(): boolean {
     const { log, keys } = this.#parts;
     return log.loggedOffset !== this.#checkpointOffset || keys.hasRangesToDrop;
   }

@@ -1,7 +1,8 @@
 /**
  * Slows writers down while compaction is behind, so that they need not stop for a
  * whole compaction once level 0 is full. It is a duty cycle: writes wait during a
- * share of each period, and the share grows with the tables in level 0.
+ * share of each period, and the share grows with the tables in level 0, or as the
+ * files approach `lsm-max-disk`.
  */
 
 import type { LsmStore } from "../mod.ts";
@@ -17,6 +18,8 @@ export class WriteThrottle {
   readonly #store: LsmStore;
   readonly #onChange: () => void;
   #isCycling = false;
+  #isInHeldPart = false;
+  #diskPressure = 0;
 
   /** `onChange` is called whenever `isHolding` has changed. */
   constructor(store: LsmStore, onChange: () => void) {
@@ -29,8 +32,17 @@ export class WriteThrottle {
     if (!this.#isCycling) this.#beginPeriod();
   }
 
+  /** From 0 to 1, writers are slowed down. Above 1, they wait until it is set lower. */
+  setDiskPressure(pressure: number): void {
+    this.#diskPressure = pressure;
+    this.#hold(this.#isInHeldPart);
+  }
+
   #beginPeriod(): void {
-    const { fraction } = this.#store.pressure;
+    const fraction = Math.max(
+      this.#store.pressure.fraction,
+      this.#diskPressure,
+    );
     // Waiting does not help while compaction fails.
     this.#isCycling = fraction > 0 && this.#store.statistics.isMerging;
     if (!this.#isCycling) return;
@@ -42,7 +54,10 @@ export class WriteThrottle {
     }, heldMs);
   }
 
-  #hold(isHolding: boolean): void {
+  #hold(isInHeldPart: boolean): void {
+    this.#isInHeldPart = isInHeldPart;
+    const isHolding = isInHeldPart || this.#diskPressure > 1;
+    if (isHolding === this.isHolding) return;
     this.isHolding = isHolding;
     this.#onChange();
   }

@@ -121,6 +121,9 @@ export interface RefusalParts {
     refusalInExec: Check;
     refusalInScript: ScriptCheck;
   };
+  readonly engine:
+    | { readonly diskLimit: { readonly isFull: boolean } }
+    | undefined;
   readonly clientEviction: {
     readonly isOn: boolean;
     afterTurn(client: Client): void;
@@ -449,6 +452,21 @@ export class Refusals {
         name: "memory of the transaction",
         concerns: ({ fullName }) => !NEVER_QUEUED.has(fullName),
         client: (client) => parts.retained.queueRefusal(client),
+      },
+      {
+        name: "disk limit",
+        isInForce: () => parts.engine?.diskLimit.isFull === true,
+        closesLane: "clients and scripts",
+        sparesReads: true,
+        ...both((client, entry) =>
+          (this.flagsOf(client, entry) & DENYOOM) !== 0
+            ? errors.OUT_OF_DISK
+            : undefined
+        ),
+        script: (_client, { flagBits }, { allowsOom, hasWritten }) =>
+          (flagBits & DENYOOM) !== 0 && !allowsOom && !hasWritten
+            ? errors.OUT_OF_DISK
+            : undefined,
       },
       {
         name: "disk",

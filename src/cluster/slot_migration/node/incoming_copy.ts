@@ -35,6 +35,9 @@ export interface IncomingCopyParts extends ApplyParts {
     readonly isOutOfMemory: boolean;
     readonly isStalled: boolean;
   };
+  readonly engine:
+    | { readonly diskLimit: { readonly isFull: boolean } }
+    | undefined;
   /** No commands are run. */
   readonly isEnding: boolean;
   afterWaitingEvents(callback: () => void): void;
@@ -172,7 +175,10 @@ export class IncomingCopy implements FlowEvents {
       setTimeout(() => this.#goOn(), HELD_MS);
       return;
     }
-    if (this.#parts.memoryCheck.isOutOfMemory) return this.#closeFull();
+    const { engine, memoryCheck } = this.#parts;
+    if (memoryCheck.isOutOfMemory || engine?.diskLimit.isFull === true) {
+      return this.#closeFull();
+    }
     // The events are those of the source, where its clients are.
     this.#parts.keyspace.isQuiet = true;
     const problem = this.#execute();

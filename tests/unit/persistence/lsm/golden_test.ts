@@ -236,7 +236,7 @@ Deno.test("a manifest is what the document says", async () => {
   const file = files.readFile(`${DIRECTORY}/${name}`);
   const reader = new Reader(file);
   assert.equal(text(reader.take(8)), "AiKvLSMM");
-  assert.equal(reader.u32(), 2);
+  assert.equal(reader.u32(), 3);
   assert.equal(reader.u32(), core.crc32c(file.subarray(0, 12)));
   const records: Reader[] = [];
   while (reader.at < file.length) {
@@ -344,22 +344,18 @@ Deno.test("a table of version 1 with a corrupt filter, index or properties is sa
   }
 });
 
-Deno.test("a store that version 2 wrote is read, and would be written the same", async () => {
+Deno.test("a store that version 2 wrote is read, and would be written the same except for the manifest's version", async () => {
   const made = await makeStore(true, MANY_ENTRIES);
   const names = made.readDirectory(DIRECTORY).filter((name) => name !== "LOCK");
-  if (Deno.env.get("AIKV_UPDATE_GOLDEN") === "1") {
-    Deno.mkdirSync(FORMAT_2, { recursive: true });
-    for (const name of names) {
-      Deno.writeFileSync(
-        new URL(`${name}.bin`, FORMAT_2),
-        made.readFile(`${DIRECTORY}/${name}`),
-      );
-    }
-  }
   const files = loadGolden(FORMAT_2);
   for (const name of names) {
     const path = `${DIRECTORY}/${name}`;
-    assert.deepEqual(made.readFile(path), files.readFile(path), name);
+    const start = name.startsWith("MANIFEST") ? 16 : 0;
+    assert.deepEqual(
+      made.readFile(path).subarray(start),
+      files.readFile(path).subarray(start),
+      name,
+    );
   }
   const store = await openStore(files);
   await assertHolds(store, MANY_ENTRIES);

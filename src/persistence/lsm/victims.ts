@@ -1,0 +1,150 @@
+/**
+ * Chooses the stored keys to evict when the disk is at its limit. As in Redis, the worst
+ * of a sample go. Stored keys are in the order of a hash, so neighbors are a random
+ * sample: a hand moves through each database, as in CLOCK, and reads each block once.
+ */
+
+import { type Core, VALUE_START_BYTES } from "../../core/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { Entry } from "./scan.ts";
+import { NAME_AT, spaceRange, successor } from "./spaces.ts";
+import type { LsmStore } from "./store.ts";
+
+/** Victims that are chosen together, from `maxmemory-samples` times as many keys. */
+const VICTIMS = 16;
+/** Keys, and entries with tombstones, after which a step ends. */
+const STEP_KEYS = 32;
+const STEP_ENTRIES = 1024;
+
+/** The meaning of `maxmemory-policy` and `maxmemory-samples`. */
+export interface VictimPolicy {
+  /** EVICT_* */
+  readonly how: number;
+  readonly isVolatileOnly: boolean;
+  readonly samples: number;
+}
+
+/** A stored key that the policy may evict. */
+export interface Victim {
+  readonly db: number;
+  readonly space: number;
+  /** With the start of its value. */
+  readonly entry: Entry;
+  /** Higher is better to evict. */
+  readonly score: number;
+}
+
+/** The position in a database during one lap over all of them. */
+interface Hand {
+  readonly db: number;
+  readonly space: number;
+  /** The keys that the database had when the lap began, and those passed since. */
+  readonly keys: number;
+  passed: number;
+  from: Uint8Array;
+}
+
+/** Parts of the server that sampling uses. */
+export interface VictimParts {
+  readonly core: Core;
+  readonly store: LsmStore;
+  readonly keyspace: { readonly databases: number; size(db: number): number };
+  /** Called for each block that cannot be read, which is skipped. */
+  onDamage(error: Error): void;
+}
+
+/** Samples the stored keys of all databases, in proportion to their numbers. */
+export class Victims {
+  readonly #parts: VictimParts;
+  #hands: Hand[] = [];
+  #pool: Victim[] = [];
+  #hasLapFound = false;
+
+  constructor(parts: VictimParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Samples a few more keys. Returns the victims, best first, once the sample is large
+   * enough, and "none" after a whole lap without a candidate. Throws `OutOfMemory`.
+   */
+  step(policy: VictimPolicy): readonly Victim[] | "none" {
+    if (this.#hands.length === 0) this.#beginLap();
+    if (this.#hands.length === 0) return "none";
+    const hand = this.#hands.reduce((one, other) =>
+      other.passed / other.keys < one.passed / one.keys ? other : one
+    );
+    if (!this.#advance(hand, policy)) {
+      this.#hands = this.#hands.filter((other) => other !== hand);
+    }
+    const isLapOver = this.#hands.length === 0;
+    if (isLapOver && !this.#hasLapFound) return "none";
+    const pool = this.#pool;
+    if (!isLapOver && pool.length < VICTIMS * policy.samples) return [];
+    this.#pool = [];
+    return pool.sort((one, other) => other.score - one.score)
+      .slice(0, Math.ceil(pool.length / policy.samples));
+  }
+
+  /** Forgets the sample, whose scores are out of date after a pause. */
+  rest(): void {
+    this.#pool = [];
+  }
+
+  #beginLap(): void {
+    const { core: { x }, keyspace } = this.#parts;
+    this.#hasLapFound = false;
+    for (let db = 0; db < keyspace.databases; db++) {
+      const keys = keyspace.size(db);
+      if (keys === 0 || x.coldIsStored(db) === 0) continue;
+      const space = x.coldSpace(db) >>> 0;
+      const { from } = spaceRange(space);
+      this.#hands.push({ db, space, keys, passed: 0, from });
+    }
+  }
+
+  /** Adds the next keys of a database to the sample; false at its end. */
+  #advance(hand: Hand, policy: VictimPolicy): boolean {
+    const { core, store, onDamage } = this.#parts;
+    const { db, space } = hand;
+    if (core.x.coldSpace(db) >>> 0 !== space) {
+      // The database was flushed or swapped, so this lap proves nothing.
+      this.#hasLapFound = true;
+      return false;
+    }
+    using scan = store.scan(VALUE_START_BYTES, true);
+    scan.seek(hand.from, spaceRange(space).to);
+    const end = hand.passed + STEP_KEYS;
+    for (let looked = 1;; looked++) {
+      const entry = scan.nextReadable(onDamage);
+      if (entry === null) return false;
+      if (!entry.isDeleted) {
+        hand.passed++;
+        const score = this.scoreOf(db, entry, policy);
+        if (score >= 0) this.#pool.push({ db, space, entry, score });
+        this.#hasLapFound ||= score >= 0;
+      }
+      if (hand.passed < end && looked < STEP_ENTRIES) continue;
+      hand.from = successor(entry.key);
+      return true;
+    }
+  }
+
+  /** The score of a stored key at this moment; negative if it must stay. Throws `OutOfMemory`. */
+  scoreOf(db: number, { key, value }: Entry, policy: VictimPolicy): number {
+    const { core } = this.#parts;
+    const length = key.length - NAME_AT;
+    const ptr = core.scratch(length + value.length) >>> 0;
+    if (ptr === 0) throw new OutOfMemory();
+    core.u8.set(key.subarray(NAME_AT), ptr);
+    core.u8.set(value, ptr + length);
+    return core.x.storedEvictionScore(
+      db,
+      ptr,
+      length,
+      ptr + length,
+      policy.how,
+      policy.isVolatileOnly ? 1 : 0,
+    );
+  }
+}

@@ -1,0 +1,291 @@
+/**
+ * `lsm-max-disk` (docs/internals/decisions/0065-disk-limit.md). Two figures are
+ * controlled separately: live data, by evicting keys or refusing writes, and the size of
+ * the files, by compacting and by making writers wait for that.
+ */
+
+import type { Clock } from "../../base/interfaces.ts";
+import type { LsmFigures } from "../../commands/services.ts";
+import type { Config } from "../../config/mod.ts";
+import { type Core, EVICT_LFU, EVICT_LRU } from "../../core/mod.ts";
+import {
+  evictionKind,
+  type Keyspace,
+  OutOfMemory,
+  StoreUnreadable,
+} from "../../keyspace/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import {
+  type KeyStore,
+  NAME_AT,
+  type Victim,
+  type VictimPolicy,
+} from "../mod.ts";
+import type { CheckpointLog } from "./checkpoint_log.ts";
+import type { WriteThrottle } from "./write_throttle.ts";
+
+/** Shares of the limit. Live data may take this one; the rest is for garbage. */
+const DATA_SHARE = 0.85;
+/** Files above this share are compacted even on a busy server. */
+const COMPACT_SHARE = 0.9;
+/** From this share up to the limit, writers are slowed down more and more. */
+const SLOW_SHARE = 0.95;
+/** A log of this share starts a checkpoint. */
+const LOG_SHARE = 1 / 32;
+/** Writers wait this long for the files to shrink, and are refused after that. */
+const WAIT_MS_MAX = 30_000;
+/** While writes are refused, deletions are checkpointed at this interval. */
+const CHECKPOINT_PAUSE_MS = 1000;
+/** The pause after a search that found nothing to evict: the least, and its multiple of the search. */
+const SEARCH_PAUSE_MS_MIN = 1000;
+const SEARCH_PAUSE_PER_DURATION = 10;
+/** The access table takes this share of `maxmemory` or of the limit, whichever is less. */
+const ACCESS_TABLE_SHARE = 1 / 32;
+const ACCESS_SLOT_BYTES = 4;
+const ACCESS_TABLE_BYTES_MAX = 128 * 1024 * 1024;
+const LOG_INTERVAL_MS = 60_000;
+
+/** Parts of the server that the limit uses. */
+export interface DiskLimitServer {
+  readonly core: Core;
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly log: Logs;
+  readonly keyspace: Keyspace;
+  readonly appendOnly: CheckpointLog;
+  readonly pause: { readonly mode: string | undefined };
+  /** The keys of a replica stay until its master removes them. */
+  readonly followsMaster: boolean;
+  updateLane(): void;
+}
+
+/** Parts of the engine that the limit uses. */
+export interface DiskLimitParts {
+  readonly server: DiskLimitServer;
+  readonly keys: KeyStore;
+  readonly throttle: WriteThrottle;
+  /** Whether a checkpoint would change the store. */
+  hasChanges(): boolean;
+  needCheckpoint(): void;
+}
+
+/** Keeps the SSTables within `lsm-max-disk`. */
+export class DiskLimit {
+  /** Whether writes that add data are refused. */
+  isFull = false;
+  readonly #parts: DiskLimitParts;
+  #liveBytes = 0;
+  #evictedKeys = 0;
+  /** Whether live data exceeded their share when that was last known, and had to stay. */
+  #isDataFull = false;
+  /** Since when the files have exceeded the limit, on the monotonic clock. */
+  #overSinceMs: number | undefined = undefined;
+  /** The time that the search for a victim has taken so far, and when it may go on. */
+  #searchMs = 0;
+  #nextSearchMs = 0;
+  #nextCheckpointMs = 0;
+  /**
+   * The first epoch that has all deletions from before this server was in charge: those
+   * in the log at startup, or from a master. Eviction waits for it to be measured.
+   */
+  #firstEpoch: number | undefined = undefined;
+  #loggedMs = -Infinity;
+
+  constructor(parts: DiskLimitParts) {
+    this.#parts = parts;
+  }
+
+  get figures(): LsmFigures["disk"] {
+    return {
+      limitBytes: this.#parts.server.config.values.lsmMaxDisk,
+      liveBytes: this.#liveBytes,
+      evictedKeys: this.#evictedKeys,
+      isFull: this.isFull,
+    };
+  }
+
+  /** To be called by the cron; true while there is more to evict. */
+  cron(isTimeUp: () => boolean): boolean {
+    const { server, keys } = this.#parts;
+    const limit = server.config.values.lsmMaxDisk;
+    keys.store.limitSpace(limit === 0 ? Infinity : limit * COMPACT_SHARE);
+    this.#sizeAccessTable(limit);
+    if (limit === 0 || server.followsMaster) this.#firstEpoch = undefined;
+    else this.#firstEpoch ??= this.#epochOfNow();
+    if (limit === 0) {
+      this.#liveBytes = 0;
+      this.#isDataFull = false;
+      this.#controlWriters(0);
+      return false;
+    }
+    const isBehind = this.#controlData(limit, isTimeUp);
+    const share = keys.store.fileBytes / limit;
+    this.#controlWriters(server.followsMaster ? 0 : share);
+    this.#checkpointIfDue(limit, !isBehind && (share > 1 || this.isFull));
+    return isBehind;
+  }
+
+  /** The epoch of the first batch that has all changes so far. */
+  #epochOfNow(): number {
+    const { keys: { store }, hasChanges } = this.#parts;
+    return store.epoch + Number(store.isBatchOpen) + Number(hasChanges());
+  }
+
+  #sizeAccessTable(limit: number): void {
+    const { core, config: { values } } = this.#parts.server;
+    const policy = values.maxmemoryPolicy;
+    const how = evictionKind(policy);
+    // The store knows the time of the last change, which is all that LRM needs.
+    const isUsed = (how === EVICT_LRU || how === EVICT_LFU) &&
+      !policy.endsWith("-lrm");
+    const bytes = Math.min(
+      Math.min(limit, values.maxmemory) * ACCESS_TABLE_SHARE,
+      ACCESS_TABLE_BYTES_MAX,
+    );
+    core.x.coldAccessResize(isUsed ? Math.floor(bytes / ACCESS_SLOT_BYTES) : 0);
+  }
+
+  /** Evicts what exceeds the share of live data; true if the time was up first. */
+  #controlData(limit: number, isTimeUp: () => boolean): boolean {
+    const { server, keys } = this.#parts;
+    if (server.followsMaster) this.#isDataFull = false;
+    const live = keys.liveBytes();
+    if (live === undefined) return false;
+    this.#liveBytes = live.fileBytes;
+    const excessBytes = live.fileBytes - limit * DATA_SHARE;
+    if (excessBytes <= 0 || server.followsMaster) {
+      this.#isDataFull = false;
+      keys.victims.rest();
+      return false;
+    }
+    if (live.epoch < this.#firstEpoch!) {
+      if (keys.store.epoch < this.#firstEpoch!) this.#parts.needCheckpoint();
+      return false;
+    }
+    const { maxmemoryPolicy, maxmemorySamples } = server.config.values;
+    const how = evictionKind(maxmemoryPolicy);
+    if (how === undefined) this.#isDataFull = true;
+    if (how === undefined || server.pause.mode !== undefined) return false;
+    const policy = {
+      how,
+      isVolatileOnly: maxmemoryPolicy.startsWith("volatile"),
+      samples: maxmemorySamples,
+    };
+    try {
+      return this.#evict(policy, excessBytes / live.compression, isTimeUp);
+    } catch (error) {
+      if (error instanceof OutOfMemory) return false;
+      throw error;
+    }
+  }
+
+  /** Evicts keys of so many uncompressed bytes; true if the time was up first. */
+  #evict(
+    policy: VictimPolicy,
+    bytes: number,
+    isTimeUp: () => boolean,
+  ): boolean {
+    const { server: { clock }, keys } = this.#parts;
+    const startMs = clock.monotonicMs();
+    if (startMs < this.#nextSearchMs) return false;
+    do {
+      const victims = this.#hasKeys(policy)
+        ? keys.victims.step(policy)
+        : "none";
+      if (victims === "none") {
+        this.#isDataFull = true;
+        this.#nextSearchMs = startMs + Math.max(
+          SEARCH_PAUSE_MS_MIN,
+          this.#searchMs * SEARCH_PAUSE_PER_DURATION,
+        );
+        this.#searchMs = 0;
+        return false;
+      }
+      for (const victim of victims) {
+        const freed = this.#evictKey(victim, policy);
+        if (freed === 0) continue;
+        this.#isDataFull = false;
+        this.#searchMs = 0;
+        bytes -= freed;
+        if (bytes <= 0) return false;
+      }
+    } while (!isTimeUp());
+    this.#searchMs += clock.monotonicMs() - startMs;
+    return true;
+  }
+
+  #hasKeys({ isVolatileOnly }: VictimPolicy): boolean {
+    const { keyspace } = this.#parts.server;
+    for (let db = 0; db < keyspace.databases; db++) {
+      if (!isVolatileOnly || keyspace.volatileSize(db) > 0) return true;
+    }
+    return false;
+  }
+
+  /** Returns the uncompressed bytes that the key has in the store; 0 if it stays. */
+  #evictKey(victim: Victim, policy: VictimPolicy): number {
+    const { server: { core, config, keyspace }, keys } = this.#parts;
+    const { x } = core;
+    const { db, space, entry: stored } = victim;
+    if (keys.spaceOf(db) !== space) return 0;
+    const name = stored.key.subarray(NAME_AT);
+    let entry = 0;
+    try {
+      keys.uncounted(() => {
+        entry = x.find(db, keyspace.need(core.putBytes(name)), name.length);
+      });
+    } catch (error) {
+      // It has been logged, and must not keep other keys from being evicted.
+      if (!(error instanceof StoreUnreadable)) throw error;
+    }
+    // The key may have been blessed or persisted since it was sampled.
+    if (entry === 0 || keys.victims.scoreOf(db, stored, policy) < 0) return 0;
+    if (x.isExpired(entry) !== 0) keyspace.expireEntry(db, entry);
+    else {
+      keyspace.evictEntry(db, entry, config.values.lazyfreeLazyEviction);
+      this.#evictedKeys++;
+    }
+    return keys.noteEvicted(space, stored);
+  }
+
+  /** Slows, stops or refuses writers, by the share of the limit that the files take. */
+  #controlWriters(share: number): void {
+    const { server, throttle } = this.#parts;
+    const nowMs = server.clock.monotonicMs();
+    this.#overSinceMs = share > 1 ? this.#overSinceMs ?? nowMs : undefined;
+    const isFull = this.#isDataFull ||
+      nowMs - (this.#overSinceMs ?? nowMs) > WAIT_MS_MAX;
+    if (isFull !== this.isFull) {
+      this.isFull = isFull;
+      server.updateLane();
+      if (isFull) this.#warn(nowMs);
+    }
+    throttle.setDiskPressure(
+      isFull ? 0 : Math.max(0, (share - SLOW_SHARE) / (1 - SLOW_SHARE)),
+    );
+  }
+
+  #warn(nowMs: number): void {
+    if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return;
+    this.#loggedMs = nowMs;
+    const reason = this.#isDataFull
+      ? "maxmemory-policy allows no key to be evicted"
+      : `its files have not shrunk enough in ${WAIT_MS_MAX / 1000} seconds`;
+    this.#parts.server.log.storage.warning(
+      `The LSM store has reached lsm-max-disk and ${reason}: rejecting writes that add data.`,
+    );
+  }
+
+  /** Deletions free no space before a checkpoint, and new data are not measured. */
+  #checkpointIfDue(limit: number, isUrgent: boolean): void {
+    const { server: { appendOnly, clock }, hasChanges, needCheckpoint } =
+      this.#parts;
+    if (appendOnly.isRewriting || !hasChanges()) return;
+    const nowMs = clock.monotonicMs();
+    const isDue = appendOnly.figures.currentBytes > limit * LOG_SHARE ||
+      isUrgent && (!this.isFull || nowMs >= this.#nextCheckpointMs);
+    if (!isDue) return;
+    this.#nextCheckpointMs = nowMs + CHECKPOINT_PAUSE_MS;
+    needCheckpoint();
+  }
+}
