@@ -6,7 +6,7 @@ import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
 import { RDB_JSON, RDB_STRING } from "../rdb/layout";
 import { problem, PROBLEM_LENGTH, problemNote, problemReset } from "../rdb/problem";
 import { pagesBytes, pagesEvictOne } from "../paged/evict";
-import { pagedHasFrames, pagedLoadHead, pagedUnload } from "../paged/value";
+import { pagedHasFrames, pagedLoadHead, pagedUnload, pagingResume, pagingSuspend } from "../paged/value";
 import { NO_TYPE, typeOfRdbType } from "../types/table";
 import { valueFree } from "../types/value";
 import { unbless } from "./blessed";
@@ -295,7 +295,10 @@ function collectionEntry(
   const place = inputPause();
   inputBegin(value, valueLength);
   const expires = (flags & VALUE_EXPIRES) != 0;
+  // The entry arrives clean, so no checkpoint would write the head of a new paged value.
+  const pagingBytes = pagingSuspend();
   const entry = decodeValue(type) ? decodedEntry(key, length, expires) : 0;
+  pagingResume(pagingBytes);
   if (entry != 0 && (flags & VALUE_TIMES) != 0) readActiveTimes(valuePtr(entry));
   inputEnd();
   inputResume(place);

@@ -73,6 +73,17 @@ export function pagesConfigure(bytes: f64, isTest: bool): void {
   hasTestPages = isTest;
 }
 
+/** Keeps values that are built next from being paged; returns the argument for `pagingResume`. */
+export function pagingSuspend(): f64 {
+  const bytes = pagingBytes;
+  pagingBytes = Infinity;
+  return bytes;
+}
+
+export function pagingResume(bytes: f64): void {
+  pagingBytes = bytes;
+}
+
 /** Whether `lsm-churn` is on: a type should then page whatever it can. */
 export function pagingIsEager(): bool {
   return hasTestPages;
