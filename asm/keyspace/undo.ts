@@ -14,6 +14,7 @@
  * Here records are made; undo_apply.ts applies them.
  */
 import {
+  bufferData,
   bufferLength,
   bufferNew,
   bufferReserve,
@@ -166,6 +167,20 @@ export function put32(address: u32, value: u32): void {
 export function put64(address: u32, value: u64): void {
   if (undoOpen) undoRecord(UNDO_WORD, 0, address, 8, load<i64>(address));
   store<u64>(address, value);
+}
+
+/** Records that `undoHasWord` looks at. */
+const RECENT_RECORDS: u32 = 4;
+
+/** Whether one of the last records, after the latest mark, has the word at an address. */
+export function undoHasWord(address: u32): bool {
+  let end = bufferLength(undoLog);
+  for (let i: u32 = 0; i < RECENT_RECORDS && end >= undoLatestMark; i++) {
+    end -= UNDO_RECORD_BYTES;
+    const at = bufferData(undoLog) + end;
+    if (load<u8>(at) == UNDO_WORD && load<u32>(at, 8) == address) return true;
+  }
+  return false;
 }
 
 /** Remembers the bytes at `address`, about to be changed; false when out of memory. */

@@ -1,5 +1,5 @@
 /** Steps that insertions and removals share, on the path of a cursor. */
-import { put32, put64, put8, undoReserve } from "../keyspace/undo";
+import { put32, put64, put8, undoHasWord, undoOpen, undoReserve } from "../keyspace/undo";
 import { cursorTree, pathFrame, pathIndex } from "./cursor";
 import { operationBegin } from "./evict";
 import { frameBlock } from "./frame";
@@ -35,14 +35,19 @@ export function treeSetRoot(tree: u32, number: u64, height: u32): void {
   put8(tree + TREE_HEIGHT, height);
 }
 
+/** Like the count, the size is logged about once per page, so the log does not grow with each record. */
 export function treeAddBytes(tree: u32, bytes: i64): void {
-  put64(tree + TREE_SIZE, <u64>max<i64>(load<i64>(tree, TREE_SIZE) + bytes, 0));
+  const size = <u64>max<i64>(load<i64>(tree, TREE_SIZE) + bytes, 0);
+  if (undoOpen && !undoHasWord(tree + TREE_SIZE)) put64(tree + TREE_SIZE, size);
+  else store<u64>(tree, size, TREE_SIZE);
 }
 
 /** Counts records that were added or removed below a level of the path. */
 export function pathAddCount(cursor: u32, level: u32, change: i32): void {
   const tree = cursorTree(cursor);
-  put32(tree + TREE_COUNT, treeLength(tree) + <u32>change);
+  const count = treeLength(tree) + <u32>change;
+  if (undoOpen && !undoHasWord(tree + TREE_COUNT)) put32(tree + TREE_COUNT, count);
+  else store<u32>(tree, count, TREE_COUNT);
   if (!treeIsCounted(tree)) return;
   for (; level < treeHeight(tree); level++) {
     const child = childAt(frameBlock(pathWrite(cursor, level)), pathIndex(cursor, level));

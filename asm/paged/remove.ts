@@ -2,7 +2,7 @@
  * Removing records from a B+ tree. An empty page is deleted, and a sparse one is merged
  * with a neighbor if they fit into one. Afterwards the cursor must seek again.
  */
-import { put64 } from "../keyspace/undo";
+import { put64, undoReserve } from "../keyspace/undo";
 import {
   ANY_COUNT,
   cursorLeaf,
@@ -14,6 +14,7 @@ import {
   treeSelect,
 } from "./cursor";
 import { frameBlock, frameLength } from "./frame";
+import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
 import {
   TREE_SIZE,
   treeHeight,
@@ -145,6 +146,30 @@ function countAt(cursor: u32, level: u32): u32 {
 }
 
 /**
+ * Removes the path's page at a level, and as many of its next siblings as have at most
+ * `most` records together with it. Returns the number of records.
+ */
+function removeSubtrees(cursor: u32, level: u32, most: u32): u32 {
+  const tree = cursorTree(cursor);
+  const isRoot = level + 1 == treeHeight(tree);
+  const parent: u32 = isRoot ? 0 : frameBlock(pathFrame(cursor, level + 1));
+  const first: u32 = isRoot ? 0 : pathIndex(cursor, level + 1);
+  let taken = countAt(cursor, level);
+  deleteSubtree(tree, pathPage(cursor, level), level);
+  let end = first + 1;
+  for (; !isRoot && end < pageCount(parent) && childCount(parent, end) <= most - taken; end++) {
+    taken += childCount(parent, end);
+    deleteSubtree(tree, childPage(parent, end), level);
+  }
+  if (!undoReserve(64)) hostPageFailed(PAGE_NO_MEMORY);
+  treeAddBytes(tree, -<i64>(<f64>load<u64>(tree, TREE_SIZE) * <f64>taken / <f64>treeLength(tree)));
+  pathAddCount(cursor, level + 1, -<i32>taken);
+  if (isRoot) unlink(cursor, level);
+  else removeFromPage(cursor, level + 1, first, end - first);
+  return taken;
+}
+
+/**
  * Removes `count` records of a counted tree from a rank on, and reads few of their leaves.
  * It can throw halfway, so it needs an open undo log, or a value that nobody sees yet.
  */
@@ -162,11 +187,6 @@ export function treeRemoveRange(cursor: u32, tree: u32, rank: u32, count: u32): 
       count -= taken;
       continue;
     }
-    const taken = countAt(cursor, levels - 1);
-    treeAddBytes(tree, -<i64>(<f64>load<u64>(tree, TREE_SIZE) * <f64>taken / <f64>treeLength(tree)));
-    deleteSubtree(tree, pathPage(cursor, levels - 1), levels - 1);
-    pathAddCount(cursor, levels, -<i32>taken);
-    unlink(cursor, levels - 1);
-    count -= taken;
+    count -= removeSubtrees(cursor, levels - 1, count);
   }
 }
