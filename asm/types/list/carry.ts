@@ -12,6 +12,7 @@ import {
   bufferReset,
   bufferTake,
 } from "../../base/buffer";
+import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoReserve } from "../../keyspace/undo";
 import { frameAppend, framePop, framePush } from "../../resp/frame";
@@ -26,6 +27,7 @@ import {
   nodeUnview,
   nodeView,
 } from "./node";
+import { elementLength, elementPtr, elementSeek, elementStep, pagedDelete } from "./paged";
 import {
   listDeleteRange,
   listSeek,
@@ -66,7 +68,15 @@ function copyNode(node: u32, offset: u32, count: u32, backwards: bool): i32 {
   return copied;
 }
 
+function copyPaged(entry: u32, start: u32, count: u32, backwards: bool): bool {
+  for (elementSeek(entry, start); copy(elementPtr(), elementLength()); elementStep(backwards)) {
+    if (--count == 0) return true;
+  }
+  return false;
+}
+
 function copyAll(entry: u32, start: u32, count: u32, backwards: bool): bool {
+  if (entryIsPaged(entry)) return copyPaged(entry, start, count, backwards);
   listSeek(listOf(entry), start);
   let node = seekNode;
   let offset = seekOffset;
@@ -123,6 +133,7 @@ export function listLeave(
   start: u32,
   count: u32,
 ): bool {
+  if (entryIsPaged(entry)) return pagedDelete(db, entry, start, count);
   if (!undoReserve(STEP_RECORDS)) return false;
   const list = listOf(entry);
   const ok = listDeleteRange(list, start, count);

@@ -1,7 +1,9 @@
 /** Verifies lists, for tests: 0 if all is well, else what is not. */
 import { lzfDecompress } from "../../base/lzf";
 import { alloc, free, usableSize } from "../../base/memory";
-import { entryEncoding, valuePtr } from "../../keyspace/entry";
+import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedCheck } from "../../paged/check";
+import { pagedTree, treeLength } from "../../paged/layout";
 import { lpBytes, lpCount, lpValidate } from "../../structures/listpack";
 import {
   listCount,
@@ -55,6 +57,7 @@ function checkNode(node: u32): u32 {
 /** Verifies the list of an entry. */
 export function listCheck(entry: u32): u32 {
   const ptr = valuePtr(entry);
+  if (entryIsPaged(entry)) return treeLength(pagedTree(ptr, 0)) == 0 ? BAD_COUNT : pagedCheck(ptr);
   if (entryEncoding(entry) != ENCODING_QUICKLIST) {
     return lpValidate(ptr, lpBytes(ptr)) && lpCount(ptr) != 0
       ? 0

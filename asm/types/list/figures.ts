@@ -1,5 +1,7 @@
-/** Figures of lists for DEBUG OBJECT, and walks over their elements. */
+/** Figures of lists for DEBUG OBJECT, estimated if they are paged, and walks over their elements. */
 import { free } from "../../base/memory";
+import { entryIsPaged } from "../../keyspace/entry";
+import { treeLength } from "../../paged/layout";
 import { lpFirst, lpLength, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { listOf, optionsOf } from "./forms";
 import {
@@ -13,10 +15,11 @@ import {
   nodeNext,
   nodeView,
 } from "./node";
+import { elementLength, elementPtr, elementsBytes, elementSeek, elementStep, elementTree, leavesOf } from "./paged";
 
 /** Nodes of a list. */
 export function listNodesOf(entry: u32): u32 {
-  return listNodes(listOf(entry));
+  return entryIsPaged(entry) ? leavesOf(elementTree(entry)) : listNodes(listOf(entry));
 }
 
 /** `list-max-listpack-size` as it was when the list was made. */
@@ -26,11 +29,12 @@ export function listFillOf(entry: u32): i32 {
 
 /** `list-compress-depth` as it was when the list was made. */
 export function listDepthOf(entry: u32): u32 {
-  return depthOf(optionsOf(entry));
+  return entryIsPaged(entry) ? 0 : depthOf(optionsOf(entry));
 }
 
 /** Bytes of the data of all nodes, before compression. */
 export function listDataBytes(entry: u32): f64 {
+  if (entryIsPaged(entry)) return <f64>elementsBytes(elementTree(entry));
   let bytes: f64 = 0;
   for (let node = listHead(listOf(entry)); node != 0; node = nodeNext(node)) {
     bytes += <f64>nodeBytes(node);
@@ -48,6 +52,10 @@ function savedLengthBytes(length: u32): u32 {
 
 /** Bytes a list takes in a snapshot before compression (Redis: rdbSavedObjectLen). */
 export function listSavedBytes(entry: u32): f64 {
+  if (entryIsPaged(entry)) {
+    const count = treeLength(elementTree(entry));
+    return listDataBytes(entry) + <f64>count + <f64>savedLengthBytes(count);
+  }
   const list = listOf(entry);
   let bytes = <f64>savedLengthBytes(listNodes(list));
   for (let node = listHead(list); node != 0; node = nodeNext(node)) {
@@ -70,12 +78,33 @@ let element: u32 = 0;
 let isBlind: bool = false;
 let ptr: u32 = 0;
 let length: u32 = 0;
+/** The entry of the paged list that is walked, or 0, and whether its first element is next. */
+let pagedEntry: u32 = 0;
+let isAtStart: bool = false;
 
 /** Begins a walk over a list, which must not be changed before the walk has ended. */
 export function listWalk(entry: u32): void {
+  if (!entryIsPaged(entry)) return listWalkNodes(listOf(entry));
   listWalkEnd();
+  pagedEntry = entry;
+  isAtStart = true;
+}
+
+/** `listWalk` over a list of nodes. */
+export function listWalkNodes(list: u32): void {
+  listWalkEnd();
+  pagedEntry = 0;
   isBlind = false;
-  enter(listHead(listOf(entry)));
+  enter(listHead(list));
+}
+
+function nextPaged(): i32 {
+  if (isAtStart) elementSeek(pagedEntry, 0);
+  else if (!elementStep(false)) return 0;
+  isAtStart = false;
+  ptr = elementPtr();
+  length = elementLength();
+  return 1;
 }
 
 function enter(node: u32): void {
@@ -94,6 +123,7 @@ function enter(node: u32): void {
  * end; -1 when out of memory.
  */
 export function listWalkNext(): i32 {
+  if (pagedEntry != 0) return nextPaged();
   if (data != 0 && element == 0) {
     listWalkEnd();
     enter(next);

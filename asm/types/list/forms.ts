@@ -4,6 +4,7 @@
  * ENCODING_LISTPACK: the value is a listpack (0 once it is empty, before the
  * key is deleted). ENCODING_QUICKLIST: the value is a list of nodes (node.ts).
  * OBJECT ENCODING tells which, so a list changes its form when Redis's does.
+ * The functions here do not take a paged list (paged.ts).
  */
 import { alloc } from "../../base/memory";
 import { setEncoding, setValue } from "../../keyspace/entry_value";
@@ -70,6 +71,7 @@ export function optionsOf(entry: u32): u32 {
 export function listOf(entry: u32): u32 {
   const ptr = valuePtr(entry);
   if (entryEncoding(entry) == ENCODING_QUICKLIST) return ptr;
+  if (INVARIANTS) if (entryEncoding(entry) != ENCODING_LISTPACK) unreachable();
   viewReset(newListOptions, true);
   viewSetPacked(true);
   const count = ptr != 0 ? lpCount(ptr) : 0;

@@ -1,8 +1,8 @@
-/** Kernels of the fast lane for lists. */
+/** Kernels of the fast lane for lists. They fetch the pages of a paged list before they reply or change it. */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
 import { touch } from "../../keyspace/clock";
-import { entryIs } from "../../keyspace/entry";
+import { entryIs, entryIsPaged } from "../../keyspace/entry";
 import { isExpired } from "../../keyspace/expiry";
 import { countLookup, deleteKey, dropEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
@@ -43,6 +43,7 @@ import {
 } from "../../commands/lane_common";
 import { argWord, WORD_LEFT, WORD_RIGHT } from "../../commands/lane_words";
 import { listReply } from "./commands/lists";
+import { pagedHasRoom, pagedPinEnd, pagedPinRange } from "./paged";
 import { TYPE_LIST } from "./tag";
 
 /** LPUSH and RPUSH. */
@@ -57,6 +58,7 @@ export function lanePush(atHead: bool): bool {
       listCreate(laneDb, argPtr(1), argLength(1), atHead, 2, count) == 0
     ) return false;
   } else {
+    if (entryIsPaged(entry) && !pagedHasRoom(entry, count)) return false;
     length = listPush(laneDb, entry, atHead, 2, count);
     if (length == 0) return false;
   }
@@ -68,12 +70,14 @@ export function lanePush(atHead: bool): bool {
 /** LPOP and RPOP of one element. */
 export function lanePop(atHead: bool): bool {
   if (frameArgc != 2 || memoryNearLimit()) return false;
-  const entry = findOf(TYPE_LIST);
+  const entry = peekOf(TYPE_LIST);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) {
     replyNull();
     return true;
   }
+  if (entryIsPaged(entry) && !pagedPinEnd(entry, atHead)) return false;
+  touch(entry);
   const length = listLengthOf(entry);
   // Memory cannot run out here, nor below.
   if (!listReply(entry, atHead ? 0 : length - 1, 1, false)) return false;
@@ -98,6 +102,7 @@ export function laneLrange(): bool {
   const length: i64 = entry == KEY_ABSENT ? 0 : <i64>listLengthOf(entry);
   const count = <u32>countInRange(length);
   if (count > ELEMENTS_MAX) return false;
+  if (count != 0 && entryIsPaged(entry) && !pagedPinRange(entry, rangeStart, count)) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
   replyArray(count);
@@ -120,7 +125,7 @@ export function laneLrem(): bool {
     return true;
   }
   const length = listLengthOf(entry);
-  if (length > ELEMENTS_MAX) return false;
+  if (length > ELEMENTS_MAX || entryIsPaged(entry)) return false;
   touch(entry);
   const limit = count == 0 ? length : <u32>min<i64>(abs<i64>(count), length);
   const ptr = argPtr(3);
@@ -158,6 +163,7 @@ function move(fromHead: bool, toHead: bool): bool {
   if (target != 0 && (!entryIs(target, TYPE_LIST) || isExpired(target))) {
     return false;
   }
+  if (entryIsPaged(source) && !pagedPinEnd(source, fromHead)) return false;
   if (!listHold(source, fromHead)) return false;
   const isShort = listHeldLength() <= VALUE_BYTES_MAX;
   if (isShort) moveHeld(source, target, fromHead, toHead);

@@ -104,3 +104,10 @@ export function fitsPacked(node: u32, hasShrunk: bool): bool {
   if (fill < 0) return nodeBytes(node) <= bytesMax(fill) >> shift;
   return nodeCount(node) <= <u32>max<i32>(fill, 1) >> shift;
 }
+
+/** Whether a list that has shrunk to a listpack of this size is to become one. */
+export function shrinksToListpack(bytes: u64, count: u32): bool {
+  const fill = fillOf(newListOptions);
+  if (fill < 0) return bytes <= <u64>(bytesMax(fill) >> 1);
+  return bytes <= <u64>COUNTED_BYTES_MAX && count <= <u32>max<i32>(fill, 1) >> 1;
+}

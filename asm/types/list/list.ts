@@ -1,9 +1,11 @@
 /**
  * Commands' operations on lists that are values of keys. Each function either
- * happens whole or returns its out-of-memory code, as all primitives.
+ * happens whole or returns its out-of-memory code, as all primitives. On a paged
+ * list it throws instead (paged.ts).
  */
 import { alloc, free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
+import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import {
   undoOpen,
@@ -11,6 +13,7 @@ import {
   undoResume,
   undoSuspend,
 } from "../../keyspace/undo";
+import { treeLength } from "../../paged/layout";
 import { argLength, argPtr } from "../../resp/frame";
 import {
   lpFirst,
@@ -39,7 +42,22 @@ import {
   nodeData,
   nodeIsPlain,
   nodeUnpack,
+  VIEW_LIST,
 } from "./node";
+import {
+  elementLength,
+  elementPtr,
+  elementSeek,
+  elementTree,
+  isBuiltPaged,
+  pagedDelete,
+  pagedInsert,
+  pagedListNew,
+  pagedPush,
+  pagedRemove,
+  pagedSet,
+  pagedTrim,
+} from "./paged";
 import {
   addedNodes,
   deleted,
@@ -70,7 +88,7 @@ let heldLength: u32 = 0;
 
 /** Elements of a list. */
 export function listLengthOf(entry: u32): u32 {
-  return listCount(listOf(entry));
+  return entryIsPaged(entry) ? treeLength(elementTree(entry)) : listCount(listOf(entry));
 }
 
 // -------------------------------------------------------------------- pushing
@@ -102,6 +120,12 @@ function pushAll(list: u32, atHead: bool, first: u32, count: u32): bool {
   return true;
 }
 
+/** `pushAll` onto a paged list. */
+function pushPaged(paged: u32, atHead: bool, first: u32, count: u32): void {
+  if (first == HELD) return pagedPush(paged, atHead, held, heldLength);
+  for (let i = first; i < first + count; i++) pagedPush(paged, atHead, argPtr(i), argLength(i));
+}
+
 /**
  * Pushes `count` arguments from `first` on (0 is the element held) onto an
  * existing list. Returns its length, 0 when out of memory.
@@ -113,6 +137,11 @@ export function listPush(
   first: u32,
   count: u32,
 ): u32 {
+  if (entryIsPaged(entry)) {
+    pushPaged(valuePtr(entry), atHead, first, count);
+    touched(db, entry, first == HELD ? 0 : count);
+    return treeLength(elementTree(entry));
+  }
   if (!undoReserve(STEP_RECORDS)) return 0;
   const list = listBegin(entry, bytesToPush(first, count), count);
   if (list == 0) return 0;
@@ -160,15 +189,18 @@ function create(
   isPacked: bool,
 ): u32 {
   const wasOpen = undoSuspend();
-  const list = listStart(isPacked);
+  const isPaged = !isPacked && isBuiltPaged(bytesToPush(first, count));
   let value: u32 = 0;
-  if (list != 0 && pushAll(list, atHead, first, count)) {
+  if (isPaged) {
+    value = pagedListNew();
+    pushPaged(value, atHead, first, count);
+  } else if (listStart(isPacked) != 0 && pushAll(VIEW_LIST, atHead, first, count)) {
     if (!isPacked) listPack(false);
     value = listFinish();
   }
   undoResume(wasOpen);
   if (value == 0) return 0;
-  const encoding = finishedEncoding;
+  const encoding = isPaged ? ENCODING_PAGED : finishedEncoding;
   const entry = collectionNew(db, key, keyLength, TYPE_LIST, encoding, value);
   if (entry == 0) {
     while (listFreeSome(encoding, value, 1024));
@@ -187,6 +219,7 @@ export function listDrop(
   atHead: bool,
   count: u32,
 ): bool {
+  if (entryIsPaged(entry)) return pagedDelete(db, entry, atHead ? 0 : listLengthOf(entry) - count, count);
   if (!undoReserve(STEP_RECORDS)) return false;
   const list = listOf(entry);
   const start = atHead ? 0 : listCount(list) - count;
@@ -205,17 +238,21 @@ export function listDrop(
  */
 export function listHold(entry: u32, atHead: bool): bool {
   listRelease();
+  if (entryIsPaged(entry)) {
+    elementSeek(entry, atHead ? 0 : listLengthOf(entry) - 1);
+    return hold(elementPtr(), elementLength());
+  }
   const list = listOf(entry);
   const node = atHead ? listHead(list) : listTail(list);
   if (!nodeUnpack(node)) return false;
   const data = nodeData(node);
-  let ptr = data;
-  heldLength = nodeBytes(node);
-  if (!nodeIsPlain(node)) {
-    lpView(atHead ? lpFirst(data) : lpLast(data));
-    ptr = lpPtr;
-    heldLength = lpLength;
-  }
+  if (nodeIsPlain(node)) return hold(data, nodeBytes(node));
+  lpView(atHead ? lpFirst(data) : lpLast(data));
+  return hold(lpPtr, lpLength);
+}
+
+function hold(ptr: u32, length: u32): bool {
+  heldLength = length;
   held = alloc(heldLength);
   if (held == 0) return false;
   memory.copy(held, ptr, heldLength);
@@ -242,6 +279,7 @@ export function listRelease(): void {
  * this length; false when out of memory.
  */
 export function listExpect(entry: u32, length: u32): bool {
+  if (entryIsPaged(entry)) return true;
   const list = listBegin(entry, length, 1);
   return list != 0 && (isPacked(list) || listEnd(entry, list, false));
 }
@@ -257,6 +295,7 @@ export function listSet(
   ptr: u32,
   length: u32,
 ): bool {
+  if (entryIsPaged(entry)) return pagedSet(db, entry, index, ptr, length);
   if (!undoReserve(STEP_RECORDS)) return false;
   const list = listOf(entry);
   const ok = listReplaceAt(list, index, ptr, length);
@@ -279,6 +318,7 @@ export function listInsert(
   ptr: u32,
   length: u32,
 ): u32 {
+  if (entryIsPaged(entry)) return pagedInsert(db, entry, after, pivot, pivotLength, ptr, length);
   if (!undoReserve(STEP_RECORDS)) return 0;
   if (!listExpect(entry, length)) return 0;
   const list = listOf(entry);
@@ -303,6 +343,7 @@ export function listRemove(
   ptr: u32,
   length: u32,
 ): u32 {
+  if (entryIsPaged(entry)) return pagedRemove(db, entry, fromTail, limit, ptr, length);
   if (!undoReserve(STEP_RECORDS)) return 0;
   const list = listOf(entry);
   const ok = listDeleteEqual(list, fromTail, limit, ptr, length);
@@ -319,6 +360,7 @@ export function listTrim(
   start: u32,
   count: u32,
 ): bool {
+  if (entryIsPaged(entry)) return pagedTrim(db, entry, start, count);
   if (!undoReserve(STEP_RECORDS)) return false;
   const list = listOf(entry);
   const behind = listCount(list) - start - count;

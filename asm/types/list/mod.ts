@@ -1,5 +1,8 @@
 /** Values of type list: what values of every type have to offer (types/table.ts). */
 import { alloc, free, usableSize } from "../../base/memory";
+import { ENCODING_PAGED } from "../../keyspace/entry";
+import { pagedTree, treeLength } from "../../paged/layout";
+import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
 import { lpBytes, lpCount } from "../../structures/listpack";
 import {
   LIST_BYTES,
@@ -22,11 +25,13 @@ const USAGE_SAMPLE_NODES: u32 = 256;
 /** Elements of the value. */
 export function listLength(encoding: u32, ptr: u32): u32 {
   if (encoding == ENCODING_QUICKLIST) return listCount(ptr);
+  if (encoding == ENCODING_PAGED) return treeLength(pagedTree(ptr, 0));
   return ptr != 0 ? lpCount(ptr) : 0;
 }
 
 /** Bytes of all blocks of the value; of long lists, about. */
 export function listUsage(encoding: u32, ptr: u32): f64 {
+  if (encoding == ENCODING_PAGED) return pagedUsage(ptr);
   if (encoding != ENCODING_QUICKLIST) {
     return ptr != 0 ? <f64>usableSize(ptr) : 0;
   }
@@ -66,6 +71,7 @@ function copyNode(node: u32): u32 {
 
 /** A deep copy; 0 when out of memory. */
 export function listCopy(encoding: u32, ptr: u32): u32 {
+  if (encoding == ENCODING_PAGED) return pagedCopy(ptr);
   if (encoding != ENCODING_QUICKLIST) return copyBlock(ptr, lpBytes(ptr));
   const list = copyBlock(ptr, LIST_BYTES);
   if (list == 0) return 0;
@@ -88,6 +94,7 @@ export function listCopy(encoding: u32, ptr: u32): u32 {
 
 /** Frees about `limit` elements; true while more remain. */
 export function listFreeSome(encoding: u32, ptr: u32, limit: u32): bool {
+  if (encoding == ENCODING_PAGED) return pagedFreeSome(ptr, limit);
   if (encoding == ENCODING_QUICKLIST) {
     let freed: u32 = 0;
     let node = listHead(ptr);

@@ -1,6 +1,7 @@
 /** The operations of lists (types/table.ts). */
 import { sortAdd } from "../../commands/sort";
-import { entryEncoding, valuePtr } from "../../keyspace/entry";
+import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedOperations } from "../../paged/operations";
 import {
   RDB_LIST,
   RDB_LIST_QUICKLIST,
@@ -17,7 +18,10 @@ import {
   listWalkNext,
   listWalkPtr,
 } from "./figures";
+import { listOf } from "./forms";
 import { listCopy, listFreeSome, listLength, listUsage } from "./mod";
+import { pagedListNew } from "./paged";
+import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom, pagedSavePiece } from "./paged_transfer";
 import { decodeList, listEncoding } from "./rdb_decode";
 import { encodeList } from "./rdb_encode";
 import { writeList } from "./rewrite";
@@ -41,12 +45,16 @@ export class ListOperations {
     return listFreeSome(encoding, value, limit);
   }
 
-  rdbType(_entry: u32): u32 {
-    return RDB_LIST_QUICKLIST_2;
+  rdbType(entry: u32): u32 {
+    // The number of nodes of a paged list would not be known in advance.
+    return entryIsPaged(entry) ? RDB_LIST : RDB_LIST_QUICKLIST_2;
   }
 
   save(entry: u32, _rdbType: u32): void {
-    encodeList(entryEncoding(entry), valuePtr(entry));
+    if (!entryIsPaged(entry)) return encodeList(entryEncoding(entry), valuePtr(entry));
+    let index: u32 = 0;
+    do index = pagedSaveFrom(entry, index);
+    while (index != 0);
   }
 
   load(rdbType: u32, _version: u32): u64 {
@@ -55,7 +63,7 @@ export class ListOperations {
   }
 
   rewrite(entry: u32): bool {
-    return writeList(entryEncoding(entry), valuePtr(entry));
+    return entryIsPaged(entry) ? pagedRewrite(entry) : writeList(entryEncoding(entry), valuePtr(entry));
   }
 
   digest(digest: u32, entry: u32): bool {
@@ -78,10 +86,20 @@ function sortElements(entry: u32): bool {
   return found == 0;
 }
 
+function absorb(paged: u32, entry: u32): bool {
+  pagedAppendNodes(paged, listOf(entry));
+  return true;
+}
+
 export function registerList(): void {
   const type = registerType<ListOperations>(TYPE_LIST);
   type.hasSizeClasses = true;
   type.sortLoad = sortElements;
+  const paged = pagedOperations(TYPE_LIST);
+  paged.weight = listWeight;
+  paged.create = pagedListNew;
+  paged.absorb = absorb;
+  paged.savePiece = pagedSavePiece;
   registerRdbType(TYPE_LIST, RDB_LIST);
   registerRdbType(TYPE_LIST, RDB_LIST_ZIPLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST);

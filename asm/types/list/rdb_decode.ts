@@ -1,11 +1,13 @@
 /** Lists from RDB. */
 import { free } from "../../base/memory";
+import { ENCODING_PAGED } from "../../keyspace/entry";
 import {
   finishedEncoding,
   listFinish,
   listPack,
   listStart,
 } from "./forms";
+import { listFreeSome } from "./mod";
 import {
   listCount,
   listHead,
@@ -18,7 +20,10 @@ import {
   nodeNew,
   nodeNext,
   VIEW_LIST,
+  viewReset,
 } from "./node";
+import { isBuiltPaged, pagedListNew } from "./paged";
+import { pagedAppendNodes } from "./paged_transfer";
 import {
   listPushEnd,
   resetAddedNodes,
@@ -51,6 +56,7 @@ import {
   PROBLEM_ZIPLIST,
   problemNote,
 } from "../../rdb/problem";
+import { ENCODING_QUICKLIST } from "./tag";
 
 /** Most elements that a node can count. */
 const NODE_ELEMENTS_MAX: u32 = 65535;
@@ -58,12 +64,39 @@ const NODE_ELEMENTS_MAX: u32 = 65535;
 /** Encoding of the list that `decodeList` made last. */
 export let listEncoding: u32 = 0;
 
+/** The paged list that takes the nodes of a long list in batches, or 0. */
+let paged: u32 = 0;
+/** Bytes that were added to VIEW_LIST since the last batch. */
+let batchBytes: u64 = 0;
+/** The batch that is being paged. One that a throw leaves behind is freed with the next. */
+let batch: u32 = 0;
+
+function freeBatch(): void {
+  if (batch != 0) while (listFreeSome(ENCODING_QUICKLIST, batch, u32.MAX_VALUE));
+  batch = 0;
+}
+
+/** Moves the nodes of VIEW_LIST to the end of the paged list. */
+function pageBatch(): void {
+  freeBatch();
+  batch = listFinish();
+  batchBytes = 0;
+  if (paged == 0) paged = pagedListNew();
+  pagedAppendNodes(paged, batch);
+  freeBatch();
+  if (listStart(false) != 0) return;
+  viewReset(0, false);
+  problemNote(PROBLEM_MEMORY);
+}
+
 function push(ptr: u32, length: u32): void {
+  batchBytes += length + 2;
   if (!listPushEnd(VIEW_LIST, false, ptr, length)) problemNote(PROBLEM_MEMORY);
 }
 
 /** Adds a node that holds the data, which is the list's then. */
 function addNode(data: u32, bytes: u32, count: u32, flags: u32): void {
+  batchBytes += bytes;
   const node = nodeNew(VIEW_LIST, data, bytes, count, flags);
   if (node == 0) {
     free(data);
@@ -111,6 +144,7 @@ function readAll(type: u32): void {
   for (let i: u32 = 0; i < count && problem == 0; i++) {
     if (type != RDB_LIST) readNode(type);
     else if (readString()) push(textPtr, textLength);
+    if (problem == 0 && isBuiltPaged(batchBytes)) pageBatch();
   }
 }
 
@@ -121,7 +155,14 @@ export function decodeList(type: u32): u32 {
     return 0;
   }
   resetAddedNodes();
+  paged = 0;
+  batchBytes = 0;
   readAll(type);
+  if (problem == 0 && paged != 0) {
+    if (listNodes(VIEW_LIST) != 0) pageBatch();
+    listEncoding = ENCODING_PAGED;
+    if (problem == 0) return paged;
+  }
   if (problem == 0 && listCount(VIEW_LIST) == 0) problemNote(PROBLEM_EMPTY);
   if (problem != 0) {
     let node = listHead(VIEW_LIST);
@@ -130,6 +171,7 @@ export function decodeList(type: u32): u32 {
       nodeFree(node);
       node = next;
     }
+    if (paged != 0) while (listFreeSome(ENCODING_PAGED, paged, u32.MAX_VALUE));
     return 0;
   }
   listSettleEnd(VIEW_LIST, false, listNodes(VIEW_LIST));

@@ -1,7 +1,7 @@
 /** The figures of `DEBUG OBJECT` for lists. */
 
 import type { Call } from "../../commands/call.ts";
-import { ENCODING_QUICKLIST } from "../../core/mod.ts";
+import { ENCODING_LISTPACK } from "../../core/mod.ts";
 
 /** C's `%.2f`, which rounds what lies in the middle (odd eighths) to even. */
 function twoPlaces(value: number): string {
@@ -13,7 +13,7 @@ function twoPlaces(value: number): string {
 /** The figures of a quicklist; empty for a list in one listpack. */
 export function listFigures(call: Call, entry: number): string {
   const { x } = call;
-  if (x.entryEncoding(entry) !== ENCODING_QUICKLIST) return "";
+  if (x.entryEncoding(entry) === ENCODING_LISTPACK) return "";
   const nodes = x.listNodesOf(entry) >>> 0;
   const average = twoPlaces((x.listLengthOf(entry) >>> 0) / nodes);
   return ` ql_nodes:${nodes} ql_avg_node:${average}` +

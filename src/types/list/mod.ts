@@ -2,6 +2,7 @@
 
 import {
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_QUICKLIST,
   TYPE_LIST,
 } from "../../core/mod.ts";
@@ -17,6 +18,7 @@ export const LIST: DataType = {
   encodings: {
     [ENCODING_LISTPACK]: "listpack",
     [ENCODING_QUICKLIST]: "quicklist",
+    [ENCODING_PAGED]: "quicklist",
   },
   eventClass: "list",
   module: undefined,

@@ -1,6 +1,7 @@
 /** Replies of list commands, written in one call. */
 import { bytesEqual } from "../../../base/bytes";
 import { parsedI64, parseI64 } from "../../../base/number";
+import { entryIsPaged } from "../../../keyspace/entry";
 import {
   lpFirst,
   lpGet,
@@ -13,8 +14,8 @@ import {
   lpSeek,
 } from "../../../structures/listpack";
 import { listOf } from "../forms";
+import { listLengthOf } from "../list";
 import {
-  listCount,
   listHead,
   listTail,
   nodeBytes,
@@ -25,6 +26,7 @@ import {
   nodeUnview,
   nodeView,
 } from "../node";
+import { elementEquals, elementLength, elementPtr, elementSeek, elementStep } from "../paged";
 import { listSeek, seekNode, seekOffset } from "../quicklist";
 import {
   replyBulk,
@@ -42,6 +44,13 @@ function replyElement(p: u32): void {
   else replyBulk(lpPtr, lpLength);
 }
 
+function replyPaged(entry: u32, start: u32, count: u32, backwards: bool): bool {
+  elementSeek(entry, start);
+  do replyBulk(elementPtr(), elementLength());
+  while (--count != 0 && elementStep(backwards));
+  return true;
+}
+
 /**
  * Replies `count` elements from `start` on, forwards or backwards, without the
  * head of an array; all must be there. False when out of memory.
@@ -53,6 +62,7 @@ export function listReply(
   backwards: bool,
 ): bool {
   if (count == 0) return true;
+  if (entryIsPaged(entry)) return replyPaged(entry, start, count, backwards);
   listSeek(listOf(entry), start);
   let node = seekNode;
   let offset = seekOffset;
@@ -130,6 +140,28 @@ function considerNode(
   return true;
 }
 
+/** Looks through a list of nodes from the index of an end; false when out of memory. */
+function considerNodes(list: u32, index: u32, backwards: bool): bool {
+  let node = backwards ? listTail(list) : listHead(list);
+  while (node != 0) {
+    const data = nodeView(node);
+    if (data == 0) return false;
+    const goesOn = considerNode(node, data, index, backwards);
+    nodeUnview(node, data);
+    if (!goesOn) break;
+    index += backwards ? -nodeCount(node) : nodeCount(node);
+    node = backwards ? nodePrev(node) : nodeNext(node);
+  }
+  return true;
+}
+
+function considerPaged(entry: u32, index: u32, backwards: bool): void {
+  elementSeek(entry, index);
+  while (consider(elementEquals(needle, needleLength), index) && elementStep(backwards)) {
+    index += backwards ? -1 : 1;
+  }
+}
+
 /**
  * LPOS: replies the indexes of elements equal to a string, the `rank`th match
  * first, `count` at most (0: all), as an array, or as a single index or null
@@ -153,21 +185,12 @@ export function listPositionsReply(
   toSkip = rank - 1;
   toTell = many ? count : 1;
   told = 0;
-  const list = listOf(entry);
-  const total = listCount(list);
+  const total = listLengthOf(entry);
   toLookAt = lookAt == 0 ? total : min<u32>(lookAt, total);
   const handle = many ? replyDeferred() : 0;
-  let node = backwards ? listTail(list) : listHead(list);
-  let index = backwards ? total - 1 : 0;
-  while (node != 0) {
-    const data = nodeView(node);
-    if (data == 0) return false;
-    const goesOn = considerNode(node, data, index, backwards);
-    nodeUnview(node, data);
-    if (!goesOn) break;
-    index += backwards ? -nodeCount(node) : nodeCount(node);
-    node = backwards ? nodePrev(node) : nodeNext(node);
-  }
+  const index = backwards ? total - 1 : 0;
+  if (entryIsPaged(entry)) considerPaged(entry, index, backwards);
+  else if (!considerNodes(listOf(entry), index, backwards)) return false;
   if (many) replyDeferredArray(handle, told);
   else if (told == 0) replyNull();
   return true;
