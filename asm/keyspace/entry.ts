@@ -5,8 +5,8 @@
  *   +4  u8   flags  bits 0-2 ENTRY_* below, 3-7 epoch: the last snapshot that
  *                   has it (snapshot.ts)
  *   +5  u8   key length (low byte only when ENTRY_LONG_KEY)
- *   +6  u16  bits 0-10 inline value length (when ENTRY_INLINE), 11-15 marks of
- *            the storage engine (cold.ts)
+ *   +6  u16  bits 0-10 inline value length (when ENTRY_INLINE; a longer string has 1
+ *            once it is edited in place), 11-15 marks of the storage engine (cold.ts)
  *   +8  [i64 expiry, milliseconds of Unix time] [u32 place in the expiry heap]
  *                                            when ENTRY_EXPIRES
  *       [u32 key length]                     when ENTRY_LONG_KEY

@@ -4,7 +4,7 @@ import { type LongDouble, parseLongDouble } from "../base/long_double.ts";
 import type { Call } from "./call.ts";
 
 /** No longer text is a number; it is not even looked at. */
-const NUMBER_TEXT_BYTES_MAX = 5 * 1024;
+export const NUMBER_TEXT_BYTES_MAX = 5 * 1024;
 
 /** The number that bytes of the core's memory say, or null if they say none. */
 export function longDoubleAt(

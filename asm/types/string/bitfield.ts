@@ -2,10 +2,16 @@
  * BITFIELD: integers of 1 to 64 bits anywhere in a string, the highest bit
  * first.
  */
-import { entryBody } from "../../keyspace/entry";
-import { touched } from "../../keyspace/touched";
-import { stringLength } from "./string";
-import { stringRoom, stringSave, stringSetPadded } from "./string_edit";
+import { entryBody, entryIsPaged } from "../../keyspace/entry";
+import { stringLength, stringRead, stringView, viewLength, viewPtr } from "./string";
+import {
+  stringEdited,
+  stringRoom,
+  stringSave,
+  stringSetPadded,
+  writesToPages,
+  writeToPages,
+} from "./string_edit";
 
 /** The nine bytes an integer may lie in, zeros behind them. */
 const window: u32 = <u32>memory.data(16, 16);
@@ -71,6 +77,18 @@ export function bitfieldGet(
   return extend(windowBits(bit, bits), bits, isSigned);
 }
 
+/** `bitfieldGet` in the string of an entry. It opens the window. */
+export function stringField(entry: u32, byte: u32, bit: u32, bits: u32, isSigned: bool): i64 {
+  if (!entryIsPaged(entry)) {
+    stringView(entry);
+    return bitfieldGet(viewPtr, viewLength, byte, bit, bits, isSigned);
+  }
+  const length = stringLength(entry);
+  memory.fill(window, 0, WINDOW_BYTES);
+  if (byte < length) stringRead(entry, byte, min<u32>(bit + bits + 7 >> 3, length - byte), window);
+  return extend(windowBits(bit, bits), bits, isSigned);
+}
+
 /**
  * Makes the string at a key at least `length` bytes long. `entry` is what the
  * key holds, 0 if nothing. Returns the entry, which may have moved, or 0 when
@@ -87,9 +105,11 @@ export function bitfieldRoom(
     store<u8>(zero, 0);
     return stringSetPadded(db, key, keyLength, length - 1, zero, 1);
   }
-  const isLonger = length > stringLength(entry);
+  const have = stringLength(entry);
+  const isLonger = length > have;
+  if (writesToPages(entry, have, length)) return isLonger ? writeToPages(db, entry, length, 0, 0) : entry;
   const changed = stringRoom(db, entry, length);
-  if (changed != 0 && isLonger) touched(db, changed, 1);
+  if (changed != 0 && isLonger) stringEdited(db, changed);
   return changed;
 }
 
@@ -154,24 +174,15 @@ function put(
 ): i32 {
   if (fitted == old) return BITFIELD_SAME;
   const bytes = bit + bits + 7 >> 3;
-  if (!stringSave(db, entry, byte, bytes)) return BITFIELD_OUT_OF_MEMORY;
   setWindowBits(bit, bits, <u64>fitted);
+  if (entryIsPaged(entry)) {
+    writeToPages(db, entry, byte, window, bytes);
+    return BITFIELD_CHANGED;
+  }
+  if (!stringSave(db, entry, byte, bytes)) return BITFIELD_OUT_OF_MEMORY;
   memory.copy(load<u32>(entryBody(entry)) + byte, window, bytes);
-  touched(db, entry, 1);
+  stringEdited(db, entry);
   return BITFIELD_CHANGED;
-}
-
-/** The integer at a place that is inside the string; opens the window. */
-function current(
-  entry: u32,
-  byte: u32,
-  bit: u32,
-  bits: u32,
-  isSigned: bool,
-): i64 {
-  const body = entryBody(entry);
-  const length = load<u32>(body, 4);
-  return bitfieldGet(load<u32>(body), length, byte, bit, bits, isSigned);
 }
 
 /**
@@ -188,7 +199,7 @@ export function bitfieldSet(
   overflow: u32,
   value: i64,
 ): i32 {
-  const old = current(entry, byte, bit, bits, isSigned);
+  const old = stringField(entry, byte, bit, bits, isSigned);
   const fits = isSigned
     ? fitSigned(value, 0, bits, overflow)
     : fitUnsigned(<u64>value, 0, bits, overflow);
@@ -208,7 +219,7 @@ export function bitfieldAdd(
   overflow: u32,
   delta: i64,
 ): i32 {
-  const old = current(entry, byte, bit, bits, isSigned);
+  const old = stringField(entry, byte, bit, bits, isSigned);
   const fits = isSigned
     ? fitSigned(old, delta, bits, overflow)
     : fitUnsigned(<u64>old, delta, bits, overflow);

@@ -5,12 +5,15 @@
  * Positions and counts of bits need more than 32 bits, so they are f64s.
  */
 import { entryBody } from "../../keyspace/entry";
-import { touched } from "../../keyspace/touched";
-import { stringLength } from "./string";
+import { spanPtr } from "./paged";
+import { stringLength, stringSpan } from "./string";
 import {
+  stringEdited,
   stringRoom,
   stringSave,
   stringSetPadded,
+  writesToPages,
+  writeToPages,
 } from "./string_edit";
 
 /** Vectors of byte counts that can be added before a byte overflows. */
@@ -120,11 +123,57 @@ export function bitmapFind(
   return value != 0 ? positionIn(byte, value) : -1;
 }
 
+/** Finds the span of a string that has bit `first`, and returns its last bit, up to `last`. */
+function spanOfBits(entry: u32, first: u64, last: u64): u64 {
+  const byte = <u32>(first >> 3);
+  const bytes = stringSpan(entry, byte, <u32>(last >> 3) - byte + 1);
+  return min<u64>(last, (<u64>(byte + bytes) << 3) - 1);
+}
+
+/** `bitmapCount` of the string of an entry. */
+export function stringCountBits(entry: u32, first: f64, last: f64): f64 {
+  let count: f64 = 0;
+  for (let at = <u64>first; at <= <u64>last;) {
+    const end = spanOfBits(entry, at, <u64>last);
+    if (spanPtr != 0) count += bitmapCount(spanPtr, <f64>(at & 7), <f64>(end - (at & ~7)));
+    at = end + 1;
+  }
+  return count;
+}
+
+/** `bitmapFind` in the string of an entry. */
+export function stringFindBit(entry: u32, first: f64, last: f64, isSet: bool): f64 {
+  for (let at = <u64>first; at <= <u64>last;) {
+    const end = spanOfBits(entry, at, <u64>last);
+    if (spanPtr != 0) {
+      const found = bitmapFind(spanPtr, <f64>(at & 7), <f64>(end - (at & ~7)), isSet);
+      if (found >= 0) return <f64>(at & ~7) + found;
+    } else if (!isSet) return <f64>at;
+    at = end + 1;
+  }
+  return -1;
+}
+
+/** The byte of a string at an offset; 0 behind its end. */
+export function stringByte(entry: u32, offset: u32): u32 {
+  if (offset >= stringLength(entry)) return 0;
+  stringSpan(entry, offset, 1);
+  return spanPtr != 0 ? <u32>load<u8>(spanPtr) : 0;
+}
+
 /** Added to the old bit, the result of `bitmapSet`, if the string has changed. */
 export const BIT_CHANGED: i32 = 2;
 
-/** The one byte of a new bitmap that is not 0. */
-const lastByteOfNew: u32 = <u32>memory.data(8);
+/** The byte that SETBIT writes to a new or a paged string. */
+const newByte: u32 = <u32>memory.data(8);
+
+function setInPages(db: u32, entry: u32, byte: u32, mask: u32, on: bool): i32 {
+  const old = stringByte(entry, byte);
+  const was = (old & mask) != 0;
+  if (was == on && byte < stringLength(entry)) return <i32>was;
+  store<u8>(newByte, <u8>(on ? old | mask : old & ~mask));
+  return writeToPages(db, entry, byte, newByte, 1) != 0 ? <i32>was | BIT_CHANGED : -1;
+}
 
 /**
  * SETBIT: bit `bit` of byte `byte`, 0 being its highest. `entry` is the string
@@ -143,11 +192,13 @@ export function bitmapSet(
 ): i32 {
   const mask: u32 = 0x80 >> bit;
   if (entry == 0) {
-    store<u8>(lastByteOfNew, on ? <u8>mask : 0);
-    const made = stringSetPadded(db, key, keyLength, byte, lastByteOfNew, 1);
+    store<u8>(newByte, on ? <u8>mask : 0);
+    const made = stringSetPadded(db, key, keyLength, byte, newByte, 1);
     return made != 0 ? BIT_CHANGED : -1;
   }
-  const isLonger = byte >= stringLength(entry);
+  const have = stringLength(entry);
+  if (writesToPages(entry, have, byte + 1)) return setInPages(db, entry, byte, mask, on);
+  const isLonger = byte >= have;
   const changed = stringRoom(db, entry, byte + 1);
   if (changed == 0) return -1;
   const at = load<u32>(entryBody(changed)) + byte;
@@ -158,6 +209,6 @@ export function bitmapSet(
     if (!stringSave(db, changed, byte, 1)) return -1;
   }
   store<u8>(at, <u8>(on ? old | mask : old & ~mask));
-  touched(db, changed, 1);
+  stringEdited(db, changed);
   return <i32>was | BIT_CHANGED;
 }

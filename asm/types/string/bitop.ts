@@ -3,8 +3,11 @@
  * sources, while it is in the processor's cache.
  */
 import { alloc, free } from "../../base/memory";
-import { stringView, viewLength, viewPtr } from "./string";
-import { stringSetBlock } from "./string_edit";
+import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
+import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { growsIntoPages, pagedStringNew, pagedWrite, spanPtr } from "./paged";
+import { stringLength, stringSpan } from "./string";
+import { stringSetData } from "./string_edit";
 
 export const BITOP_AND: u32 = 0;
 export const BITOP_OR: u32 = 1;
@@ -21,8 +24,15 @@ export const BITOP_ONE: u32 = 7;
 
 /** Not one of BITOP: the source takes the place of what was there. */
 const COPY: u32 = 8;
+/** Not one of BITOP: the source is counted by `tally`. */
+const TALLY: u32 = 9;
 
 const CHUNK_BYTES: u32 = 16384;
+
+/** The block of the result, or of one chunk of a paged result. */
+let result: u32 = 0;
+/** For ONE, the block of the chunk's bits that more than one source has. */
+let several: u32 = 0;
 
 // @ts-ignore: decorator
 @inline
@@ -111,11 +121,10 @@ function tally(target: u32, several: u32, source: u32, length: u32): void {
   }
 }
 
-/** The bytes that a string has from `at` on, `bytes` at most; `viewPtr` is its start. */
+/** The bytes that a string has from `at` on, `bytes` at most. */
 function bytesFrom(entry: u32, at: u32, bytes: u32): u32 {
-  if (entry == 0) return 0;
-  stringView(entry);
-  return viewLength > at ? min<u32>(bytes, viewLength - at) : 0;
+  const length: u32 = entry == 0 ? 0 : stringLength(entry);
+  return length > at ? min<u32>(bytes, length - at) : 0;
 }
 
 /** Combines the `bytes` of a string from `at` on into those at `target`. */
@@ -127,10 +136,23 @@ function add(
   bytes: u32,
 ): void {
   const have = bytesFrom(entry, at, bytes);
-  if (have != 0) combine(operation, target, viewPtr + at, have);
-  if (have < bytes && (operation == COPY || operation == BITOP_AND)) {
-    memory.fill(target + have, 0, bytes - have);
+  const zerosClear = operation == COPY || operation == BITOP_AND;
+  for (let done: u32 = 0; done < have;) {
+    const some = stringSpan(entry, at + done, have - done);
+    if (spanPtr == 0) {
+      if (zerosClear) memory.fill(target + done, 0, some);
+    } else if (operation == TALLY) tally(target + done, several + done, spanPtr, some);
+    else combine(operation, target + done, spanPtr, some);
+    done += some;
   }
+  if (have < bytes && zerosClear) memory.fill(target + have, 0, bytes - have);
+}
+
+/** Frees the blocks of the last operation, which are left if it has thrown. */
+function freeBlocks(): void {
+  free(result);
+  free(several);
+  result = several = 0;
 }
 
 /**
@@ -148,64 +170,65 @@ export function bitmapOp(
   count: u32,
   length: u32,
 ): u32 {
-  const data = alloc(length);
-  if (data == 0) return 0;
-  if (operation == BITOP_ONE) {
-    if (!combineOne(data, entries, count, length)) {
-      free(data);
-      return 0;
-    }
-  } else combineAll(data, operation, entries, count, length);
-  return stringSetBlock(db, key, keyLength, data, length);
+  freeBlocks();
+  const isPaged = growsIntoPages(0, length);
+  result = alloc(isPaged ? CHUNK_BYTES : length);
+  if (operation == BITOP_ONE) several = alloc(min<u32>(CHUNK_BYTES, length));
+  if (result == 0 || operation == BITOP_ONE && several == 0) {
+    freeBlocks();
+    return 0;
+  }
+  const wasOpen = undoSuspend();
+  const data = isPaged ? pagedStringNew() : result;
+  for (let at: u32 = 0; at < length; at += CHUNK_BYTES) {
+    const target = isPaged ? result : result + at;
+    const bytes = min<u32>(CHUNK_BYTES, length - at);
+    if (operation == BITOP_ONE) combineOne(target, entries, count, at, bytes);
+    else combineAll(target, operation, entries, count, at, bytes);
+    if (isPaged) pagedWrite(data, at, target, bytes);
+  }
+  undoResume(wasOpen);
+  if (!isPaged) result = 0;
+  freeBlocks();
+  return stringSetData(db, key, keyLength, isPaged ? ENCODING_PAGED : ENCODING_RAW, data, length);
 }
 
-/** Makes the result of every operation but ONE. */
+/** Makes a chunk of the result of every operation but ONE. */
 function combineAll(
-  data: u32,
+  target: u32,
   operation: u32,
   entries: u32,
   count: u32,
-  length: u32,
+  at: u32,
+  bytes: u32,
 ): void {
   // These two need what any of the others has before they look at the first.
   const isFirstLast = operation == BITOP_DIFF1 || operation == BITOP_ANDOR;
   const start: u32 = isFirstLast ? 1 : 0;
   const each = isFirstLast ? BITOP_OR : operation;
-  for (let at: u32 = 0; at < length; at += CHUNK_BYTES) {
-    const target = data + at;
-    const bytes = min<u32>(CHUNK_BYTES, length - at);
-    for (let i = start; i < count; i++) {
-      const entry = load<u32>(entries + (i << 2));
-      add(i == start ? COPY : each, target, entry, at, bytes);
-    }
-    if (operation == BITOP_NOT) invert(target, bytes);
-    if (isFirstLast) {
-      const last = operation == BITOP_ANDOR ? BITOP_AND : BITOP_DIFF;
-      add(last, target, load<u32>(entries), at, bytes);
-    }
+  for (let i = start; i < count; i++) {
+    const entry = load<u32>(entries + (i << 2));
+    add(i == start ? COPY : each, target, entry, at, bytes);
+  }
+  if (operation == BITOP_NOT) invert(target, bytes);
+  if (isFirstLast) {
+    const last = operation == BITOP_ANDOR ? BITOP_AND : BITOP_DIFF;
+    add(last, target, load<u32>(entries), at, bytes);
   }
 }
 
-/** Makes the result of ONE; false when out of memory. */
+/** Makes a chunk of the result of ONE. */
 function combineOne(
-  data: u32,
+  target: u32,
   entries: u32,
   count: u32,
-  length: u32,
-): bool {
-  const several = alloc(min<u32>(CHUNK_BYTES, length));
-  if (several == 0) return false;
-  for (let at: u32 = 0; at < length; at += CHUNK_BYTES) {
-    const target = data + at;
-    const bytes = min<u32>(CHUNK_BYTES, length - at);
-    add(COPY, target, load<u32>(entries), at, bytes);
-    memory.fill(several, 0, bytes);
-    for (let i: u32 = 1; i < count; i++) {
-      const have = bytesFrom(load<u32>(entries + (i << 2)), at, bytes);
-      if (have != 0) tally(target, several, viewPtr + at, have);
-    }
-    combine(BITOP_DIFF, target, several, bytes);
+  at: u32,
+  bytes: u32,
+): void {
+  add(COPY, target, load<u32>(entries), at, bytes);
+  memory.fill(several, 0, bytes);
+  for (let i: u32 = 1; i < count; i++) {
+    add(TALLY, target, load<u32>(entries + (i << 2)), at, bytes);
   }
-  free(several);
-  return true;
+  combine(BITOP_DIFF, target, several, bytes);
 }

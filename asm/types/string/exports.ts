@@ -11,12 +11,16 @@ export {
   stringViewPtr,
 } from "./string";
 export { stringAppend, stringSetPadded, stringSetRange } from "./string_edit";
-export { stringReply, stringSumReply } from "./commands/strings";
+export { stringRangeReply, stringReply, stringSumReply } from "./commands/strings";
+export { stringCopiesFree } from "./paged";
 export { stringDigest, stringIs } from "./string_compare";
 export {
   bitmapCount,
   bitmapFind,
   bitmapSet,
+  stringByte,
+  stringCountBits,
+  stringFindBit,
 } from "./bitmap";
 export { bitmapOp } from "./bitop";
 export {
@@ -25,6 +29,7 @@ export {
   bitfieldResult,
   bitfieldRoom,
   bitfieldSet,
+  stringField,
 } from "./bitfield";
 export { stringRoom } from "./string_edit";
 export {

@@ -4,6 +4,7 @@ import { touch } from "../../keyspace/clock";
 import {
   ENCODING_INT,
   entryEncoding,
+  entryIsPaged,
   entryIsString,
 } from "../../keyspace/entry";
 import { countLookup } from "../../keyspace/keyspace";
@@ -49,6 +50,7 @@ import {
 } from "../../commands/lane_common";
 import { areLive, areLiveToWrite, timeAhead } from "../../commands/lane_keys";
 import { argWord, WORD_EX, WORD_NX, WORD_PX } from "../../commands/lane_words";
+import { stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
 
 export function laneGet(): bool {
@@ -56,6 +58,7 @@ export function laneGet(): bool {
   const entry = findToRead(TYPE_STRING);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) replyNull();
+  else if (entryIsPaged(entry)) replyPaged(entry);
   else {
     stringView(entry);
     replyBulk(viewPtr, viewLength);
@@ -72,29 +75,37 @@ export function laneStrlen(): bool {
 }
 
 const NO_REPLY: u32 = u32.MAX_VALUE;
-/** Length of the output before the reply that MGET is writing. */
-let mgetReplyStart: u32 = NO_REPLY;
+/** Length of the output before a reply during which keys or pages are fetched. */
+let replyStart: u32 = NO_REPLY;
 
-/** Drops half a reply: only MGET looks keys up after it has begun one. */
+/** Drops half a reply of MGET, or of GET on a paged string. */
 export function laneMgetAbort(): void {
-  outputTruncate(outputSelected(), mgetReplyStart);
-  mgetReplyStart = NO_REPLY;
+  outputTruncate(outputSelected(), replyStart);
+  replyStart = NO_REPLY;
+}
+
+function replyPaged(entry: u32): void {
+  replyStart = outputWritten();
+  stringReply(entry);
+  replyStart = NO_REPLY;
 }
 
 export function laneMget(): bool {
   if (frameArgc < 2 || !areLive(1, 1)) return false;
-  mgetReplyStart = outputWritten();
+  replyStart = outputWritten();
   replyArray(frameArgc - 1);
   for (let i: u32 = 1; i < frameArgc; i++) {
     const entry = find(i);
     touchFound(entry);
     countLookup(entry != 0);
-    if (entry != 0 && entryIsString(entry)) {
+    if (entry == 0 || !entryIsString(entry)) replyNull();
+    else if (entryIsPaged(entry)) stringReply(entry);
+    else {
       stringView(entry);
       replyBulk(viewPtr, viewLength);
-    } else replyNull();
+    }
   }
-  mgetReplyStart = NO_REPLY;
+  replyStart = NO_REPLY;
   return true;
 }
 

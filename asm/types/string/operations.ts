@@ -1,41 +1,60 @@
-/** The operations of strings (types/table.ts). Their `value` is the entry. */
+/** The operations of strings (types/table.ts). Their `value` is the entry, or the head of a paged one. */
 import { alloc, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
 import {
+  ENCODING_PAGED,
   ENCODING_RAW,
   entryBody,
   entryBodyBytes,
+  entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
 import { entryFreeValue, isLongString } from "../../keyspace/entry_value";
+import { pagedOperations } from "../../paged/operations";
+import { pagedCopy, pagedFreeSome, pagedUsage, pagingIsEager } from "../../paged/value";
 import { readString } from "../../rdb/input";
 import { RDB_BITMAP, RDB_STRING } from "../../rdb/layout";
+import { goOnAt, place } from "../../rewrite/progress";
+import { hllLooksRight } from "../../structures/hyperloglog";
 import { loaded, registerRdbType, registerType } from "../table";
 import { decodeBitmap } from "./decode_bitmap";
+import {
+  pagedStringCheck,
+  pagedStringLength,
+  pagedStringNew,
+  pagedWrite,
+  stringCopiesFree,
+  UNEDITED_BYTES_MIN,
+} from "./paged";
+import { pagedRewrite, pagedSaveFrom } from "./paged_save";
 import { encodeString } from "./rdb_encode";
 import { writeString } from "./rewrite";
 import { stringLength, stringView, stringViewLength } from "./string";
+import { hasOwnBlock, isEdited } from "./string_edit";
 import { TYPE_STRING } from "./tag";
 
 @unmanaged
 export class StringOperations {
-  length(_encoding: u32, value: u32): u32 {
-    return stringLength(value);
+  length(encoding: u32, value: u32): u32 {
+    return encoding == ENCODING_PAGED ? pagedStringLength(value) : stringLength(value);
   }
 
-  memory(_encoding: u32, value: u32): f64 {
+  memory(encoding: u32, value: u32): f64 {
+    if (encoding == ENCODING_PAGED) return pagedUsage(value);
     return isLongString(value) ? <f64>usableSize(valuePtr(value)) : 0;
   }
 
-  /** Only a string in a block of its own is copied here. */
-  copy(_encoding: u32, value: u32): u32 {
+  /** A string in the entry's own block is not copied here. */
+  copy(encoding: u32, value: u32): u32 {
+    if (encoding == ENCODING_PAGED) return pagedCopy(value);
     const bytes = stringLength(value);
     const block = alloc(bytes);
     if (block != 0) memory.copy(block, valuePtr(value), bytes);
     return block;
   }
 
-  freeSome(_encoding: u32, value: u32, _limit: u32): bool {
+  freeSome(encoding: u32, value: u32, limit: u32): bool {
+    if (encoding == ENCODING_PAGED) return pagedFreeSome(value, limit);
     entryFreeValue(value);
     return false;
   }
@@ -45,7 +64,10 @@ export class StringOperations {
   }
 
   save(entry: u32, _rdbType: u32): void {
-    encodeString(entry);
+    if (!entryIsPaged(entry)) return encodeString(entry);
+    let offset: u32 = 0;
+    do offset = pagedSaveFrom(valuePtr(entry), offset);
+    while (offset != 0);
   }
 
   load(rdbType: u32, _version: u32): u64 {
@@ -55,17 +77,19 @@ export class StringOperations {
   }
 
   rewrite(entry: u32): bool {
-    return writeString(entry);
+    return entryIsPaged(entry) ? pagedRewrite(valuePtr(entry)) : writeString(entry);
   }
 
   digest(digest: u32, entry: u32): bool {
     const text = stringView(entry);
     digestMix(digest, text, stringViewLength());
+    if (entryIsPaged(entry)) stringCopiesFree();
     return true;
   }
 
   /** The bytes fit the block that holds them. */
   check(_db: u32, entry: u32): u32 {
+    if (entryIsPaged(entry)) return pagedStringCheck(valuePtr(entry));
     const isLong = isLongString(entry);
     const block = isLong ? valuePtr(entry) : entry;
     const bytes = isLong
@@ -75,9 +99,33 @@ export class StringOperations {
   }
 }
 
+/** A HyperLogLog stays whole, and so does a string of moderate length that is not edited. */
+function weight(entry: u32): f64 {
+  if (!hasOwnBlock(entry)) return 0;
+  const length = stringLength(entry);
+  const gains = length >= UNEDITED_BYTES_MIN || isEdited(entry) || pagingIsEager();
+  return gains && !hllLooksRight(valuePtr(entry), length) ? <f64>length : 0;
+}
+
+function absorb(paged: u32, entry: u32): bool {
+  const text = stringView(entry);
+  pagedWrite(paged, pagedStringLength(paged), text, stringViewLength());
+  return true;
+}
+
+function savePiece(entry: u32, _rdbType: u32): bool {
+  goOnAt(0, pagedSaveFrom(valuePtr(entry), place));
+  return place != 0;
+}
+
 export function registerString(): void {
   const type = registerType<StringOperations>(TYPE_STRING);
   type.hasSizeClasses = true;
   registerRdbType(TYPE_STRING, RDB_STRING);
   registerRdbType(TYPE_STRING, RDB_BITMAP);
+  const paging = pagedOperations(TYPE_STRING);
+  paging.weight = weight;
+  paging.create = pagedStringNew;
+  paging.absorb = absorb;
+  paging.savePiece = savePiece;
 }

@@ -1,7 +1,8 @@
 /**
  * String values. Reported encodings are Redis's (int, embstr up to 44 bytes,
  * raw); where the bytes are kept is ours: up to 1 KiB in the entry's own block,
- * longer or appended-to values in a block of their own with room to grow.
+ * longer or appended-to values in a block of their own with room to grow. Above
+ * the LSM store, large ones are paged (paged.ts).
  */
 import { alloc, blockBytes, free, usableSize } from "../../base/memory";
 import { digitCount, parsedI64, parseI64, writeI64 } from "../../base/number";
@@ -11,6 +12,7 @@ import {
   EMBSTR_BYTES_MAX,
   ENCODING_EMBSTR,
   ENCODING_INT,
+  ENCODING_PAGED,
   ENCODING_RAW,
   ENTRY_EXPIRES,
   ENTRY_INLINE,
@@ -20,6 +22,7 @@ import {
   entryExpires,
   entryFlags,
   entryInlineLength,
+  entryIsPaged,
   entryKey,
   entryKeyLength,
   entryLru,
@@ -29,6 +32,7 @@ import {
   entrySetWhen,
   entryWhen,
   INLINE_VALUE_BYTES_MAX,
+  valuePtr,
 } from "../../keyspace/entry";
 import { entryFreeValue } from "../../keyspace/entry_value";
 import {
@@ -46,7 +50,26 @@ import {
   touchedBefore,
   touchedOver,
 } from "../../keyspace/touched";
-import { UNDO_INT, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
+import {
+  UNDO_INT,
+  undoOpen,
+  undoRecord,
+  undoReserve,
+  undoResume,
+  undoSuspend,
+} from "../../keyspace/undo";
+import { valueFree } from "../value";
+import {
+  growsIntoPages,
+  pagedFlatten,
+  pagedRead,
+  pagedSpan,
+  pagedStringLength,
+  pagedStringNew,
+  pagedWrite,
+  spanSet,
+  UNEDITED_BYTES_MIN,
+} from "./paged";
 import { TYPE_STRING } from "./tag";
 
 /** Where the last `stringView` found the bytes. */
@@ -55,6 +78,10 @@ export let viewLength: u32 = 0;
 
 /** Digits of an integer value under view. */
 const digits: u32 = <u32>memory.data(24);
+/** The longest text of an integer. */
+const INTEGER_BYTES_MAX: u32 = 20;
+/** The slot of the last view of a paged string. */
+let viewSlot: u32 = 0;
 
 export function stringViewPtr(): u32 {
   return viewPtr;
@@ -66,7 +93,8 @@ export function stringViewLength(): u32 {
 
 /**
  * Makes the bytes of a string value readable at `viewPtr`, `viewLength`, until
- * the next change of the entry or the next view.
+ * the next change of the entry or the next view. A paged string is copied, which may
+ * throw; the copy outlasts one more view.
  */
 export function stringView(entry: u32): u32 {
   const body = entryBody(entry);
@@ -76,11 +104,31 @@ export function stringView(entry: u32): u32 {
   } else if (entryFlags(entry) & ENTRY_INLINE) {
     viewPtr = body;
     viewLength = entryInlineLength(entry);
-  } else {
+  } else if (entryIsPaged(entry)) viewPaged(load<u32>(body));
+  else {
     viewPtr = load<u32>(body);
     viewLength = load<u32>(body, 4);
   }
   return viewPtr;
+}
+
+function viewPaged(paged: u32): void {
+  viewSlot ^= 1;
+  viewPtr = pagedFlatten(paged, viewSlot);
+  viewLength = pagedStringLength(paged);
+}
+
+/** `pagedSpan` of a string in any encoding. It may replace the view. */
+export function stringSpan(entry: u32, offset: u32, limit: u32): u32 {
+  if (entryIsPaged(entry)) return pagedSpan(valuePtr(entry), offset, limit);
+  spanSet(stringView(entry) + offset);
+  return limit;
+}
+
+/** Copies bytes that the string has to `target`. It may replace the view. */
+export function stringRead(entry: u32, offset: u32, length: u32, target: u32): void {
+  if (entryIsPaged(entry)) pagedRead(valuePtr(entry), offset, length, target);
+  else memory.copy(target, stringView(entry) + offset, length);
 }
 
 /** Length in bytes, without making the bytes. */
@@ -91,7 +139,22 @@ export function stringLength(entry: u32): u32 {
     return value < 0 ? 1 + digitCount(0 - <u64>value) : digitCount(<u64>value);
   }
   if (entryFlags(entry) & ENTRY_INLINE) return entryInlineLength(entry);
-  return load<u32>(body, 4);
+  return entryIsPaged(entry) ? pagedStringLength(load<u32>(body)) : load<u32>(body, 4);
+}
+
+/** A paged string of `offset` zeros and some bytes, which no entry holds yet. */
+export function pagedStringOf(offset: u32, value: u32, length: u32): u32 {
+  const wasOpen = undoSuspend();
+  const paged = pagedStringNew();
+  pagedWrite(paged, offset, value, length);
+  undoResume(wasOpen);
+  return paged;
+}
+
+/** Frees the block, or the paged string, that was meant for an entry; 0 is neither. */
+export function stringDataFree(encoding: u32, data: u32): void {
+  if (encoding == ENCODING_PAGED) valueFree(TYPE_STRING, encoding, data);
+  else free(data);
 }
 
 /** Meta word of a new string in place of `old` (0 if there is none). */
@@ -112,7 +175,7 @@ let shapeInt: i64 = 0;
 // @ts-ignore: decorator
 @inline
 function shapeOf(value: u32, length: u32, asText: bool): void {
-  if (!asText && length <= 20 && parseI64(value, length)) {
+  if (!asText && length <= INTEGER_BYTES_MAX && parseI64(value, length)) {
     shapeEncoding = ENCODING_INT;
     shapeFlags = 0;
     shapeBody = 8;
@@ -128,7 +191,7 @@ function shapeOf(value: u32, length: u32, asText: bool): void {
   }
 }
 
-/** Writes the value part; `data` is the block of a long value. */
+/** Writes the value part; `data` is the block, or the head, of a long value. */
 // @ts-ignore: decorator
 @inline
 function writeBody(entry: u32, value: u32, length: u32, data: u32): void {
@@ -200,9 +263,14 @@ function put(
   const expires = expiring || oldExpires && (how & PUT_KEEP_EXPIRY) != 0;
   let data: u32 = 0;
   if (shapeEncoding == ENCODING_RAW && (shapeFlags & ENTRY_INLINE) == 0) {
-    data = alloc(length);
-    if (data == 0) return 0;
-    memory.copy(data, value, length);
+    if (length >= UNEDITED_BYTES_MIN && growsIntoPages(0, length)) {
+      data = pagedStringOf(0, value, length);
+      shapeEncoding = ENCODING_PAGED;
+    } else {
+      data = alloc(length);
+      if (data == 0) return 0;
+      memory.copy(data, value, length);
+    }
   }
   if (old != 0 && !undoOpen && (oldExpires || !expiring)) {
     const bytes = entryBytes(keyLength, expires, shapeBody);
@@ -219,7 +287,7 @@ function put(
     !undoReserve(1) ||
     expiring && !oldExpires && !expiresReserve(databaseExpires(db))
   ) {
-    free(data);
+    stringDataFree(shapeEncoding, data);
     return 0;
   }
   const entry = entryNew(
@@ -230,7 +298,7 @@ function put(
     shapeBody,
   );
   if (entry == 0) {
-    free(data);
+    stringDataFree(shapeEncoding, data);
     return 0;
   }
   writeBody(entry, value, length, data);
@@ -331,6 +399,8 @@ export function stringInt(entry: u32): i64 {
     stringIntOk = true;
     return load<i64>(entryBody(entry));
   }
+  stringIntOk = false;
+  if (stringLength(entry) > INTEGER_BYTES_MAX) return 0;
   stringView(entry);
   stringIntOk = parseI64(viewPtr, viewLength);
   return parsedI64();

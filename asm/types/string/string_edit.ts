@@ -1,13 +1,14 @@
 /**
  * Strings changed in part: APPEND and SETRANGE, and what bitmaps and
  * HyperLogLogs are built on. What they touch moves into a block of its own with
- * room to grow, and is reported as raw from then on.
+ * room to grow, and is reported as raw from then on. A write that extends a
+ * string by more than the paging threshold makes it a paged one (paged.ts) instead.
  */
 import { alloc, free, resize, usableSize } from "../../base/memory";
 import { databaseDict } from "../../keyspace/database";
 import { keysLocate } from "../../keyspace/database_keys";
 import {
-  ENCODING_INT,
+  ENCODING_PAGED,
   ENCODING_RAW,
   ENTRY_EXPIRES,
   ENTRY_INLINE,
@@ -15,11 +16,15 @@ import {
   entryEncoding,
   entryExpires,
   entryFlags,
+  entryInlineLength,
+  entryIsPaged,
   entryKey,
   entryKeyLength,
   entryNew,
+  entrySetInlineLength,
   entrySetWhen,
   entryWhen,
+  valuePtr,
 } from "../../keyspace/entry";
 import { keyHash } from "../../keyspace/key_hash";
 import { find, insert, replace } from "../../keyspace/keyspace";
@@ -31,8 +36,18 @@ import {
   undoOpen,
   undoRecord,
   undoReserve,
+  undoResume,
+  undoSuspend,
 } from "../../keyspace/undo";
-import { newMeta, stringLength, stringView, viewPtr } from "./string";
+import { growsIntoPages, pagedWrite } from "./paged";
+import {
+  newMeta,
+  pagedStringOf,
+  stringDataFree,
+  stringLength,
+  stringView,
+  viewPtr,
+} from "./string";
 
 /** Growing strings get as much room again, up to this (SDS_MAX_PREALLOC). */
 const PREALLOC_BYTES_MAX: u32 = 1024 * 1024;
@@ -56,21 +71,21 @@ function ownBlock(db: u32, entry: u32, have: u32, length: u32): u32 {
   if (data == 0) data = alloc(length);
   if (data == 0) return 0;
   memory.copy(data, viewPtr, have);
-  const moved = withBlock(db, entry, data, have);
+  const moved = withData(db, entry, ENCODING_RAW, data, have);
   if (moved == 0) free(data);
   return moved;
 }
 
 /**
  * Another entry of the same key and expiry in place of `entry`, its value the
- * given block; 0 when out of memory, nothing changed and nothing freed.
+ * given block or paged string; 0 when out of memory, nothing changed and nothing freed.
  * `undoReserve(1)` must have succeeded.
  */
-function withBlock(db: u32, entry: u32, data: u32, length: u32): u32 {
+function withData(db: u32, entry: u32, encoding: u32, data: u32, length: u32): u32 {
   const moved = entryNew(
     entryKey(entry),
     entryKeyLength(entry),
-    load<u32>(entry) & ~0xf0 | ENCODING_RAW << 4,
+    load<u32>(entry) & ~0xf0 | encoding << 4,
     entryFlags(entry) & ENTRY_EXPIRES,
     8,
   );
@@ -90,8 +105,47 @@ function withBlock(db: u32, entry: u32, data: u32, length: u32): u32 {
 // @ts-ignore: decorator
 @inline
 export function hasOwnBlock(entry: u32): bool {
-  return entryEncoding(entry) != ENCODING_INT &&
+  return entryEncoding(entry) == ENCODING_RAW &&
     (entryFlags(entry) & ENTRY_INLINE) == 0;
+}
+
+/** Notes the change of a part of a string in a block of its own. */
+// @ts-ignore: decorator
+@inline
+export function stringEdited(db: u32, entry: u32): void {
+  entrySetInlineLength(entry, 1);
+  touched(db, entry, 1);
+}
+
+/** Whether a string in a block of its own has been edited since it came into memory. */
+export function isEdited(entry: u32): bool {
+  return entryInlineLength(entry) != 0;
+}
+
+/** Whether a write that ends at `end` goes to pages, in a string of `have` bytes. */
+// @ts-ignore: decorator
+@inline
+export function writesToPages(entry: u32, have: u32, end: u32): bool {
+  return entryIsPaged(entry) || growsIntoPages(have, end);
+}
+
+/** `stringSetRange` where `writesToPages` holds. Without bytes, it only pads the string. */
+export function writeToPages(db: u32, entry: u32, offset: u32, value: u32, length: u32): u32 {
+  if (<u64>offset + <u64>length > STRING_BYTES_MAX) return 0;
+  if (entryIsPaged(entry)) pagedWrite(valuePtr(entry), offset, value, length);
+  else {
+    const paged = pagedStringOf(0, stringView(entry), stringLength(entry));
+    const wasOpen = undoSuspend();
+    pagedWrite(paged, offset, value, length);
+    undoResume(wasOpen);
+    entry = undoReserve(1) ? withData(db, entry, ENCODING_PAGED, paged, 0) : 0;
+    if (entry == 0) {
+      stringDataFree(ENCODING_PAGED, paged);
+      return 0;
+    }
+  }
+  touched(db, entry, 1);
+  return entry;
 }
 
 /**
@@ -127,6 +181,9 @@ export function stringAppend(
 ): u32 {
   const have = stringLength(entry);
   if (<u64>have + <u64>length > STRING_BYTES_MAX) return 0;
+  if (writesToPages(entry, have, have + length)) {
+    return writeToPages(db, entry, have, value, length);
+  }
   if (!undoReserve(2)) return 0;
   const grown = growTo(db, entry, have, have + length);
   if (grown == 0) return 0;
@@ -137,7 +194,7 @@ export function stringAppend(
   const body = entryBody(grown);
   memory.copy(load<u32>(body) + have, value, length);
   store<u32>(body, have + length, 4);
-  touched(db, grown, 1);
+  stringEdited(db, grown);
   return grown;
 }
 
@@ -166,6 +223,7 @@ export function stringSetRange(
   if (!undoReserve(3)) return 0;
   const have = stringLength(entry);
   const end = offset + length;
+  if (writesToPages(entry, have, end)) return writeToPages(db, entry, offset, value, length);
   const overwritten = offset < have ? min<u32>(length, have - offset) : 0;
   let saved: u32 = 0;
   if (undoOpen && overwritten != 0 && hasOwnBlock(entry)) {
@@ -186,7 +244,7 @@ export function stringSetRange(
   if (offset > have) memory.fill(data + have, 0, offset - have);
   memory.copy(data + offset, value, length);
   if (end > have) store<u32>(body, end, 4);
-  touched(db, grown, 1);
+  stringEdited(db, grown);
   return grown;
 }
 
@@ -203,6 +261,10 @@ export function stringSetPadded(
   length: u32,
 ): u32 {
   if (<u64>offset + <u64>length > STRING_BYTES_MAX) return 0;
+  if (growsIntoPages(0, offset + length)) {
+    const paged = pagedStringOf(offset, value, length);
+    return stringSetData(db, key, keyLength, ENCODING_PAGED, paged, 0);
+  }
   const data = alloc(offset + length);
   if (data == 0) return 0;
   memory.fill(data, 0, offset);
@@ -222,12 +284,24 @@ export function stringSetBlock(
   data: u32,
   length: u32,
 ): u32 {
+  return stringSetData(db, key, keyLength, ENCODING_RAW, data, length);
+}
+
+/** `stringSetBlock` of a block, or of a paged string. */
+export function stringSetData(
+  db: u32,
+  key: u32,
+  keyLength: u32,
+  encoding: u32,
+  data: u32,
+  length: u32,
+): u32 {
   const old = find(db, key, keyLength);
   const entry = undoReserve(1)
-    ? entryNew(key, keyLength, newMeta(ENCODING_RAW, old), 0, 8)
+    ? entryNew(key, keyLength, newMeta(encoding, old), 0, 8)
     : 0;
   if (entry == 0) {
-    free(data);
+    stringDataFree(encoding, data);
     return 0;
   }
   const body = entryBody(entry);
@@ -240,7 +314,7 @@ export function stringSetBlock(
 }
 
 /**
- * A string about to be changed in place: in a block of its own, and at least
+ * A string about to be changed in place: in a block of its own, even if it was paged, and at least
  * `length` bytes long, padded with zeros. That is not noted as a change yet.
  * Returns the entry, which may have moved, or 0 when out of memory, nothing
  * changed.
@@ -299,7 +373,7 @@ export function stringAdopt(
   length: u32,
 ): u32 {
   if (!undoReserve(1)) return 0;
-  if (undoOpen || !hasOwnBlock(entry)) return withBlock(db, entry, data, length);
+  if (undoOpen || !hasOwnBlock(entry)) return withData(db, entry, ENCODING_RAW, data, length);
   const body = entryBody(entry);
   free(load<u32>(body));
   store<u32>(body, data);

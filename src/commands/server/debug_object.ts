@@ -1,6 +1,6 @@
 /** DEBUG subcommands that look at single keys, or make many. */
 
-import { ENCODING_INT, FORM_AIKV } from "../../core/mod.ts";
+import { ENCODING_INT, ENCODING_PAGED, FORM_AIKV } from "../../core/mod.ts";
 import { parseMemory } from "../../config/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
@@ -95,12 +95,13 @@ export function debugSdslen(call: Call): void {
     !isString(x, entry) ||
     x.entryEncoding(entry) === ENCODING_INT
   ) return call.reply.error("ERR Not an sds encoded string.");
-  const value = x.stringView(entry) >>> 0;
-  const length = x.stringViewLength() >>> 0;
+  const isPaged = x.entryEncoding(entry) === ENCODING_PAGED;
+  const value = isPaged ? 0 : x.stringView(entry) >>> 0;
+  const length = x.stringLength(entry) >>> 0;
   const start = entry >>> 0;
   const block = x.usableSize(entry) >>> 0;
   const isInline = value >= start && value < start + block;
-  const valueBlock = isInline ? length : x.usableSize(value) >>> 0;
+  const valueBlock = isInline || isPaged ? length : x.usableSize(value) >>> 0;
   call.reply.simple(
     `key_sds_len:${x.entryKeyLength(entry) >>> 0}, key_sds_avail:0, ` +
       `key_zmalloc: ${isInline ? block - length : block}, ` +

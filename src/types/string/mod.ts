@@ -3,12 +3,14 @@
 import {
   ENCODING_EMBSTR,
   ENCODING_INT,
+  ENCODING_PAGED,
   ENCODING_RAW,
   TYPE_STRING,
 } from "../../core/mod.ts";
 import type { DataType } from "../data_type.ts";
 import { STRING_COMMANDS } from "./command_list.ts";
-import { stringSavedBytes } from "../_saved_bytes.ts";
+import { INTEGER_BYTES_MAX } from "./commands/_values.ts";
+import { lengthSavedBytes, stringSavedBytes } from "../_saved_bytes.ts";
 import { STRING_OPTIONS } from "./options.ts";
 
 export const STRING: DataType = {
@@ -19,6 +21,7 @@ export const STRING: DataType = {
     [ENCODING_RAW]: "raw",
     [ENCODING_INT]: "int",
     [ENCODING_EMBSTR]: "embstr",
+    [ENCODING_PAGED]: "raw",
   },
   eventClass: "string",
   module: undefined,
@@ -36,8 +39,9 @@ export const STRING: DataType = {
   copy: undefined,
   emitNewerState: undefined,
   savedBytes: (call, entry) => {
-    const ptr = call.x.stringView(entry);
-    return stringSavedBytes(call, ptr, call.x.stringViewLength() >>> 0);
+    const length = call.x.stringLength(entry) >>> 0;
+    if (length > INTEGER_BYTES_MAX) return lengthSavedBytes(length) + length;
+    return stringSavedBytes(call, call.x.stringView(entry), length);
   },
   debugFields: undefined,
   digestBytes: undefined,

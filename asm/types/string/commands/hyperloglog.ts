@@ -3,7 +3,7 @@
  * strings which look right (`hllCheck`).
  */
 import { alloc, free, resize } from "../../../base/memory";
-import { entryType } from "../../../keyspace/entry";
+import { entryIsPaged, entryType } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import { replyArray, replyInteger } from "../../../resp/reply";
@@ -42,7 +42,7 @@ import {
   editString,
   editToDense,
 } from "../hyperloglog_edit";
-import { stringView, viewLength, viewPtr } from "../string";
+import { stringLength, stringRead, stringView, viewLength, viewPtr } from "../string";
 import {
   stringAdopt,
   stringRoom,
@@ -56,11 +56,19 @@ const CACHED: u32 = 8;
 /** Where PFADD's elements begin. */
 const FIRST_ELEMENT: u32 = 2;
 
+/** The first bytes of a paged string. */
+const header: u32 = <u32>memory.data(HEADER_BYTES, 8);
+
 /** Whether the string of an entry looks like a HyperLogLog. */
 export function hllCheck(entry: u32): bool {
   if (entryType(entry) != TYPE_STRING) return false;
-  stringView(entry);
-  return hllLooksRight(viewPtr, viewLength);
+  if (!entryIsPaged(entry)) {
+    stringView(entry);
+    return hllLooksRight(viewPtr, viewLength);
+  }
+  const length = stringLength(entry);
+  stringRead(entry, 0, min<u32>(length, HEADER_BYTES), header);
+  return hllLooksRight(header, length);
 }
 
 /** A block with a HyperLogLog without elements; 0 when out of memory. */

@@ -249,8 +249,7 @@ function replyInteger(call: Call, entry: number, operation: Operation): void {
     call.reply.integer(0);
     return;
   }
-  const ptr = x.stringView(entry);
-  x.replyInteger(x.bitfieldGet(ptr, length, byte, bit, bits, isSigned));
+  x.replyInteger(x.stringField(entry, byte, bit, bits, isSigned));
 }
 
 /** Bytes a string must have for all that is written. */

@@ -122,7 +122,7 @@ function setbitHandler(call: Call): void {
 }
 
 function getbitHandler(call: Call): void {
-  const { core, reply, x } = call;
+  const { reply, x } = call;
   const offset = readBitOffset(call, 2);
   if (offset === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_STRING);
@@ -131,7 +131,7 @@ function getbitHandler(call: Call): void {
     reply.integer(0);
     return;
   }
-  const byte = core.u8[(x.stringView(entry) >>> 0) + offset.byte];
+  const byte = x.stringByte(entry, offset.byte);
   reply.integer(byte >> (7 - offset.bit) & 1);
 }
 
@@ -151,10 +151,11 @@ function bitcountHandler(call: Call): void {
     reply.integer(0);
     return;
   }
-  const ptr = x.stringView(entry);
-  const range = bitRange(start, end, isBits, x.stringViewLength() >>> 0);
+  const range = bitRange(start, end, isBits, x.stringLength(entry) >>> 0);
   const isEmpty = range.first > range.last;
-  reply.integer(isEmpty ? 0 : x.bitmapCount(ptr, range.first, range.last));
+  reply.integer(
+    isEmpty ? 0 : x.stringCountBits(entry, range.first, range.last),
+  );
 }
 
 function bitposHandler(call: Call): void {
@@ -175,14 +176,13 @@ function bitposHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_STRING);
   if (entry === WRONG) return;
   if (entry === 0) return reply.integer(bit === 1n ? -1 : 0);
-  const ptr = x.stringView(entry);
-  const length = x.stringViewLength() >>> 0;
+  const length = x.stringLength(entry) >>> 0;
   const { first, last } = bitRange(start, end, isBits, length);
   if (first > last) {
     reply.integer(-1);
     return;
   }
-  const found = x.bitmapFind(ptr, first, last, Number(bit));
+  const found = x.stringFindBit(entry, first, last, Number(bit));
   // Without an end, zeros follow the string.
   const isOpen = bit === 0n && argc < 5;
   reply.integer(found < 0 && isOpen ? length * 8 : found);

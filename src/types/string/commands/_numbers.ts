@@ -13,7 +13,7 @@ import {
 } from "../../../base/long_double.ts";
 import { longDoubleAt } from "../../../commands/_long_double.ts";
 import type { Call } from "../../../commands/call.ts";
-import { longDoubleIn } from "./_values.ts";
+import { INTEGER_BYTES_MAX, longDoubleIn } from "./_values.ts";
 
 /** One kind of numbers. Sums may leave its range. */
 export interface Numbers<N> {
@@ -47,7 +47,8 @@ export const INTEGERS: Numbers<bigint> = {
   isBeyond: "would overflow",
   at: (call, index) => call.argInteger(index) ?? null,
   in: ({ x }, entry) =>
-    x.parseI64(x.stringView(entry), x.stringViewLength())
+    x.stringLength(entry) >>> 0 <= INTEGER_BYTES_MAX &&
+      x.parseI64(x.stringView(entry), x.stringViewLength())
       ? x.parsedI64()
       : null,
   plus: (a, b) => a + b,

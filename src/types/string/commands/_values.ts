@@ -4,7 +4,10 @@ import {
   type LongDouble,
   longDoubleFromInteger,
 } from "../../../base/long_double.ts";
-import { longDoubleAt } from "../../../commands/_long_double.ts";
+import {
+  longDoubleAt,
+  NUMBER_TEXT_BYTES_MAX,
+} from "../../../commands/_long_double.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import { ENCODING_INT, TYPE_STRING } from "../../../core/mod.ts";
@@ -23,6 +26,9 @@ export function replyString(call: Call, entry: number): boolean {
   return true;
 }
 
+/** Digits of a 64-bit integer with its sign. */
+export const INTEGER_BYTES_MAX = 20;
+
 /** `stringSetDigits` of the core: the key expires when it did, or never. */
 export const KEEP_EXPIRY = -1n;
 export const NO_EXPIRY = 0n;
@@ -33,8 +39,10 @@ export function longDoubleIn(call: Call, entry: number): LongDouble | null {
   if (x.entryEncoding(entry) === ENCODING_INT) {
     return longDoubleFromInteger(x.stringInt(entry));
   }
-  const ptr = x.stringView(entry);
-  return longDoubleAt(call, ptr, x.stringViewLength() >>> 0);
+  const length = x.stringLength(entry) >>> 0;
+  // The view of a paged string is a copy.
+  if (length > NUMBER_TEXT_BYTES_MAX) return null;
+  return longDoubleAt(call, x.stringView(entry), length);
 }
 
 /** How long the client's output is: what `needAfterReply` may go back to. */

@@ -11,9 +11,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
-
-/** Digits of a 64-bit integer with its sign. */
-const INTEGER_BYTES_MAX = 20;
+import { INTEGER_BYTES_MAX } from "./_values.ts";
 
 const NO_MEMORY =
   "ERR Insufficient memory, failed allocating transient memory for LCS";
@@ -71,17 +69,15 @@ function lcsHandler(call: Call): void {
     return;
   }
   // Two integers would be viewed in the same place: one is copied.
-  const copyPtr = call.keyspace.need(x.alloc(INTEGER_BYTES_MAX));
   const firstPtr = viewed(call, first);
-  core.u8.copyWithin(
-    copyPtr >>> 0,
-    firstPtr >>> 0,
-    (firstPtr >>> 0) + Math.min(firstLength, INTEGER_BYTES_MAX),
-  );
+  const start = core.bytes(firstPtr, Math.min(firstLength, INTEGER_BYTES_MAX));
+  const secondPtr = viewed(call, second);
+  const copyPtr = call.keyspace.need(x.alloc(INTEGER_BYTES_MAX));
+  core.u8.set(start, copyPtr >>> 0);
   const state = x.lcsRun(
     firstLength <= INTEGER_BYTES_MAX ? copyPtr : firstPtr,
     firstLength,
-    viewed(call, second),
+    secondPtr,
     secondLength,
   );
   if (state === 0) reply.error(NO_MEMORY);

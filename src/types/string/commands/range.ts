@@ -111,8 +111,7 @@ function getrangeHandler(call: Call): void {
     return;
   }
   if (!call.checkType(entry, TYPE_STRING)) return;
-  const ptr = x.stringView(entry);
-  const length = x.stringViewLength() >>> 0;
+  const length = x.stringLength(entry) >>> 0;
   if (first < 0n && last < 0n && first > last) {
     reply.text("");
     return;
@@ -120,7 +119,7 @@ function getrangeHandler(call: Call): void {
   const start = position(first, length);
   const end = Math.min(position(last, length), length - 1);
   if (start > end) reply.text("");
-  else reply.bulk(ptr + start, end - start + 1);
+  else x.stringRangeReply(entry, start, end - start + 1);
 }
 
 /** A position counted from the end if negative, at least 0. */
