@@ -83,6 +83,7 @@ import {
   laneDbSet,
   laneHashForget,
   laneMemoryMax,
+  laneReplyAbort,
 } from "./lane_common";
 import { areOfOneSlot, isKeyServed } from "./lane_slots";
 import {
@@ -90,7 +91,6 @@ import {
   laneGet,
   laneIncrby,
   laneMget,
-  laneMgetAbort,
   laneMset,
   laneSet,
   laneStrlen,
@@ -443,7 +443,7 @@ export function laneNext(): i32 {
  */
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
-  laneMgetAbort();
+  laneReplyAbort();
   laneHashForget();
   writeReport();
   return nameFind();

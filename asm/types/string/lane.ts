@@ -16,7 +16,6 @@ import {
 } from "../../keyspace/effects_log";
 import { isExpired } from "../../keyspace/expiry";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
-import { outputSelected, outputTruncate, outputWritten } from "../../resp/output";
 import {
   replyArray,
   replyBulk,
@@ -43,6 +42,8 @@ import {
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
+  laneReplyBegin,
+  laneReplyEnd,
   peekOf,
   propagate,
   touchFound,
@@ -74,25 +75,15 @@ export function laneStrlen(): bool {
   return true;
 }
 
-const NO_REPLY: u32 = u32.MAX_VALUE;
-/** Length of the output before a reply during which keys or pages are fetched. */
-let replyStart: u32 = NO_REPLY;
-
-/** Drops half a reply of MGET, or of GET on a paged string. */
-export function laneMgetAbort(): void {
-  outputTruncate(outputSelected(), replyStart);
-  replyStart = NO_REPLY;
-}
-
 function replyPaged(entry: u32): void {
-  replyStart = outputWritten();
+  laneReplyBegin();
   stringReply(entry);
-  replyStart = NO_REPLY;
+  laneReplyEnd();
 }
 
 export function laneMget(): bool {
   if (frameArgc < 2 || !areLive(1, 1)) return false;
-  replyStart = outputWritten();
+  laneReplyBegin();
   replyArray(frameArgc - 1);
   for (let i: u32 = 1; i < frameArgc; i++) {
     const entry = find(i);
@@ -105,7 +96,7 @@ export function laneMget(): bool {
       replyBulk(viewPtr, viewLength);
     }
   }
-  replyStart = NO_REPLY;
+  laneReplyEnd();
   return true;
 }
 

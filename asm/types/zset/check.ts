@@ -1,9 +1,11 @@
 /** Whether sorted sets are as they must be, for tests. */
 import { bytesCompare } from "../../base/bytes";
 import { memberKey, memberKeyLength } from "../../structures/dict/element";
-import { entryEncoding, valuePtr } from "../../keyspace/entry";
+import { ENCODING_PAGED, entryEncoding, valuePtr } from "../../keyspace/entry";
+import { pagedCheck } from "../../paged/check";
+import { pagedTree, treeLength } from "../../paged/layout";
 import { lpBytes, lpValidate } from "../../structures/listpack";
-import { isSmall, zsetCount } from "./edit";
+import { isPaged, isSmall, zsetCount } from "./edit";
 import { largeFind, largeLength, largeRoot } from "./large";
 import {
   capacity,
@@ -18,7 +20,8 @@ import {
   nodeLevel,
   treeFirst,
 } from "../../structures/btree";
-import { walkFrom, walkNext, walkScore } from "./walk";
+import { BY_MEMBER, pagedFind, pagedFoundScore, pagedLength } from "./paged";
+import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
 
 /** Whether two elements stand in order. */
 function inOrder(a: u32, b: u32): bool {
@@ -94,9 +97,21 @@ function checkLarge(large: u32): bool {
   return true;
 }
 
+/** Whether both trees are valid, and have the same elements. */
+function checkPaged(paged: u32): bool {
+  if (pagedCheck(paged) != 0 || treeLength(pagedTree(paged, BY_MEMBER)) != pagedLength(paged)) return false;
+  walkFrom(ENCODING_PAGED, paged, 0, false);
+  while (walkNext()) {
+    if (!pagedFind(paged, walkPtr, walkLength)) return false;
+    if (reinterpret<u64>(pagedFoundScore()) != reinterpret<u64>(walkScore)) return false;
+  }
+  return true;
+}
+
 /** Verifies the set of an entry; true if all is well. */
 export function zsetCheck(entry: u32): bool {
   const value = valuePtr(entry);
+  if (isPaged(entry)) return checkPaged(value);
   if (!isSmall(entry)) return checkLarge(value);
   if (!lpValidate(value, lpBytes(value))) return false;
   if (zsetCount(entry) == 0) return true;

@@ -1,6 +1,6 @@
 /**
  * Union, intersection and difference of sorted sets. The inputs are noted in a
- * list; the result is a value that nobody else has, to be replied or stored.
+ * list; the result is the set of `resultBuilder`, to be replied or stored.
  *
  *   input, 16 bytes: f64 weight, u32 entry (0 = no key), u32 unused
  */
@@ -12,16 +12,10 @@ import {
   bufferReset,
   bufferTake,
 } from "../../base/buffer";
-import { siphash } from "../../base/siphash";
-import {
-  dictScan,
-  emittedAt,
-  emittedCount,
-  emittedLost,
-  emittedReset,
-} from "../../structures/dict/dict_scan";
+import { ENCODING_PAGED } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { valueFree } from "../value";
+import { pagingBytes } from "../../paged/value";
+import { resultBuilder } from "./builder";
 import {
   inputCount,
   inputFind,
@@ -31,19 +25,14 @@ import {
   inputPtr,
   inputScore,
 } from "./input";
-import {
-  largeAddUnordered,
-  largeDict,
-  largeFind,
-  largeLength,
-  largeNew,
-  largeOrder,
-} from "./large";
-import { storeLarge } from "./store";
+import { largeFind } from "./large";
+import { zsetLength } from "./mod";
+import { BY_MEMBER, pagedFind, pagedFoundScore, pagedSetFoundScore } from "./paged";
 import { elementScore } from "../../structures/btree";
-import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 
 const INPUT_BYTES: u32 = 16;
+/** A result that is only replied is paged at so many times the size of one that is stored. */
+const REPLY_PAGING_FACTOR: f64 = 256;
 
 /** How scores of the same member are put together. */
 export const AGGREGATE_SUM: u32 = 0;
@@ -53,7 +42,6 @@ export const AGGREGATE_MAX: u32 = 2;
 export const AGGREGATE_COUNT: u32 = 3;
 
 let inputs: u32 = 0;
-let lengthMax: u32 = 0;
 
 /** Begins a list of inputs; false when out of memory. */
 export function combineReset(): bool {
@@ -129,23 +117,34 @@ function scoreFor(how: u32): f64 {
   return how == AGGREGATE_COUNT ? 1 : inputScore;
 }
 
-function putMember(large: u32, score: f64): bool {
-  if (inputLength > lengthMax) lengthMax = inputLength;
-  const hash = siphash(inputPtr, inputLength);
-  return largeAddUnordered(large, inputPtr, inputLength, score, hash) != 0;
+// @ts-ignore: decorator
+@inline
+function putMember(score: f64): bool {
+  return resultBuilder.add(inputPtr, inputLength, score);
 }
 
-function union(large: u32, how: u32): bool {
+/** Aggregates a score with that of the input's member in the result; false if it is not there. */
+// @ts-ignore: decorator
+@inline
+function aggregateMember(score: f64, how: u32): bool {
+  if (resultBuilder.encoding == ENCODING_PAGED) {
+    if (!pagedFind(resultBuilder.value, inputPtr, inputLength)) return false;
+    pagedSetFoundScore(aggregate(pagedFoundScore(), score, how));
+    return true;
+  }
+  const element = largeFind(resultBuilder.value, inputPtr, inputLength);
+  if (element != 0) store<f64>(element, aggregate(elementScore(element), score, how));
+  return element != 0;
+}
+
+function union(how: u32): bool {
   const total = inputsTotal();
   for (let i: u32 = 0; i < total; i++) {
     const weight = weightOf(i);
     inputOpen(entryOf(i));
     while (inputNext()) {
       const score = orZero(weight * scoreFor(how));
-      const element = largeFind(large, inputPtr, inputLength);
-      if (element != 0) {
-        store<f64>(element, aggregate(elementScore(element), score, how));
-      } else if (!putMember(large, score)) return false;
+      if (!aggregateMember(score, how) && !putMember(score)) return false;
     }
   }
   return true;
@@ -155,10 +154,10 @@ function union(large: u32, how: u32): bool {
 let commonCount: u32 = 0;
 
 /**
- * Members common to all inputs, at most `limit` (0: all), put into `large` unless
- * that is 0.
+ * Members common to all inputs, at most `limit` (0: all), put into the result
+ * if `isKept`.
  */
-function common(large: u32, how: u32, limit: u32): bool {
+function common(isKept: bool, how: u32, limit: u32): bool {
   const total = inputsTotal();
   commonCount = 0;
   inputOpen(entryOf(0));
@@ -175,14 +174,14 @@ function common(large: u32, how: u32, limit: u32): bool {
       if (isCommon) score = aggregate(score, other * weightOf(i), how);
     }
     if (!isCommon) continue;
-    if (large != 0 && !putMember(large, score)) return false;
+    if (isKept && !putMember(score)) return false;
     commonCount++;
     if (limit != 0 && commonCount == limit) return true;
   }
   return true;
 }
 
-function difference(large: u32): bool {
+function difference(): bool {
   const total = inputsTotal();
   for (let i: u32 = 1; i < total; i++) {
     if (entryOf(i) == entryOf(0)) return true;
@@ -194,22 +193,8 @@ function difference(large: u32): bool {
     for (let i: u32 = 1; i < total && isOwn; i++) {
       isOwn = !inputFind(entryOf(i), inputPtr, inputLength);
     }
-    if (isOwn && !putMember(large, score)) return false;
+    if (isOwn && !putMember(score)) return false;
   }
-  return true;
-}
-
-/** Puts the elements of the dict in order; false when out of memory. */
-function putInOrder(large: u32): bool {
-  let cursor: u32 = 0;
-  do {
-    emittedReset();
-    cursor = dictScan(largeDict(large), cursor);
-    if (emittedLost) return false;
-    for (let i: u32 = 0; i < emittedCount; i++) {
-      if (!largeOrder(large, emittedAt(i))) return false;
-    }
-  } while (cursor != 0);
   return true;
 }
 
@@ -217,49 +202,31 @@ export const COMBINE_UNION: u32 = 0;
 export const COMBINE_INTER: u32 = 1;
 export const COMBINE_DIFF: u32 = 2;
 
-/**
- * Combines the inputs; a large set of nobody's, or 0 when out of memory. It must
- * be given to `combineStore` or `combineFree`.
- */
-export function combineRun(operation: u32, how: u32): u32 {
+/** Combines the inputs; false when out of memory. After true, `storeResult` or `combineFree` follows. */
+export function combineRun(operation: u32, how: u32, isStored: bool): bool {
   const wasOpen = undoSuspend();
   if (operation != COMBINE_DIFF) sortInputs();
-  lengthMax = 0;
-  const large = largeNew();
-  let done = large != 0;
-  if (done && operation == COMBINE_UNION) done = union(large, how);
-  else if (done && operation == COMBINE_INTER) done = common(large, how, 0);
-  else if (done) done = difference(large);
-  done = done && putInOrder(large);
-  if (!done && large != 0) combineFree(large);
+  let done = resultBuilder.begin(BY_MEMBER, isStored ? pagingBytes : pagingBytes * REPLY_PAGING_FACTOR);
+  if (done && operation == COMBINE_UNION) done = union(how);
+  else if (done && operation == COMBINE_INTER) done = common(true, how, 0);
+  else if (done) done = difference();
+  done = done && resultBuilder.finish();
+  if (!done) combineFree();
   undoResume(wasOpen);
-  return done ? large : 0;
+  return done;
 }
 
 /** How many members the inputs have in common, up to `limit` (0: all). */
 export function combineCommon(limit: u32): u32 {
   sortInputs();
-  common(0, AGGREGATE_SUM, limit);
+  common(false, AGGREGATE_SUM, limit);
   return commonCount;
 }
 
-export function combineLength(large: u32): u32 {
-  return largeLength(large);
+export function combineLength(): u32 {
+  return zsetLength(resultBuilder.encoding, resultBuilder.value);
 }
 
-export function combineFree(large: u32): void {
-  valueFree(TYPE_ZSET, ENCODING_SKIPLIST, large);
-}
-
-/**
- * The key holds the large set, which is not empty, made small if it is; false
- * when out of memory. The set is the key's, or freed.
- */
-export function combineStore(
-  db: u32,
-  key: u32,
-  keyLength: u32,
-  large: u32,
-): bool {
-  return storeLarge(db, key, keyLength, large, lengthMax);
+export function combineFree(): void {
+  resultBuilder.discard();
 }

@@ -3,6 +3,7 @@ import { collectionNew } from "../../keyspace/collection";
 import { replaceValue, setValue } from "../../keyspace/entry_value";
 import {
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   entryEncoding,
   valuePtr,
 } from "../../keyspace/entry";
@@ -23,6 +24,15 @@ import {
 } from "./large";
 import { belongsSmall, zsetEntriesMax } from "./limits";
 import { largeFrom } from "./mod";
+import {
+  pagedAdd,
+  pagedFind,
+  pagedFoundScore,
+  pagedLength,
+  pagedRemove,
+  pagedRemoveRange,
+  pagedSetScore,
+} from "./paged";
 import {
   scoreAt,
   smallAdd,
@@ -75,12 +85,20 @@ export function isSmall(entry: u32): bool {
   return entryEncoding(entry) == ENCODING_LISTPACK;
 }
 
+// @ts-ignore: decorator
+@inline
+export function isPaged(entry: u32): bool {
+  return entryEncoding(entry) == ENCODING_PAGED;
+}
+
 /** Elements of the set of an entry. */
 // @ts-ignore: decorator
 @inline
 export function zsetCount(entry: u32): u32 {
   return isSmall(entry)
     ? smallLength(valuePtr(entry))
+    : isPaged(entry)
+    ? pagedLength(valuePtr(entry))
     : largeLength(valuePtr(entry));
 }
 
@@ -91,6 +109,9 @@ export function zsetFind(entry: u32, ptr: u32, length: u32): bool {
     foundAt = smallFind(value, ptr, length);
     if (foundAt == 0) return false;
     foundScore = scoreAt(lpNext(value, foundAt));
+  } else if (isPaged(entry)) {
+    if (!pagedFind(value, ptr, length)) return false;
+    foundScore = pagedFoundScore();
   } else {
     foundAt = largeFind(value, ptr, length);
     if (foundAt == 0) return false;
@@ -184,12 +205,18 @@ function addMember(entry: u32, ptr: u32, length: u32, score: f64): bool {
     }
     return enlarge(entry) && largeAdd(valuePtr(entry), ptr, length, score);
   }
-  return largeAddHashed(valuePtr(entry), ptr, length, score, lastHash);
+  if (!isPaged(entry)) return largeAddHashed(valuePtr(entry), ptr, length, score, lastHash);
+  pagedAdd(valuePtr(entry), ptr, length, score);
+  return true;
 }
 
 /** Gives the member last found by `zsetFind` another score. */
 function setFoundScore(entry: u32, ptr: u32, length: u32, score: f64): bool {
   const value = valuePtr(entry);
+  if (isPaged(entry)) {
+    pagedSetScore(value, ptr, length, score);
+    return true;
+  }
   if (!isSmall(entry)) return largeSetScore(value, foundAt, score);
   if (!undoReserve(SMALL_RECORDS)) return false;
   const done = smallSetScore(value, foundAt, ptr, length, score);
@@ -247,9 +274,17 @@ export function zsetRemove(db: u32, entry: u32, ptr: u32, length: u32): i32 {
     const done = smallRemove(value, foundAt);
     setValue(entry, smallLp);
     if (!done) return -1;
-  } else if (!largeRemove(value, foundAt)) return -1;
+  } else if (isPaged(entry)) pagedRemove(value, ptr, length);
+  else if (!largeRemove(value, foundAt)) return -1;
   touched(db, entry, 1);
   return 1;
+}
+
+/** Replaces a set with an empty one, and so reads none of its pages; false when out of memory. */
+function clear(entry: u32): bool {
+  const lp = undoReserve(SMALL_RECORDS) ? valueNew(false) : 0;
+  if (lp != 0) replaceValue(entry, ENCODING_LISTPACK, lp);
+  return lp != 0;
 }
 
 /** Removes `count` members from a rank on; false when out of memory. */
@@ -266,6 +301,9 @@ export function zsetRemoveRange(
     const done = smallRemoveRange(value, start, count);
     setValue(entry, smallLp);
     if (!done) return false;
+  } else if (isPaged(entry)) {
+    if (count == 1 || count < pagedLength(value)) pagedRemoveRange(value, start, count);
+    else if (!clear(entry)) return false;
   } else if (!largeRemoveRange(value, start, count)) return false;
   touched(db, entry, count);
   return true;

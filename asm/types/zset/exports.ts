@@ -26,11 +26,10 @@ export {
   combineLength,
   combineReset,
   combineRun,
-  combineStore,
 } from "./combine";
 export { zsetCheck } from "./check";
 export { inputAccepts } from "./input";
-export { zsetStoreRange } from "./store";
+export { storeResult as combineStore, zsetStoreRange } from "./store";
 export {
   walkElementScore,
   walkFrom,

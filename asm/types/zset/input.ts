@@ -6,8 +6,8 @@ import { entryEncoding, entryIs, valuePtr } from "../../keyspace/entry";
 import { eachBegin, eachNext } from "../set/each";
 import { viewAsText, viewLength, viewPtr } from "../set/member";
 import { setCard, setHas } from "../set/set";
-import { foundScore, zsetCount, zsetFind } from "./edit";
-import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
+import { foundScore, isPaged, zsetCount, zsetFind } from "./edit";
+import { walkByHash, walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
 import { entryIsSet } from "../set/tag";
 import { TYPE_ZSET } from "./tag";
 
@@ -33,12 +33,16 @@ export function inputCount(entry: u32): u32 {
   return entryIsSet(entry) ? setCard(entry) : zsetCount(entry);
 }
 
-/** Begins to read an input. One is read at a time. */
+/**
+ * Begins to read an input. One is read at a time. A paged one is read in the order of
+ * hashes, in which other paged inputs and a paged result have their members too.
+ */
 export function inputOpen(entry: u32): void {
   isAtEnd = inputCount(entry) == 0;
   if (isAtEnd) return;
   isSet = entryIsSet(entry);
   if (isSet) eachBegin(entryEncoding(entry), valuePtr(entry));
+  else if (isPaged(entry)) walkByHash(valuePtr(entry), 0);
   else walkFrom(entryEncoding(entry), valuePtr(entry), 0, false);
 }
 

@@ -4,8 +4,8 @@ import { parsedI64, parseI64 } from "../../base/number";
 import { countLookup, deleteEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyInteger } from "../../resp/reply";
-import { zsetCount, zsetRemoveRange } from "./edit";
-import { zsetBefore } from "./range";
+import { isPaged, zsetCount, zsetRemoveRange } from "./edit";
+import { zsetBefore, zsetBeforeWithin } from "./range";
 import { boundIsExclusive, boundParse, boundScore } from "./score";
 import {
   areShort,
@@ -17,6 +17,8 @@ import {
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
+  laneReplyBegin,
+  laneReplyEnd,
   peekOf,
   propagate,
   rangeStart,
@@ -39,13 +41,26 @@ import {
 } from "./commands/zsets";
 import { TYPE_ZSET } from "./tag";
 
+/**
+ * `findOf` for a write. Several members of a paged set are left to the handler, which
+ * can roll back if a later one's page is unreadable.
+ */
+// @ts-ignore: decorator
+@inline
+function findToWrite(isSeveral: bool): u32 {
+  const entry = peekOf(TYPE_ZSET);
+  if (entry == KEY_OTHER || isSeveral && entry != KEY_ABSENT && isPaged(entry)) return KEY_OTHER;
+  touchFound(entry);
+  return entry;
+}
+
 /** ZADD without options. */
 export function laneZadd(): bool {
   if (frameArgc < 4 || (frameArgc & 1) != 0) return false;
   if (!hasMemory() || !areShort()) return false;
   // An option is no number, so it is left to the handler.
   if (zaddScores(2) != 1) return false;
-  const entry = findOf(TYPE_ZSET);
+  const entry = findToWrite(frameArgc > 4);
   if (entry == KEY_OTHER) return false;
   if (zaddRun(laneDb, entry, 2, 0) != RUN_DONE) return false;
   if (zaddAdded() + zaddUpdated() != 0) propagate();
@@ -55,7 +70,7 @@ export function laneZadd(): bool {
 
 export function laneZrem(): bool {
   if (frameArgc < 3 || memoryNearLimit()) return false;
-  const entry = findOf(TYPE_ZSET);
+  const entry = findToWrite(frameArgc > 3);
   if (entry == KEY_OTHER) return false;
   // Memory cannot run out here.
   const removed = entry == KEY_ABSENT ? 0 : zremRun(laneDb, entry);
@@ -91,8 +106,10 @@ function replyMembers(entry: u32, start: u32, count: i64): bool {
   if (count > <i64>ELEMENTS_MAX) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
+  laneReplyBegin();
   if (count <= 0) replyArray(0);
   else zrangeReply(entry, start, <u32>count, 0);
+  laneReplyEnd();
   return true;
 }
 
@@ -126,7 +143,8 @@ export function laneZrangebyscore(): bool {
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) return replyMembers(entry, 0, 0);
   const start = <i64>zsetBefore(entry, lowest, isLowestExcluded);
-  const end = <i64>zsetBefore(entry, boundScore(), !boundIsExclusive());
+  const enough = (offset | limit) < 0 ? u64.MAX_VALUE : <u64>start + <u64>min<i64>(offset, u32.MAX_VALUE) + <u64>limit;
+  const end = <i64>zsetBeforeWithin(entry, boundScore(), !boundIsExclusive(), enough);
   let count = end - start;
   if (offset < 0 || offset >= count) return replyMembers(entry, 0, 0);
   count -= offset;
@@ -145,8 +163,10 @@ export function laneZpop(isMax: bool): bool {
   }
   const last = zsetCount(entry) - 1;
   const end = isMax ? RANGE_REVERSE : 0;
+  laneReplyBegin();
   zrangeReply(entry, 0, 1, RANGE_SCORES | RANGE_FLAT | end);
   zsetRemoveRange(laneDb, entry, isMax ? last : 0, 1);
+  laneReplyEnd();
   if (last == 0) deleteEntry(laneDb, entry);
   propagate();
   return true;

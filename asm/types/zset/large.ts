@@ -6,6 +6,7 @@
  *   +0  u32  dict of elements (KIND_SCORED)
  *   +4  u32  root of the tree
  *   +8  u32  while it is being freed: leaf to free next
+ *   +12 u32  bytes of the members; an estimate, since a rollback does not restore it
  *
  *   element: f64 score, key header, member (structures/dict/element.ts)
  *
@@ -59,6 +60,9 @@ import {
 } from "../../structures/btree";
 
 const LARGE_BYTES: u32 = 16;
+const MEMBER_BYTES: u32 = 12;
+/** The bytes that an element takes beside its member, about. */
+const ELEMENT_OVERHEAD: f64 = 30;
 /** Of a very large set, so many elements stand for all when it is measured. */
 const MEASURED_MAX: u32 = 1000;
 /** Leaves freed with every so many elements. */
@@ -97,6 +101,13 @@ export function largeRoot(large: u32): u32 {
 @inline
 export function largeLength(large: u32): u32 {
   return dictCount(load<u32>(large));
+}
+
+/** The bytes of the set, estimated in constant time. */
+// @ts-ignore: decorator
+@inline
+export function largeWeight(large: u32): f64 {
+  return <f64>load<u32>(large, MEMBER_BYTES) + <f64>largeLength(large) * ELEMENT_OVERHEAD;
 }
 
 // @ts-ignore: decorator
@@ -150,6 +161,7 @@ export function largeAddUnordered(
 ): u32 {
   const element = elementNew(ptr, length, score);
   if (element == 0) return 0;
+  store<u32>(large, load<u32>(large, MEMBER_BYTES) + length, MEMBER_BYTES);
   if (elementAdd(largeDict(large), element, hash)) return element;
   undoFree(element);
   return 0;
@@ -227,6 +239,8 @@ export function largeSetScore(large: u32, element: u32, score: f64): bool {
 /** Takes the element last found out of the dict, which may shrink, and frees it. */
 function dropElement(large: u32, element: u32): void {
   const dict = largeDict(large);
+  const bytes = load<u32>(large, MEMBER_BYTES);
+  store<u32>(large, bytes - min<u32>(bytes, elementMemberLength(element)), MEMBER_BYTES);
   elementRemoveFound(dict);
   undoFree(element);
   if (!dictMove(dict, 1)) dictShrinkIfSparse(dict);

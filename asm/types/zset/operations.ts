@@ -3,8 +3,10 @@ import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_LISTPACK,
   entryEncoding,
+  entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
+import { pagedOperations } from "../../paged/operations";
 import {
   RDB_ZSET,
   RDB_ZSET_2,
@@ -14,8 +16,11 @@ import {
 import { loaded, registerRdbType, registerType } from "../table";
 import { zsetCheck } from "./check";
 import { zsetDigest } from "./digest";
-import { largeDict } from "./large";
+import { largeDict, largeWeight } from "./large";
 import { zsetCopy, zsetFreeSome, zsetLength, zsetUsage } from "./mod";
+import { pagedCreate } from "./paged";
+import { pagedAbsorb } from "./paged_fill";
+import { pagedRewrite, pagedSave, pagedSavePiece } from "./paged_save";
 import { decodeScored, scoredEncoding } from "./rdb_decode";
 import { encodeScored } from "./rdb_encode";
 import { writeScored } from "./rewrite";
@@ -45,7 +50,8 @@ export class ZsetOperations {
   }
 
   save(entry: u32, _rdbType: u32): void {
-    encodeScored(entryEncoding(entry), valuePtr(entry));
+    if (entryIsPaged(entry)) pagedSave(valuePtr(entry));
+    else encodeScored(entryEncoding(entry), valuePtr(entry));
   }
 
   load(rdbType: u32, _version: u32): u64 {
@@ -54,6 +60,7 @@ export class ZsetOperations {
   }
 
   rewrite(entry: u32): bool {
+    if (entryIsPaged(entry)) return pagedRewrite(valuePtr(entry));
     return writeScored(entryEncoding(entry), valuePtr(entry));
   }
 
@@ -78,11 +85,22 @@ function memberDict(encoding: u32, value: u32): u32 {
   return encoding == ENCODING_SKIPLIST ? largeDict(value) : 0;
 }
 
+function registerPaging(): void {
+  const paging = pagedOperations(TYPE_ZSET);
+  paging.weight = (entry: u32): f64 =>
+    entryEncoding(entry) == ENCODING_SKIPLIST ? largeWeight(valuePtr(entry)) : 0;
+  paging.create = pagedCreate;
+  paging.absorb = (paged: u32, entry: u32): bool =>
+    pagedAbsorb(paged, entryEncoding(entry), valuePtr(entry));
+  paging.savePiece = (entry: u32, _rdbType: u32): bool => pagedSavePiece(valuePtr(entry));
+}
+
 export function registerZset(): void {
   const type = registerType<ZsetOperations>(TYPE_ZSET);
   type.hasSizeClasses = true;
   type.sortLoad = sortElements;
   type.memberDict = memberDict;
+  registerPaging();
   registerRdbType(TYPE_ZSET, RDB_ZSET);
   registerRdbType(TYPE_ZSET, RDB_ZSET_2);
   registerRdbType(TYPE_ZSET, RDB_ZSET_ZIPLIST);

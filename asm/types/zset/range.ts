@@ -5,14 +5,14 @@
 import { bytesCompare } from "../../base/bytes";
 import { valuePtr } from "../../keyspace/entry";
 import { lpFirst, lpLast, lpNext, lpPrev } from "../../structures/listpack";
-import { isSmall, zsetFind } from "./edit";
+import { foundScore, isPaged, isSmall, zsetCount, zsetFind } from "./edit";
 import {
   elementMember,
   elementMemberLength,
   largeFind,
-  largeLength,
   largeRoot,
 } from "./large";
+import { pagedBefore, pagedBeforeMember, pagedCompareAt, pagedRank, pagedScoreAt } from "./paged";
 import {
   memberCompare,
   smallBefore,
@@ -39,7 +39,22 @@ export function zsetBefore(entry: u32, score: f64, included: bool): u32 {
   const value = valuePtr(entry);
   return isSmall(entry)
     ? smallBefore(value, score, included)
+    : isPaged(entry)
+    ? pagedBefore(value, score, included)
     : treeBefore(largeRoot(value), BY_SCORE, score, 0, 0, included);
+}
+
+/**
+ * `zsetBefore` for a caller that reads no element from the rank `enough` on, so any count
+ * that reaches it will do. The far end of a long range in a paged set is not fetched.
+ */
+// @ts-ignore: decorator
+@inline
+export function zsetBeforeWithin(entry: u32, score: f64, included: bool, enough: u64): u32 {
+  if (isPaged(entry) && enough - 1 < <u64>zsetCount(entry)) {
+    if (pagedScoreAt(valuePtr(entry), <u32>enough - 1) < score) return <u32>enough;
+  }
+  return zsetBefore(entry, score, included);
 }
 
 /** The rank of a member, -1 if it is not there; its score is in `foundScore`. */
@@ -48,6 +63,8 @@ export function zsetRank(entry: u32, ptr: u32, length: u32): i32 {
   const value = valuePtr(entry);
   return <i32>(isSmall(entry)
     ? smallRank(value, smallFind(value, ptr, length))
+    : isPaged(entry)
+    ? pagedRank(value, ptr, length, foundScore)
     : treeRank(largeRoot(value), largeFind(value, ptr, length)));
 }
 
@@ -142,18 +159,17 @@ function smallStep(lp: u32, at: u32, reverse: bool): u32 {
 }
 
 /** Whether all members lie below, or above, the range: Redis looks at these first. */
-function largeIsOutside(root: u32, length: u32): bool {
-  if (minKind != LEX_LEAST) {
-    const last = treeSelect(root, length - 1);
-    if (!reachesMin(elementCompare(last, minPtr, minLength))) return true;
-  }
+function largeIsOutside(entry: u32, length: u32): bool {
+  if (minKind != LEX_LEAST && !reachesMin(compareAt(entry, length - 1, minPtr, minLength))) return true;
   if (maxKind == LEX_GREATEST) return false;
-  const order = elementCompare(treeSelect(root, 0), maxPtr, maxLength);
+  const order = compareAt(entry, 0, maxPtr, maxLength);
   return maxKind == LEX_EXCLUDED ? order >= 0 : order > 0;
 }
 
-/** Order of an element's member and another one. */
-function elementCompare(element: u32, ptr: u32, length: u32): i32 {
+/** The order of the member at a rank of a large or paged set and another one. */
+function compareAt(entry: u32, rank: u32, ptr: u32, length: u32): i32 {
+  if (isPaged(entry)) return pagedCompareAt(valuePtr(entry), rank, ptr, length);
+  const element = treeSelect(largeRoot(valuePtr(entry)), rank);
   return bytesCompare(
     elementMember(element),
     elementMemberLength(element),
@@ -162,15 +178,22 @@ function elementCompare(element: u32, ptr: u32, length: u32): i32 {
   );
 }
 
-function largeLexRange(large: u32): void {
-  const root = largeRoot(large);
-  if (largeIsOutside(root, largeLength(large))) return;
+/** The number of lower members in a large or paged set, with an equal one if `included`. */
+function beforeMember(entry: u32, ptr: u32, length: u32, included: bool): u32 {
+  return isPaged(entry)
+    ? pagedBeforeMember(valuePtr(entry), ptr, length, included)
+    : treeBefore(largeRoot(valuePtr(entry)), BY_MEMBER, 0, ptr, length, included);
+}
+
+function largeLexRange(entry: u32): void {
+  const length = zsetCount(entry);
+  if (largeIsOutside(entry, length)) return;
   const start: u32 = minKind == LEX_LEAST
     ? 0
-    : treeBefore(root, BY_MEMBER, 0, minPtr, minLength, minKind == LEX_EXCLUDED);
+    : beforeMember(entry, minPtr, minLength, minKind == LEX_EXCLUDED);
   const end = maxKind == LEX_GREATEST
-    ? largeLength(large)
-    : treeBefore(root, BY_MEMBER, 0, maxPtr, maxLength, maxKind == LEX_INCLUDED);
+    ? length
+    : beforeMember(entry, maxPtr, maxLength, maxKind == LEX_INCLUDED);
   if (end <= start) return;
   rangeStart = start;
   rangeCount = end - start;
@@ -200,5 +223,5 @@ export function zsetLexRange(
   rangeCount = 0;
   if (isEmptyRange()) return;
   if (isSmall(entry)) smallLexRange(valuePtr(entry), reverse);
-  else largeLexRange(valuePtr(entry));
+  else largeLexRange(entry);
 }

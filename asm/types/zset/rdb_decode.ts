@@ -1,7 +1,8 @@
 /** Sorted sets from RDB. */
 import { free } from "../../base/memory";
 import { F64_ALLOW_RANGE, parsedF64, parseF64 } from "../../base/float_parse";
-import { ENCODING_LISTPACK } from "../../keyspace/entry";
+import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
+import { pagingBytes } from "../../paged/value";
 import {
   lpCount,
   lpFirst,
@@ -11,16 +12,11 @@ import {
   lpNext,
   lpPtr,
 } from "../../structures/listpack";
+import { loadBuilder } from "./builder";
 import { belongsSmall } from "./limits";
-import { largeFrom, listpackOf } from "./mod";
-import {
-  largeAddHashed,
-  largeFind,
-  largeFreeSome,
-  largeLength,
-  largeNew,
-  lastHash,
-} from "./large";
+import { largeFrom } from "./mod";
+import { largeAddHashed, largeFind, lastHash } from "./large";
+import { BY_SCORE } from "./paged";
 import { memberCompareAt } from "./small";
 import {
   read64,
@@ -64,13 +60,25 @@ function readScoreText(): f64 {
   return parseF64(text, length, F64_ALLOW_RANGE) ? parsedF64() : NaN;
 }
 
+/** Adds the member that was read last, or notes a problem. */
+// @ts-ignore: decorator
+@inline
+function addRead(score: f64): void {
+  const value = loadBuilder.value;
+  if (loadBuilder.encoding == ENCODING_PAGED) {
+    if (!loadBuilder.add(textPtr, textLength, score)) problemNote(PROBLEM_ZSET_DUPLICATE);
+  } else if (largeFind(value, textPtr, textLength) != 0) {
+    problemNote(PROBLEM_ZSET_DUPLICATE);
+  } else if (!largeAddHashed(value, textPtr, textLength, score, lastHash) || !loadBuilder.noteAdded(textLength)) {
+    problemNote(PROBLEM_MEMORY);
+  }
+}
+
 function readElements(type: u32): u32 {
   const count = readCount();
   if (problem == 0 && count == 0) problemNote(PROBLEM_EMPTY);
   if (problem != 0) return 0;
-  const large = largeNew();
-  if (large == 0) return refuse(0, PROBLEM_MEMORY);
-  let longest: u32 = 0;
+  if (!loadBuilder.begin(BY_SCORE, pagingBytes)) return refuse(0, PROBLEM_MEMORY);
   for (let i: u32 = 0; i < count; i++) {
     if (!readString()) break;
     const score = type == RDB_ZSET_2
@@ -78,32 +86,18 @@ function readElements(type: u32): u32 {
       : readScoreText();
     if (problem != 0) break;
     if (score != score) problemNote(PROBLEM_ZSET_NAN);
-    else if (largeFind(large, textPtr, textLength) != 0) {
-      problemNote(PROBLEM_ZSET_DUPLICATE);
-    } else if (!largeAddHashed(large, textPtr, textLength, score, lastHash)) {
-      problemNote(PROBLEM_MEMORY);
-    }
+    else addRead(score);
     if (problem != 0) break;
-    longest = max<u32>(longest, textLength);
   }
-  return problem == 0 ? finish(large, longest) : drop(large);
-}
-
-function drop(large: u32): u32 {
-  while (largeFreeSome(large, 1024));
-  return 0;
-}
-
-/** The large set, made small where it belongs. */
-function finish(large: u32, longest: u32): u32 {
-  scoredEncoding = ENCODING_SKIPLIST;
-  const count = largeLength(large);
-  if (!belongsSmall(count, longest)) return large;
-  const lp = listpackOf(ENCODING_SKIPLIST, large, 0, count);
-  drop(large);
-  if (lp == 0) problemNote(PROBLEM_MEMORY);
-  scoredEncoding = ENCODING_LISTPACK;
-  return lp;
+  if (problem == 0 && !loadBuilder.finish()) problemNote(PROBLEM_ZSET_DUPLICATE);
+  if (problem != 0) {
+    loadBuilder.discard();
+    return 0;
+  }
+  const value = loadBuilder.take();
+  if (value == 0) problemNote(PROBLEM_MEMORY);
+  scoredEncoding = loadBuilder.encoding;
+  return value;
 }
 
 /** Whether members and scores take turns, and are in order. */

@@ -6,15 +6,17 @@ import {
   valuePtr,
 } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { pagingBytes } from "../../paged/value";
 import { valueFree } from "../value";
+import { resultBuilder } from "./builder";
 import { belongsSmall, smallCount } from "./limits";
-import { largeAdd, largeLength, largeNew } from "./large";
 import { listpackOf } from "./mod";
+import { BY_SCORE } from "./paged";
 import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
-import { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
+import { TYPE_ZSET } from "./tag";
 
 /**
- * A large set of `count` elements from a rank on; 0 when out of memory. Of
+ * A large or paged set of `count` elements from a rank on; 0 when out of memory. Of
  * those from `unsignedFrom` to below `unsignedTo` scores lose the sign of zero.
  */
 function largeOf(
@@ -25,19 +27,16 @@ function largeOf(
   unsignedFrom: u32,
   unsignedTo: u32,
 ): u32 {
-  const large = largeNew();
-  if (large == 0) return 0;
+  let done = resultBuilder.begin(BY_SCORE, pagingBytes);
   walkFrom(encoding, ptr, start, false);
-  for (let i: u32 = 0; i < count; i++) {
+  for (let i: u32 = 0; i < count && done; i++) {
     walkNext();
     const isUnsigned = walkScore == 0 && i >= unsignedFrom && i < unsignedTo;
-    const score = isUnsigned ? 0 : walkScore;
-    if (!largeAdd(large, walkPtr, walkLength, score)) {
-      valueFree(TYPE_ZSET, ENCODING_SKIPLIST, large);
-      return 0;
-    }
+    done = resultBuilder.add(walkPtr, walkLength, isUnsigned ? 0 : walkScore);
   }
-  return large;
+  if (done && resultBuilder.finish()) return resultBuilder.take();
+  resultBuilder.discard();
+  return 0;
 }
 
 /** The key holds a value of nobody's; false when out of memory, and it is freed. */
@@ -55,25 +54,14 @@ function storeValue(
 }
 
 /**
- * The key holds a large set of nobody's, which is not empty, made small where it
- * belongs; false when out of memory. The set is the key's then, or freed.
+ * The key holds the finished set of `resultBuilder`, which is not empty; false when out
+ * of memory. The set is the key's then, or freed.
  */
-export function storeLarge(
-  db: u32,
-  key: u32,
-  keyLength: u32,
-  large: u32,
-  lengthMax: u32,
-): bool {
-  const count = largeLength(large);
-  if (!belongsSmall(count, lengthMax)) {
-    return storeValue(db, key, keyLength, ENCODING_SKIPLIST, large);
-  }
+export function storeResult(db: u32, key: u32, keyLength: u32): bool {
   const wasOpen = undoSuspend();
-  const lp = listpackOf(ENCODING_SKIPLIST, large, 0, count);
-  valueFree(TYPE_ZSET, ENCODING_SKIPLIST, large);
+  const value = resultBuilder.take();
   undoResume(wasOpen);
-  return storeValue(db, key, keyLength, ENCODING_LISTPACK, lp);
+  return storeValue(db, key, keyLength, resultBuilder.encoding, value);
 }
 
 /**
@@ -105,7 +93,7 @@ export function zsetStoreRange(
     ? largeOf(from, value, start, count, count - small, count)
     : largeOf(from, value, start, count, 0, small);
   undoResume(wasOpen);
-  const encoding = isLarge ? ENCODING_SKIPLIST : ENCODING_LISTPACK;
+  const encoding = isLarge ? resultBuilder.encoding : ENCODING_LISTPACK;
   return storeValue(db, key, keyLength, encoding, made);
 }
 
@@ -119,14 +107,16 @@ function fitting(
   isCounted: bool,
 ): u32 {
   if (isCounted && !belongsSmall(count, 0)) return 0;
-  walkFrom(encoding, ptr, start, false);
+  // No more than a small set takes are looked at.
+  const looked = smallCount(count);
+  walkFrom(encoding, ptr, isReverse ? start + count - max<u32>(looked, 1) : start, false);
   let fits: u32 = 0;
-  for (let i: u32 = 0; i < count; i++) {
+  for (let i: u32 = 0; i < looked; i++) {
     walkNext();
     const isFit = belongsSmall(1, walkLength);
     if (isReverse) fits = isFit ? fits + 1 : 0;
     else if (isFit) fits++;
     else break;
   }
-  return smallCount(fits);
+  return fits;
 }

@@ -1,5 +1,17 @@
 /** Walking over the elements of a sorted set in order, whatever its encoding. */
-import { ENCODING_LISTPACK } from "../../keyspace/entry";
+import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
+import {
+  CURSOR_BYTES,
+  cursorName,
+  cursorNameLength,
+  cursorNext,
+  cursorNumber,
+  cursorPrevious,
+  cursorSettle,
+  treeSeek,
+  treeSelect as cursorSelect,
+} from "../../paged/cursor";
+import { pagedTree } from "../../paged/layout";
 import {
   lpLength,
   lpNext,
@@ -9,6 +21,7 @@ import {
   lpView,
 } from "../../structures/listpack";
 import { elementMember, elementMemberLength, largeLength, largeRoot } from "./large";
+import { BY_MEMBER, BY_SCORE, pagedLength, scoreUnder } from "./paged";
 import { scoreAt } from "./small";
 import {
   elementScore,
@@ -21,11 +34,11 @@ import {
   treeSelect,
 } from "../../structures/btree";
 
-/** The element the walk is at. */
+/** The element the walk is at. The member of a paged set is valid until the walk moves. */
 export let walkPtr: u32 = 0;
 export let walkLength: u32 = 0;
 export let walkScore: f64 = 0;
-/** Where it stands: an address in the listpack, or an element. */
+/** Where it stands: an address in the listpack, an element, or the rank in a paged set. */
 export let walkAt: u32 = 0;
 
 let isSmall: bool = false;
@@ -34,6 +47,14 @@ let lp: u32 = 0;
 /** The next element of a listpack, or leaf; 0 at the end. */
 let next: u32 = 0;
 let nextIndex: u32 = 0;
+
+/** A paged set is walked with a cursor, and `next` is 0. */
+let isPaged: bool = false;
+const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
+/** The index of the cursor's tree. */
+let treeIndex: u32 = 0;
+/** Whether the cursor is on an element that the walk has met. It moves late, to spare a page. */
+let hasMet: bool = false;
 
 /**
  * Begins a walk at a rank, which must be below the number of elements, counted
@@ -46,17 +67,56 @@ export function walkFrom(
   reverse: bool,
 ): void {
   isSmall = encoding == ENCODING_LISTPACK;
+  isPaged = encoding == ENCODING_PAGED;
   backwards = reverse;
   if (isSmall) {
     lp = ptr;
     const index = <i32>(rank << 1);
     next = lpSeek(lp, reverse ? -2 - index : index);
-  } else {
+  } else if (isPaged) pagedFrom(ptr, reverse ? pagedLength(ptr) - 1 - rank : rank);
+  else {
     const root = largeRoot(ptr);
     treeSelect(root, reverse ? largeLength(ptr) - 1 - rank : rank);
     next = foundLeaf;
     nextIndex = foundIndex;
   }
+}
+
+function pagedFrom(paged: u32, rank: u32): void {
+  next = 0;
+  hasMet = false;
+  treeIndex = BY_SCORE;
+  walkAt = rank;
+  cursorSelect(cursor, pagedTree(paged, BY_SCORE), rank);
+}
+
+/** Begins a walk over a paged set in the order of its members' hashes, from a hash on. */
+export function walkByHash(paged: u32, hash: u32): void {
+  isSmall = false;
+  isPaged = true;
+  backwards = false;
+  next = 0;
+  hasMet = false;
+  treeIndex = BY_MEMBER;
+  treeSeek(cursor, pagedTree(paged, BY_MEMBER), <u64>hash, 0, 0);
+}
+
+/** The hash of the member that such a walk is at. */
+export function walkHash(): u32 {
+  return <u32>cursorNumber(cursor);
+}
+
+function nextPaged(): bool {
+  if (!(!hasMet ? cursorSettle(cursor) : backwards ? cursorPrevious(cursor) : cursorNext(cursor))) {
+    isPaged = false;
+    return false;
+  }
+  if (hasMet) walkAt += backwards ? <u32>-1 : 1;
+  hasMet = true;
+  walkScore = scoreUnder(cursor, treeIndex);
+  walkPtr = cursorName(cursor);
+  walkLength = cursorNameLength(cursor);
+  return true;
 }
 
 function nextSmall(): bool {
@@ -78,7 +138,7 @@ function nextSmall(): bool {
 /** Goes to the next element; false at the end. */
 export function walkNext(): bool {
   if (isSmall) return nextSmall();
-  if (next == 0) return false;
+  if (next == 0) return isPaged && nextPaged();
   const element = leafElement(next, nextIndex);
   walkScore = elementScore(element);
   walkAt = element;

@@ -2,6 +2,7 @@
 
 import {
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_SKIPLIST,
   TYPE_ZSET,
 } from "../../core/mod.ts";
@@ -16,6 +17,7 @@ export const ZSET: DataType = {
   encodings: {
     [ENCODING_LISTPACK]: "listpack",
     [ENCODING_SKIPLIST]: "skiplist",
+    [ENCODING_PAGED]: "skiplist",
   },
   eventClass: "zset",
   module: undefined,

@@ -28,6 +28,8 @@ import {
   replyProto,
 } from "../../../resp/reply";
 import { lpFirst, lpLength, lpNext, lpPtr, lpView } from "../../../structures/listpack";
+import { resultBuilder } from "../builder";
+import { combineLength } from "../combine";
 import {
   ADD_ADDED,
   ADD_NAN,
@@ -37,6 +39,8 @@ import {
   addedEntry,
   addedScore,
   foundScore,
+  isPaged,
+  isSmall,
   zsetAdd,
   zsetExpect,
   zsetCount,
@@ -47,17 +51,17 @@ import {
   elementMember,
   elementMemberLength,
   largeDict,
-  largeLength,
 } from "../large";
 import { elementScore } from "../../../structures/btree";
 import {
+  walkByHash,
   walkFrom,
+  walkHash,
   walkLength,
   walkNext,
   walkPtr,
   walkScore,
 } from "../walk";
-import { ENCODING_SKIPLIST } from "../tag";
 
 /** Results of `zaddRun`. */
 export const RUN_OUT_OF_MEMORY: i32 = 0;
@@ -225,9 +229,9 @@ export function zrangeReply(
   replyRange(entryEncoding(entry), valuePtr(entry), start, count, flags);
 }
 
-/** Replies all of what `combineRun` returned. */
-export function combineReply(large: u32, flags: u32): void {
-  replyRange(ENCODING_SKIPLIST, large, 0, largeLength(large), flags);
+/** Replies all of the result of `combineRun`. */
+export function combineReply(flags: u32): void {
+  replyRange(resultBuilder.encoding, resultBuilder.value, 0, combineLength(), flags);
 }
 
 // ---------------------------------------------------------------------- ZSCAN
@@ -262,15 +266,38 @@ function scanSmall(
   return count;
 }
 
-/** `dictScanSome` of a large set; a small one is walked at once, and nothing emitted. */
-export function zscanRun(entry: u32, cursor: u32, count: f64): u32 {
-  emittedReset();
-  if (entryEncoding(entry) != ENCODING_SKIPLIST) return 0;
-  return dictScanSome(largeDict(valuePtr(entry)), cursor, count);
+/** The cursor of a paged set is this plus the hash to continue at. Any other starts the scan. */
+const PAGED_CURSOR: u64 = <u64>1 << 32;
+
+/** The first hash and the number of the members that the last `scanPaged` has chosen. */
+let scanHash: u32 = 0;
+let scanCount: u32 = 0;
+
+/** Chooses `count` members, and all others with the hash of the last; returns the next cursor. */
+function scanPaged(paged: u32, cursor: u64, count: f64): u64 {
+  scanHash = cursor >= PAGED_CURSOR ? <u32>cursor : 0;
+  scanCount = 0;
+  walkByHash(paged, scanHash);
+  for (let last: u32 = 0; walkNext(); last = walkHash()) {
+    if (<f64>scanCount >= count && walkHash() != last) return PAGED_CURSOR + <u64>walkHash();
+    scanCount++;
+  }
+  return 0;
 }
 
 /**
- * Replies what `zscanRun` emitted, or all of a small set, as members and, if they are
+ * Chooses the members of one reply, and returns the next cursor, which has 33 bits. A
+ * large set emits them (`dictScanSome`), and a small one is walked at once.
+ */
+export function zscanRun(entry: u32, cursor: f64, count: f64): f64 {
+  emittedReset();
+  if (isSmall(entry)) return 0;
+  if (isPaged(entry)) return <f64>scanPaged(valuePtr(entry), <u64>cursor, count);
+  return <f64>dictScanSome(largeDict(valuePtr(entry)), <u32><u64>cursor, count);
+}
+
+/**
+ * Replies what `zscanRun` chose, or all of a small set, as members and, if they are
  * wanted, scores in turn, where the member matches (`length` -1: any). Returns how
  * many strings.
  */
@@ -280,22 +307,32 @@ export function zscanReply(
   length: i32,
   withScores: bool,
 ): u32 {
-  if (entryEncoding(entry) != ENCODING_SKIPLIST) {
+  if (isSmall(entry)) {
     return scanSmall(valuePtr(entry), pattern, length, withScores);
   }
   let count: u32 = 0;
+  if (isPaged(entry)) {
+    walkByHash(valuePtr(entry), scanHash);
+    for (let i: u32 = 0; i < scanCount && walkNext(); i++) {
+      count += replyScanned(walkPtr, walkLength, walkScore, pattern, length, withScores);
+    }
+    return count;
+  }
   for (let i: u32 = 0; i < emittedCount; i++) {
     const element = emittedAt(i);
-    const member = elementMember(element);
     const size = elementMemberLength(element);
-    if (length >= 0 && !globMatch(pattern, <u32>length, member, size, false)) {
-      continue;
-    }
-    replyBulk(member, size);
-    count++;
-    if (!withScores) continue;
-    replyBulk(scoreDigits, writeF64(scoreDigits, elementScore(element)));
-    count++;
+    count += replyScanned(elementMember(element), size, elementScore(element), pattern, length, withScores);
   }
   return count;
+}
+
+/** Replies an element if its member matches; how many strings. */
+// @ts-ignore: decorator
+@inline
+function replyScanned(member: u32, size: u32, score: f64, pattern: u32, length: i32, withScores: bool): u32 {
+  if (length >= 0 && !globMatch(pattern, <u32>length, member, size, false)) return 0;
+  replyBulk(member, size);
+  if (!withScores) return 1;
+  replyBulk(scoreDigits, writeF64(scoreDigits, score));
+  return 2;
 }

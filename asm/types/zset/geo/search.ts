@@ -5,7 +5,7 @@
  * order of cells is the order of what is found.
  *
  *   result, 24 bytes: f64 distance in metres, f64 score,
- *   u32 element (tree) or address (listpack), u32 unused
+ *   u32 element (tree), address (listpack) or rank (pages), u32 unused
  */
 import {
   bufferData,
@@ -15,21 +15,18 @@ import {
   bufferReset,
   bufferTake,
 } from "../../../base/buffer";
-import { entryEncoding, valuePtr } from "../../../keyspace/entry";
+import { ENCODING_PAGED, entryEncoding, valuePtr } from "../../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../../keyspace/undo";
+import { pagingBytes } from "../../../paged/value";
 import { replyBulk } from "../../../resp/reply";
 import { lpLength, lpPtr, lpView } from "../../../structures/listpack";
-import { isSmall, zsetCount } from "../edit";
-import {
-  elementMember,
-  elementMemberLength,
-  largeAdd,
-  largeNew,
-} from "../large";
+import { resultBuilder } from "../builder";
+import { isPaged, isSmall, zsetCount } from "../edit";
+import { elementMember, elementMemberLength } from "../large";
+import { BY_SCORE } from "../paged";
 import { zsetBefore } from "../range";
-import { combineFree } from "../combine";
-import { storeLarge } from "../store";
-import { walkAt, walkFrom, walkNext, walkScore } from "../walk";
+import { storeResult } from "../store";
+import { walkAt, walkFrom, walkLength, walkNext, walkPtr, walkScore } from "../walk";
 import {
   cellOf,
   degreesAcross,
@@ -328,6 +325,11 @@ function findMember(entry: u32, index: u32): void {
     lpView(at);
     memberPtr = lpPtr;
     memberLength = lpLength;
+  } else if (isPaged(entry)) {
+    walkFrom(ENCODING_PAGED, valuePtr(entry), at, false);
+    walkNext();
+    memberPtr = walkPtr;
+    memberLength = walkLength;
   } else {
     memberPtr = elementMember(at);
     memberLength = elementMemberLength(at);
@@ -340,30 +342,28 @@ export function geoResultReply(entry: u32, index: u32): void {
   replyBulk(memberPtr, memberLength);
 }
 
-let stored: u32 = 0;
-let storedLengthMax: u32 = 0;
-
 /** Begins a set of results; false when out of memory. */
 export function geoStoreBegin(): bool {
   const wasOpen = undoSuspend();
-  stored = largeNew();
-  storedLengthMax = 0;
+  const done = resultBuilder.begin(BY_SCORE, pagingBytes);
   undoResume(wasOpen);
-  return stored != 0;
+  return done;
 }
 
 /** Adds a result with a score; false when out of memory, and all is given up. */
 export function geoStoreAdd(entry: u32, index: u32, score: f64): bool {
   findMember(entry, index);
-  if (memberLength > storedLengthMax) storedLengthMax = memberLength;
   const wasOpen = undoSuspend();
-  const done = largeAdd(stored, memberPtr, memberLength, score);
-  if (!done) combineFree(stored);
+  const done = resultBuilder.add(memberPtr, memberLength, score);
+  if (!done) resultBuilder.discard();
   undoResume(wasOpen);
   return done;
 }
 
 /** The key holds the set of results; false when out of memory. */
 export function geoStoreEnd(db: u32, key: u32, keyLength: u32): bool {
-  return storeLarge(db, key, keyLength, stored, storedLengthMax);
+  const wasOpen = undoSuspend();
+  if (!resultBuilder.finish()) unreachable();
+  undoResume(wasOpen);
+  return storeResult(db, key, keyLength);
 }

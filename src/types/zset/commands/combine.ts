@@ -346,23 +346,23 @@ function combine(call: Call, form: CombineForm): void {
     call.reply.integer(x.combineCommon(limit) >>> 0);
     return;
   }
-  const result = keyspace.need(
-    x.combineRun(form.operation, options.aggregate),
+  keyspace.need(
+    x.combineRun(form.operation, options.aggregate, form.isStore ? 1 : 0),
   );
   if (form.isStore) {
     if (AGGREGATES[options.aggregate] === "count") call.translate();
-    store(call, result);
+    store(call);
   } else {
-    x.combineReply(result, options.withScores ? RANGE_SCORES : 0);
-    x.combineFree(result);
+    x.combineReply(options.withScores ? RANGE_SCORES : 0);
+    x.combineFree();
   }
 }
 
-function store(call: Call, result: number): void {
+function store(call: Call): void {
   const { x } = call;
-  const length = x.combineLength(result) >>> 0;
+  const length = x.combineLength() >>> 0;
   if (length === 0) {
-    x.combineFree(result);
+    x.combineFree();
     storedNothing(call);
     return;
   }
@@ -372,10 +372,10 @@ function store(call: Call, result: number): void {
     old = keyspace.typeOf(keyspace.peek(call.db, x.argPtr(1), x.argLength(1)));
   } catch (error) {
     // The destination cannot be fetched from the disk.
-    x.combineFree(result);
+    x.combineFree();
     throw error;
   }
-  if (!x.combineStore(call.db, x.argPtr(1), x.argLength(1), result)) {
+  if (!x.combineStore(call.db, x.argPtr(1), x.argLength(1))) {
     throw new OutOfMemory();
   }
   storedSome(call, old, call.entry.fullName, length);

@@ -30,6 +30,9 @@ const COUNT_MAX = 2n ** 62n - 1n;
 /** Draws that hit a member drawn before are rare while so many times as many are left. */
 const SPARSE = 3;
 
+/** The highest bit marks the cursor of a paged set. */
+const CURSOR_BITS = 33;
+
 /** `ZRANDMEMBER` */
 export const zrandmember: CommandSpec = {
   name: "zrandmember",
@@ -170,7 +173,7 @@ function replyDistinct(
 
 function zscanHandler(call: Call): void {
   const { reply, x } = call;
-  const cursor = readScanCursor(call, 2);
+  const cursor = readScanCursor(call, 2, CURSOR_BITS);
   if (cursor === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_ZSET);
   if (entry === WRONG) return;
@@ -182,7 +185,7 @@ function zscanHandler(call: Call): void {
   }
   const options = readScanOptions(call, 3, SCAN_NOSCORES);
   if (options === undefined) return;
-  const next = x.zscanRun(entry, cursor, options.count) >>> 0;
+  const next = x.zscanRun(entry, cursor, options.count);
   // A member left out would break the promise of a complete scan.
   if (x.emittedWasLost() !== 0) throw new OutOfMemory();
   reply.array(2);
