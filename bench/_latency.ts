@@ -103,9 +103,10 @@ async function probeExpiring(
   return probeFigures(await probe.finish(), durationMs);
 }
 
-/** Starts the probe of a server; see `_probe.ts`. */
+/** Starts the probe of a server; see `_probe.ts`. With pauses, it leaves its core to others. */
 export function startProbe(
   server: BenchServer,
+  pauseMs = 0,
 ): Promise<Observer<ProbeReport>> {
-  return Observer.start("_probe.ts", [server.port, server.pid]);
+  return Observer.start("_probe.ts", [server.port, server.pid, pauseMs]);
 }

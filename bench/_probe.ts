@@ -1,7 +1,7 @@
 /**
  * The latency probe: a process of its own that sends PING and GET in turn and times each reply.
  *
- *     deno run --allow-all bench/_probe.ts PORT SERVER_PID
+ *     deno run --allow-all bench/_probe.ts PORT SERVER_PID [PAUSE_MS]
  *
  * All permissions, because Deno guards /proc with them. It prints `ready` once it is warm and measures until its standard input is closed; then it
  * prints a {@linkcode ProbeReport} as JSON.
@@ -9,7 +9,7 @@
  * @module
  */
 
-import { encodeCommand } from "./_client.ts";
+import { encodeCommand, sleep } from "./_client.ts";
 import { cpuWaitMs } from "./_process.ts";
 import { percentile } from "./_statistics.ts";
 
@@ -38,7 +38,11 @@ const LIMIT_MS = 10;
 const SLOW_MS = 0.2;
 const SAMPLES_MAX = 4_000_000;
 
-async function main(port: number, serverPid: number): Promise<void> {
+async function main(
+  port: number,
+  serverPid: number,
+  pauseMs: number,
+): Promise<void> {
   const conn = await Deno.connect({ hostname: "127.0.0.1", port });
   conn.setNoDelay(true);
   const requests = [encodeCommand("PING"), encodeCommand("GET", "probe:key")];
@@ -59,6 +63,7 @@ async function main(port: number, serverPid: number): Promise<void> {
   let slowest = { ms: 0, probeWaitMs: NaN, serverWaitMs: NaN, atMs: 0 };
   let maxBeyondWaitsMs = 0;
   while (!stopped && count < SAMPLES_MAX) {
+    if (pauseMs > 0) await sleep(pauseMs);
     const probeWaitMs = cpuWaitMs(Deno.pid);
     const serverWaitMs = cpuWaitMs(serverPid);
     const sentMs = performance.now();
@@ -94,6 +99,10 @@ async function main(port: number, serverPid: number): Promise<void> {
 }
 
 if (import.meta.main) {
-  await main(Number(Deno.args[0]), Number(Deno.args[1]));
+  await main(
+    Number(Deno.args[0]),
+    Number(Deno.args[1]),
+    Number(Deno.args[2] ?? 0),
+  );
   Deno.exit(0);
 }

@@ -120,6 +120,11 @@ export class BenchServer {
     return statusBytes(this.pid, "VmHWM");
   }
 
+  /** Makes {@linkcode residentPeakBytes} start again from the current size. */
+  resetResidentPeak(): void {
+    Deno.writeTextFileSync(`/proc/${this.pid}/clear_refs`, "5");
+  }
+
   /** CPU time of all its threads, in steps of 10 ms. */
   cpuTime(): CpuTime {
     const stat = Deno.readTextFileSync(`/proc/${this.pid}/stat`);

@@ -9,6 +9,8 @@ const LINE_END_BYTES = 2;
 
 /** See the top of the file. */
 export class ReplyCounter {
+  /** Null replies and null elements so far. */
+  nulls = 0;
   /** Bytes of a bulk, or of a line end, that are to be passed over. */
   #skip = 0;
   /** Type of the line being read; 0 between lines. */
@@ -55,8 +57,9 @@ export class ReplyCounter {
     this.#type = 0;
     this.#skip = 1;
     if (this.#elements > 0) this.#elements--;
-    if (this.#isNegative) return;
-    if (type === BULK) this.#skip += this.#number + LINE_END_BYTES;
+    if (this.#isNegative) {
+      if (type === BULK || type === ARRAY) this.nulls++;
+    } else if (type === BULK) this.#skip += this.#number + LINE_END_BYTES;
     else if (type === ARRAY) this.#elements += this.#number;
   }
 }

@@ -30,11 +30,13 @@ export function formatMib(bytes: number): string {
   return `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }
 
+/** One row of a Markdown table. */
+export function markdownRow(cells: readonly string[]): string {
+  return `| ${cells.join(" | ")} |`;
+}
+
 /** A Markdown table whose first row is the heading. */
 export function markdownTable(rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
   const [head, ...body] = rows;
-  return [line(head), line(head.map(() => "---")), ...body.map(line)].join(
-    "\n",
-  );
+  return [head, head.map(() => "---"), ...body].map(markdownRow).join("\n");
 }

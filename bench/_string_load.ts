@@ -14,7 +14,7 @@ const GET = encoder.encode(`*2\r\n$3\r\nGET\r\n${KEY}\r\n`);
 const KEY_END = GET.length - LINE_END_BYTES;
 
 /** Random letters that values are cut from, too many for a block to repeat them. */
-const NOISE = new Uint8Array(8 * 1024 * 1024).map(() =>
+export const NOISE: Uint8Array = new Uint8Array(8 * 1024 * 1024).map(() =>
   65 + Math.floor(Math.random() * 58)
 );
 
@@ -58,7 +58,7 @@ export interface Mix {
 }
 
 /** A server that accepts connections. */
-interface Target {
+export interface Target {
   connect(): Promise<RawClient>;
 }
 
@@ -117,9 +117,9 @@ export class StringLoad {
     readonly clients: number,
   ) {}
 
-  /** Writes every key; returns the number of commands. */
-  fill(server: Target): Promise<number> {
-    let next = 0;
+  /** Writes every key from `first` on; returns the number of commands. */
+  fill(server: Target, first = 0): Promise<number> {
+    let next = first;
     const choose = (): number => next++ % this.keys;
     const mix = { pipeline: LOADING_PIPELINE, readShare: 0, choose };
     return this.#run(server, mix, () => next >= this.keys);
