@@ -43,7 +43,12 @@ const BATCH_MAX: u32 = 16;
 const batch: u32 = <u32>memory.data(64, 4);
 const loaded: u32 = <u32>memory.data(4, 4);
 
+/** `evictPickAny` samples for so many picks at once. */
+const PICKS_PER_BATCH: u32 = 3;
+
 let pooled: u32 = 0;
+/** Picks that the last samples of `evictPickAny` still serve. */
+let picksLeft: u32 = 0;
 let victimDb: u32 = 0;
 let nextDb: u32 = 0;
 let metBlessed: bool = false;
@@ -175,7 +180,13 @@ export function evictMetBlessed(): bool {
 
 /** `evictPick` of any key: it is not lost. */
 export function evictPickAny(how: u32, volatileOnly: bool, samples: u32): u32 {
-  return pick(how, volatileOnly, samples, false);
+  if (picksLeft == 0 || pooled == 0) {
+    picksLeft = PICKS_PER_BATCH - 1;
+    return pick(how, volatileOnly, samples * PICKS_PER_BATCH, false);
+  }
+  picksLeft--;
+  const entry = how == EVICT_RANDOM ? 0 : takeBest(volatileOnly, false);
+  return entry != 0 ? entry : pick(how, volatileOnly, samples, false);
 }
 
 function pick(how: u32, volatileOnly: bool, samples: u32, loses: bool): u32 {
@@ -194,17 +205,24 @@ function pick(how: u32, volatileOnly: bool, samples: u32, loses: bool): u32 {
       }
     }
     if (pooled == 0) return 0;
-    while (pooled > 0) {
-      pooled--;
-      const slot = pool + pooled * SLOT_BYTES;
-      const entry = load<u32>(slot, 16);
-      const db = load<u32>(slot, 20);
-      if (!keysLocate(databaseDict(db), entry, load<u64>(slot, 8))) continue;
-      if (volatileOnly && !entryExpires(entry)) continue;
-      if (loses && (isStill(entry) || isBlessedEntry(db, entry))) continue;
-      victimDb = db;
-      return entry;
-    }
+    const entry = takeBest(volatileOnly, loses);
+    if (entry != 0) return entry;
   }
 }
 
+
+/** Takes the best candidate that is still one out of the pool; 0 if there is none. */
+function takeBest(volatileOnly: bool, loses: bool): u32 {
+  while (pooled > 0) {
+    pooled--;
+    const slot = pool + pooled * SLOT_BYTES;
+    const entry = load<u32>(slot, 16);
+    const db = load<u32>(slot, 20);
+    if (!keysLocate(databaseDict(db), entry, load<u64>(slot, 8))) continue;
+    if (volatileOnly && !entryExpires(entry)) continue;
+    if (loses && (isStill(entry) || isBlessedEntry(db, entry))) continue;
+    victimDb = db;
+    return entry;
+  }
+  return 0;
+}

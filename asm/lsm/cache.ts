@@ -55,6 +55,7 @@ const metaRing = changetype<Ring>(memory.data(16, 8));
 let chains: u32 = 0;
 let chainCount: u32 = 0;
 let limit: u64 = 8 << 20;
+let dataLimit: u64 = u64.MAX_VALUE;
 
 let hits: u64 = 0;
 let misses: u64 = 0;
@@ -75,6 +76,12 @@ export function cacheInit(): bool {
 /** Sets the bytes that blocks may hold together, and drops what is above. */
 export function cacheSetLimit(bytes: f64): void {
   limit = <u64>bytes;
+  shrink();
+}
+
+/** Sets the most that data blocks may hold of the limit. */
+export function cacheSetDataLimit(bytes: f64): void {
+  dataLimit = <u64>bytes;
   shrink();
 }
 
@@ -175,6 +182,13 @@ export function cacheFindInSlot(slot: u32): u32 {
   return value & ~SLOT_USED;
 }
 
+/** `cacheFindInSlot` that does not count as a use. */
+// @ts-ignore: decorator
+@inline
+export function cachePeekSlot(slot: u32): u32 {
+  return load<u32>(slot) & ~SLOT_USED;
+}
+
 /** Points an empty slot to a block. Call `cacheForgetSlot` before freeing the slot. */
 export function cacheFillSlot(slot: u32, block: u32): void {
   if (INVARIANTS) if (load<u32>(slot) != 0) unreachable();
@@ -210,7 +224,7 @@ export function cacheUnpin(block: u32): void {
   const c = changetype<Cached>(block);
   if (INVARIANTS) if (c.state < PIN) unreachable();
   c.state -= PIN;
-  if (dataRing.used + metaRing.used > limit) shrink();
+  if (dataRing.used + metaRing.used > limit || dataRing.used > dataLimit) shrink();
 }
 
 /**
@@ -295,7 +309,7 @@ function drop(block: u32): void {
 
 function shrink(): void {
   shrinkRing(metaRing, limit - min<u64>(dataRing.used, limit >> DATA_SHARE_SHIFT));
-  shrinkRing(dataRing, limit - min<u64>(metaRing.used, limit));
+  shrinkRing(dataRing, min<u64>(dataLimit, limit - min<u64>(metaRing.used, limit)));
 }
 
 function shrinkRing(ring: Ring, bytesMax: u64): void {

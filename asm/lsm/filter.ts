@@ -102,13 +102,14 @@ export function filterMayHold(filter: u32, key: u32, length: u32): bool {
   return filterLineMayHold(line, hash, load<u32>(filter, 4));
 }
 
-/** Whether a line has all the bits of a hash. */
+/** Whether a line has all the bits of a hash. An early exit would be a mispredicted branch. */
 export function filterLineMayHold(line: u32, hash: u64, probes: u32): bool {
   let bits = <u32>hash;
+  let all: u32 = 1;
   for (let probe: u32 = 0; probe < probes; probe++) {
     const bit = bits >> 23;
-    if (!(<u32>load<u8>(line + (bit >> 3)) >> (bit & 7) & 1)) return false;
+    all &= <u32>load<u8>(line + (bit >> 3)) >> (bit & 7);
     bits *= PHI;
   }
-  return true;
+  return all != 0;
 }

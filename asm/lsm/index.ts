@@ -51,6 +51,7 @@ export {
   cacheFailure,
   cacheHits,
   cacheMisses,
+  cacheSetDataLimit,
   cacheSetLimit,
   cacheUnpin,
   cacheUsed,

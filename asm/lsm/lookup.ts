@@ -25,6 +25,7 @@ import {
   blockData,
   cacheFind,
   cacheFindInSlot,
+  cachePeekSlot,
   cachePin,
   cacheUnpin,
 } from "./cache";
@@ -115,7 +116,28 @@ export function lookupNew(version: u32, key: u32, keyLength: u32): u32 {
   op.keyLength = keyLength;
   op.hash = xxh64(key, keyLength, FILTER_SEED);
   bytesCopy(ptr + offsetof<Lookup>(), key, keyLength);
+  touchFilters(op);
   return ptr;
+}
+
+/** Where touched bytes go, so that the compiler keeps their loads. */
+const TOUCHED: u32 = <u32>memory.data(4, 4);
+
+/** Loads the key's filter line of each table in level 0, so that the CPU's cache misses overlap. */
+function touchFilters(op: Lookup): void {
+  const tables = versionLevel(op.version, 0);
+  const end = bufferData(tables) + bufferLength(tables);
+  let sum: u32 = 0;
+  for (let at = bufferData(tables); at != end; at += 4) {
+    const table = changetype<Table>(load<u32>(at));
+    if (table.filterLines == 0) continue;
+    const index = filterLineIndex(op.hash, table.filterLines);
+    const block = cachePeekSlot(tableFilterSlot(table, index / PARTITION_LINES));
+    if (block == 0) continue;
+    const line = blockData(block) + index % PARTITION_LINES * LINE_BYTES;
+    sum += load<u8>(line) + load<u8>(line, LINE_BYTES - 1);
+  }
+  store<u32>(TOUCHED, sum);
 }
 
 /** Ends a look-up; its value is gone. */

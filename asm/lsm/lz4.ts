@@ -12,20 +12,20 @@
  */
 import { bytesCopy } from "../base/bytes";
 
-const HASH_BITS: u32 = 13;
-const TABLE_BYTES: u32 = 4 << 13;
-/** Where each hash was last seen: `base` of the input plus the offset into it. */
-const TABLE: u32 = <u32>memory.data(32768, 4);
-/** Grows with each input, so that the table need not be cleared for it. */
-let base: u32 = 1;
+const HASH_BITS: u32 = 12;
+const TABLE_BYTES: u32 = 2 << HASH_BITS;
+/** For each hash, the low 16 bits of the offset at which it was last seen. */
+const TABLE: u32 = <u32>memory.data(8192, 16);
 
 const DISTANCE_MAX: u32 = 65535;
 const MATCH_BYTES_MIN: u32 = 4;
 const LAST_LITERALS: u32 = 5;
 const MATCH_START_MARGIN: u32 = 12;
-/** After each 64 bytes without a match, the search goes on in larger steps. */
-const SKIP_SHIFT: u32 = 6;
+/** After every 16 probes without a match, the search goes on in larger steps. */
+const SKIP_SHIFT: u32 = 4;
 const INPUT_BYTES_MAX: u32 = 0x40000000;
+/** Lengths up to this are copied by a loop, which is cheaper than a call. */
+const LOOP_BYTES_MAX: u32 = 1024;
 
 /** Result of `lz4Decompress` for input that is not sound. */
 export const LZ4_UNSOUND: u32 = 0xffffffff;
@@ -37,16 +37,16 @@ let outEnd: u32 = 0;
 // @ts-ignore: decorator
 @inline
 function slotOf(four: u32): u32 {
-  return TABLE + (four * 0x9e3779b1 >> 32 - HASH_BITS << 2);
+  return TABLE + (four * 0x9e3779b1 >> 32 - HASH_BITS << 1);
 }
 
 /** How many bytes at `a` and `b` are the same, `limit` at most. */
 function common(a: u32, b: u32, limit: u32): u32 {
   let length: u32 = 0;
-  while (limit - length >= 8) {
-    const difference = load<u64>(a + length) ^ load<u64>(b + length);
-    if (difference != 0) return length + (<u32>ctz(difference) >> 3);
-    length += 8;
+  while (limit - length >= 16) {
+    const different = i8x16.bitmask(i8x16.ne(v128.load(a + length), v128.load(b + length)));
+    if (different != 0) return length + <u32>ctz(different);
+    length += 16;
   }
   while (length < limit && load<u8>(a + length) == load<u8>(b + length)) {
     length++;
@@ -80,7 +80,10 @@ function putSequence(
   out++;
   let first = min<u32>(count, 15) << 4;
   if (count >= 15) putLength(count - 15);
-  bytesCopy(out, literals, count);
+  // Literals before a match are not at the end of the input, so whole words can be read.
+  if (matched != 0 && count <= LOOP_BYTES_MAX && outEnd - out - count >= 8) {
+    for (let i: u32 = 0; i < count; i += 8) store<u64>(out + i, load<u64>(literals + i));
+  } else bytesCopy(out, literals, count);
   out += count;
   if (matched != 0) {
     store<u16>(out, <u16>distance);
@@ -104,10 +107,7 @@ export function lz4Compress(
   room: u32,
 ): u32 {
   if (length > INPUT_BYTES_MAX) return 0;
-  if (base > 0x7fffffff) {
-    memory.fill(TABLE, 0, TABLE_BYTES);
-    base = 1;
-  }
+  memory.fill(TABLE, 0, TABLE_BYTES);
   out = target;
   outEnd = target + room;
   let literals: u32 = 0;
@@ -119,12 +119,10 @@ export function lz4Compress(
     while (at <= startLast) {
       const four = load<u32>(ptr + at);
       const slot = slotOf(four);
-      const seen = load<u32>(slot);
-      store<u32>(slot, base + at);
-      let from = seen - base;
-      if (
-        seen < base || at - from > DISTANCE_MAX || load<u32>(ptr + from) != four
-      ) {
+      const distance = at - <u32>load<u16>(slot) & DISTANCE_MAX;
+      store<u16>(slot, <u16>at);
+      let from = at - distance;
+      if (load<u32>(ptr + from) != four || distance == 0) {
         at += 1 + (misses >> SKIP_SHIFT);
         misses++;
         continue;
@@ -141,25 +139,18 @@ export function lz4Compress(
         ptr + from + MATCH_BYTES_MIN,
         matchEnd - at - MATCH_BYTES_MIN,
       );
-      if (!putSequence(ptr + literals, at - literals, at - from, matched)) {
-        base += length;
-        return 0;
-      }
+      if (!putSequence(ptr + literals, at - literals, distance, matched)) return 0;
       at += matched;
       literals = at;
       misses = 0;
       if (at <= startLast) {
-        store<u32>(slotOf(load<u32>(ptr + at - 2)), base + at - 2);
+        store<u16>(slotOf(load<u32>(ptr + at - 2)), <u16>(at - 2));
       }
     }
   }
-  base += length;
   if (!putSequence(ptr + literals, length - literals, 0, 0)) return 0;
   return out - target;
 }
-
-/** Lengths up to this are copied by a loop, which is cheaper than a call. */
-const LOOP_BYTES_MAX: u32 = 1024;
 
 /** For each distance below 16, the lanes that repeat so many bytes across a vector. */
 const PATTERNS: u32 = <u32>memory.data(256, 16);

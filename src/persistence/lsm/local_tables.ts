@@ -35,8 +35,8 @@ import { EMPTY_STATE } from "./edit.ts";
 
 /** Tables that work on them keeps open: those of level 0, and one of each level below. */
 const OPEN_FILES_MAX = 32;
-/** Blocks that work on tables keeps; it goes through them only once. */
-const CACHE_BYTES = 4 * 1024 * 1024;
+/** Blocks that work on tables keeps. It reads them once, so they fit the CPU's cache. */
+const CACHE_BYTES = 256 * 1024;
 /** Measuring looks keys up, and needs the filters of all of level 0 at once. */
 const MEASURE_CACHE_BYTES = 32 * 1024 * 1024;
 
@@ -90,6 +90,8 @@ export class LocalTables implements TableWorker {
         const ptr = this.#core.alloc(chunk.length);
         this.#core.u8.set(chunk, ptr >>> 0);
         this.#expectFound(x.batchAddChunk(batch, ptr, chunk.length));
+        // Frees the chunk without waiting for the garbage collector.
+        chunk.buffer.transfer(0);
       }
       if (!x.batchSort(batch)) present(0);
       await this.#fill(

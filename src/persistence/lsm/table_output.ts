@@ -7,6 +7,9 @@ import { tableName } from "./names.ts";
 import type { TableInfo } from "./table_info.ts";
 import type { TableOptions } from "./table_worker.ts";
 
+/** Writes differ in size by about a block. */
+const COPY_SPARE_BYTES = 16 * 1024;
+
 export interface OutputFacts {
   readonly epochFrom: number;
   readonly epochTo: number;
@@ -23,6 +26,8 @@ export class TableOutput {
   readonly #facts: OutputFacts;
   readonly #finished: TableInfo[] = [];
   readonly #created: string[] = [];
+  /** The bytes that are being written. */
+  #copy = new Uint8Array(0);
   #next = 0;
   #writer = 0;
   #file: OpenFile | null = null;
@@ -78,12 +83,13 @@ export class TableOutput {
       this.#file = this.#files.open(this.#path, { mode: "create-new" });
     }
     // A copy: the module's memory may move while the write is on its way.
-    const bytes = this.#core.bytes(
-      x.tableWriterOut(this.#writer),
-      x.tableWriterOutLength(this.#writer),
-    );
+    const length = x.tableWriterOutLength(this.#writer) >>> 0;
+    if (length > this.#copy.length) {
+      this.#copy = new Uint8Array(length + COPY_SPARE_BYTES);
+    }
+    this.#copy.set(this.#core.view(x.tableWriterOut(this.#writer), length));
     x.tableWriterTaken(this.#writer);
-    await this.#file.writeInBackground(bytes);
+    await this.#file.writeInBackground(this.#copy.subarray(0, length));
   }
 
   /** Ends the table, if it holds anything; returns once it is on the disk. */

@@ -267,6 +267,7 @@ Deno.test("a manifest is what the document says", async () => {
 
 const FORMAT_1 = new URL("./golden/", import.meta.url);
 const FORMAT_2 = new URL("./golden/format_2/", import.meta.url);
+const CURRENT = new URL("./golden/current/", import.meta.url);
 
 function loadGolden(folder: URL): MemoryFiles {
   const files = new MemoryFiles();
@@ -344,18 +345,27 @@ Deno.test("a table of version 1 with a corrupt filter, index or properties is sa
   }
 });
 
-Deno.test("a store that version 2 wrote is read, and would be written the same except for the manifest's version", async () => {
+Deno.test("a store that version 2 wrote is read", async () => {
+  const store = await openStore(loadGolden(FORMAT_2));
+  await assertHolds(store, MANY_ENTRIES);
+  await store.close();
+});
+
+Deno.test("a store is written as its golden files are (AIKV_UPDATE_GOLDEN=1 rewrites them)", async () => {
   const made = await makeStore(true, MANY_ENTRIES);
   const names = made.readDirectory(DIRECTORY).filter((name) => name !== "LOCK");
-  const files = loadGolden(FORMAT_2);
+  if (Deno.env.get("AIKV_UPDATE_GOLDEN") === "1") {
+    for (const name of names) {
+      Deno.writeFileSync(
+        new URL(`${name}.bin`, CURRENT),
+        made.readFile(`${DIRECTORY}/${name}`),
+      );
+    }
+  }
+  const files = loadGolden(CURRENT);
   for (const name of names) {
     const path = `${DIRECTORY}/${name}`;
-    const start = name.startsWith("MANIFEST") ? 16 : 0;
-    assert.deepEqual(
-      made.readFile(path).subarray(start),
-      files.readFile(path).subarray(start),
-      name,
-    );
+    assert.deepEqual(made.readFile(path), files.readFile(path), name);
   }
   const store = await openStore(files);
   await assertHolds(store, MANY_ENTRIES);
