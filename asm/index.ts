@@ -214,6 +214,7 @@ export {
   find,
   hitsCount,
   lookup,
+  lookupsSet,
   missesCount,
   moveEntry,
   nextExpired,

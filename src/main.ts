@@ -4,7 +4,13 @@
  * @module
  */
 
+// The first import, so that no other module runs with the FFI permission.
+import { cachedRead } from "./platform/deno/libc.ts";
+import { DenoFiles } from "./platform/deno/files.ts";
 import { denoPlatform } from "./platform/deno/mod.ts";
 import { serve } from "./bin/serve.ts";
 
-if (import.meta.main) await serve(denoPlatform, Deno.args);
+if (import.meta.main) {
+  const files = new DenoFiles(cachedRead);
+  await serve({ ...denoPlatform, files }, Deno.args);
+}

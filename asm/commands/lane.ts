@@ -13,9 +13,11 @@
  * the lane open and closed.
  */
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
+import { coldOn } from "../keyspace/cold";
+import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
-import { outputSelect, outputWritten } from "../resp/output";
+import { outputSelect, outputSelected, outputTruncate, outputWritten } from "../resp/output";
 import { replyBulk, replyPong, replySetProtocol } from "../resp/reply";
 import {
   aheadEnd,
@@ -408,6 +410,11 @@ function runWriting(kernel: u32): bool {
   return runTypeKernel(kernel);
 }
 
+/** The output's length and the counts of lookups before the running kernel, for `laneAbort`. */
+let kernelReplyStart: u32 = 0;
+let kernelHits: f64 = 0;
+let kernelMisses: f64 = 0;
+
 /** Runs a kernel; false when the handler must run instead. `laneHashForget` must follow. */
 export function laneRun(kernel: u32): bool {
   const reads = isReading(kernel) || isReadingTypeKernel(kernel);
@@ -417,6 +424,11 @@ export function laneRun(kernel: u32): bool {
     if ((mode & needed << LANE_SLOTS_SHIFT) == 0 || !areSlotsServed(kernel)) {
       return false;
     }
+  }
+  if (coldOn) {
+    kernelReplyStart = outputWritten();
+    kernelHits = hits;
+    kernelMisses = misses;
   }
   if (reads) return !hasFetchedTooMuch() && runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
@@ -444,6 +456,8 @@ export function laneNext(): i32 {
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
   laneReplyAbort();
+  outputTruncate(outputSelected(), kernelReplyStart);
+  lookupsSet(kernelHits, kernelMisses);
   laneHashForget();
   writeReport();
   return nameFind();

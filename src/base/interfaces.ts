@@ -26,9 +26,21 @@ export interface PositionedFile {
   readAt(bytes: Uint8Array, offset: number): number;
   /** {@linkcode readAt} while the process goes on; any number at a time. */
   readAtInBackground(bytes: Uint8Array, offset: number): Promise<number>;
+  /**
+   * Fills all of `bytes` from the page cache. False if that needs a device, or fails for
+   * any other reason, which {@linkcode readAt} reports. Absent where the system cannot tell.
+   */
+  readonly readCachedAt?: (bytes: Uint8Array, offset: number) => boolean;
   stat(): FileStat;
   close(): void;
 }
+
+/** {@linkcode PositionedFile.readCachedAt} on a file descriptor. */
+export type CachedRead = (
+  descriptor: number,
+  bytes: Uint8Array,
+  offset: number,
+) => boolean;
 
 /** How {@linkcode Files.open} opens a file for writing. */
 export interface OpenOptions {

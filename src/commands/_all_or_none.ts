@@ -1,6 +1,10 @@
 /** Changes of which all are made or, when memory runs out, none. */
 
-import { OutOfMemory, StoreUnreadable } from "../keyspace/mod.ts";
+import {
+  FetchWouldBlock,
+  OutOfMemory,
+  StoreUnreadable,
+} from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 
 /**
@@ -19,7 +23,10 @@ export function allOrNone(call: Call, change: () => number): number {
   try {
     result = change();
   } catch (error) {
-    if (!(error instanceof OutOfMemory || error instanceof StoreUnreadable)) {
+    if (
+      !(error instanceof OutOfMemory || error instanceof StoreUnreadable ||
+        error instanceof FetchWouldBlock)
+    ) {
       throw error;
     }
     failure = error;

@@ -47,9 +47,9 @@ export const PERSISTENCE_OPTIONS = [
   ),
   number(
     "lsm-block-cache-size",
-    64n << 20n,
-    [1n << 20n, 3n << 30n],
-    "Size of the LSM engine's block cache. It counts towards `maxmemory`.",
+    0n,
+    [0n, 3n << 30n],
+    "Size of the LSM engine's block cache. It counts towards `maxmemory`. With 0, the size follows `maxmemory`, and the cache holds almost only filters and indexes.",
     { form: "memory", isImmutable: true, since: "aikv" },
   ),
   number(

@@ -57,10 +57,17 @@ export interface PageHost {
   pagingDue(): void;
 }
 
+/** A kernel fetches before it changes anything. */
+function isKernelAbandonable(): boolean {
+  return true;
+}
+
 /** A running WASM core. */
 export class Core {
   /** Set before `coldBegin`. */
   cold: ColdStore | undefined = undefined;
+  /** Set while a client's command runs: whether a fetch may abandon it instead of blocking. */
+  isAbandonable: (() => boolean) | undefined = undefined;
   /** Set during a snapshot: takes the core's RDB output so far, and these bytes behind it. */
   spill: ((ptr: number, length: number) => void) | undefined = undefined;
   /** Set while a long record is loaded: gives the address of one of its segments. */
@@ -198,19 +205,25 @@ export class Core {
     db: number,
     mode: number,
   ): number {
+    this.isAbandonable = isKernelAbandonable;
     try {
       return this.x.laneTurn(output, protocol, parser, ptr, length, db, mode);
     } catch (error) {
       return this.abortKernel(error);
+    } finally {
+      this.isAbandonable = undefined;
     }
   }
 
   /** `laneNext`, through which no failed fetch escapes. */
   laneNext(): number {
+    this.isAbandonable = isKernelAbandonable;
     try {
       return this.x.laneNext();
     } catch (error) {
       return this.abortKernel(error);
+    } finally {
+      this.isAbandonable = undefined;
     }
   }
 
@@ -225,11 +238,15 @@ export class Core {
 
   /** `find` for callers that have no client to report to; undefined if the fetch fails. */
   tryFind(db: number, key: string): number | undefined {
+    const { isAbandonable } = this;
+    this.isAbandonable = undefined;
     try {
       return this.x.find(db, this.putText(key), key.length);
     } catch (error) {
       if (!this.cold?.isFetchFailure(error)) throw error;
       return undefined;
+    } finally {
+      this.isAbandonable = isAbandonable;
     }
   }
 

@@ -10,7 +10,7 @@ import type { Effects } from "../effects/mod.ts";
 import { Capacity } from "./capacity.ts";
 import type { StorageEngine } from "./eviction.ts";
 import { SlotKeys } from "./slots.ts";
-import { StoreUnreadable } from "./unreadable.ts";
+import { FetchWouldBlock, StoreUnreadable } from "./unreadable.ts";
 import type { EventClass, TypeTable } from "./type_traits.ts";
 
 export type { Capacity };
@@ -22,7 +22,7 @@ export {
   evictionKind,
   isEvicting,
 } from "./eviction.ts";
-export { StoreUnreadable };
+export { FetchWouldBlock, StoreUnreadable };
 export { serverFor, TypeTable } from "./type_traits.ts";
 export type { EventClass, RedisModule, TypeTraits } from "./type_traits.ts";
 export { LocalExpiries } from "./local_expiries.ts";

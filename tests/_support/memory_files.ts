@@ -92,8 +92,12 @@ export class MemoryFiles implements Files {
   hook: Hook = () => {};
   /** The codes that operations fail with for now. */
   readonly failures = new Map<Operation, string>();
+  /** If set before a file is opened: whether the page cache has the bytes at an offset. */
+  isCached: ((path: string, offset: number) => boolean) | undefined = undefined;
   /** Syncs in the background do not end before this does. */
   syncGate: Promise<void> = Promise.resolve();
+  /** Reads in the background do not begin before this ends. */
+  readGate: Promise<void> = Promise.resolve();
   #capacityBytes = Infinity;
   readonly #names = new Map<string, Inode>();
   readonly #durable = new Map<string, Inode>();
@@ -438,11 +442,21 @@ class MemoryDescriptor implements Descriptor {
 }
 
 class MemoryPositionedFile implements PositionedFile {
+  readonly readCachedAt: PositionedFile["readCachedAt"];
+
   constructor(
     readonly files: MemoryFiles,
     readonly path: string,
     readonly inode: Inode,
-  ) {}
+  ) {
+    if (files.isCached === undefined) return;
+    this.readCachedAt = (bytes, offset) => {
+      const end = offset + bytes.length;
+      if (end > inode.length || !files.isCached!(path, offset)) return false;
+      bytes.set(inode.bytes.subarray(offset, end));
+      return true;
+    };
+  }
 
   readAt(bytes: Uint8Array, offset: number): number {
     this.files.hook("read", this.path);
@@ -455,7 +469,7 @@ class MemoryPositionedFile implements PositionedFile {
   }
 
   async readAtInBackground(bytes: Uint8Array, offset: number): Promise<number> {
-    await Promise.resolve();
+    await this.files.readGate;
     return this.readAt(bytes, offset);
   }
 

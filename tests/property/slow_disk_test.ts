@@ -48,16 +48,18 @@ function step(
   return [`DEL ${one}`, `:${model.delete(one) ? 1 : 0}\r\n`];
 }
 
-Deno.test("commands that wait for a slow disk get the replies of their own keys, in order", async () => {
+/** @param detectsMisses whether the file system tells which reads would block */
+async function checkReplies(detectsMisses: boolean): Promise<void> {
   const seed = testSeed();
   const random = new SeededRandom(seed);
   const files = new MemoryFiles();
+  if (detectsMisses) files.isCached = () => random.chance(0.7);
   const settings = {
     "storage-engine": "lsm",
     maxmemory: "1gb",
     save: "",
     // Each block is read again.
-    "lsm-block-cache-size": "0",
+    "lsm-block-cache-size": "1",
   };
   const test = await TestServer.start(settings, files);
   const engine = await openEngine(test, files);
@@ -101,4 +103,11 @@ Deno.test("commands that wait for a slow disk get the replies of their own keys,
     }
   }
   assert.ok(engine.prefetch.waits > 0, "nothing has waited");
-});
+  assert.equal(engine.keys.store.detectsMisses, detectsMisses);
+}
+
+Deno.test("commands that wait for a slow disk get the replies of their own keys, in order", () =>
+  checkReplies(false));
+
+Deno.test("commands that miss the page cache get the replies of their own keys, in order", () =>
+  checkReplies(true));

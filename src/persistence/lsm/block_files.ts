@@ -12,6 +12,11 @@ const AHEAD_BYTES_MAX = 256 * 1024;
 const AHEAD_TABLES_MAX = 32;
 /** The first step ahead, once a second block is read behind a first. */
 const AHEAD_BYTES_MIN = 32 * 1024;
+/** A file system that refuses so many reads of cached bytes does not support them. */
+const REFUSALS_MAX = 8;
+
+/** Where the file system's support for reads from the page cache stands. */
+type Support = "unknown" | "yes" | "no";
 
 interface OpenTable {
   readonly file: PositionedFile;
@@ -42,6 +47,9 @@ export class BlockFiles {
   readonly #waiting = new Map<string, Promise<Uint8Array>>();
   /** Reads that wait until another table's file may be closed. */
   readonly #queue: (() => void)[] = [];
+  #cachedReads: Support = "unknown";
+  /** Reads from the page cache that failed while none had succeeded. */
+  #refusals = 0;
 
   constructor(
     files: Files,
@@ -128,15 +136,56 @@ export class BlockFiles {
     return this.#admitted(number, offset, scratch, stored, heat);
   }
 
-  /** {@linkcode loadNow} of the block that the module has asked for with NEED. */
-  loadNeededNow(): number {
+  /** Whether {@linkcode loadNeededNow} knows that a read will wait for a device. */
+  get detectsMisses(): boolean {
+    return this.#cachedReads === "yes";
+  }
+
+  /**
+   * {@linkcode loadNow} of the block that the module has asked for with NEED.
+   *
+   * @param onMiss called before a read that is known to wait for a device; it may throw
+   */
+  loadNeededNow(onMiss?: () => void): number {
     const { x } = this.#core;
-    return this.loadNow(
-      x.neededTable() >>> 0,
-      x.neededOffset() >>> 0,
-      x.neededLength() >>> 0,
-      x.neededHeat(),
-    );
+    const number = x.neededTable() >>> 0;
+    const offset = x.neededOffset() >>> 0;
+    const stored = x.neededLength() >>> 0;
+    const heat = x.neededHeat();
+    if (this.#cachedReads === "unknown") this.#probe(number, offset);
+    if (this.detectsMisses) {
+      const block = this.loadNeededCached();
+      if (block !== 0) return block;
+      onMiss?.();
+    }
+    return this.loadNow(number, offset, stored, heat);
+  }
+
+  /** {@linkcode loadNeededNow} from the page cache; 0 if the block may not be there. */
+  loadNeededCached(): number {
+    if (!this.detectsMisses) return 0;
+    const { x } = this.#core;
+    const number = x.neededTable() >>> 0;
+    const offset = x.neededOffset() >>> 0;
+    const stored = x.neededLength() >>> 0;
+    const scratch = this.#core.scratch(stored);
+    const bytes = this.#core.view(scratch, stored);
+    if (!this.#table(number).file.readCachedAt!(bytes, offset)) return 0;
+    this.#count(number, offset, stored, stored);
+    return this.#admitted(number, offset, scratch, stored, x.neededHeat());
+  }
+
+  /** Tests for reads from the page cache with a byte that has just been read. */
+  #probe(number: number, offset: number): void {
+    const { file } = this.#table(number);
+    if (file.readCachedAt === undefined) {
+      this.#cachedReads = "no";
+      return;
+    }
+    const byte = new Uint8Array(1);
+    if (file.readAt(byte, offset) === 0) return;
+    if (file.readCachedAt(byte, offset)) this.#cachedReads = "yes";
+    else if (++this.#refusals === REFUSALS_MAX) this.#cachedReads = "no";
   }
 
   /** {@linkcode loadNow} without holding the loop up. */
@@ -283,6 +332,16 @@ export class ReadAhead {
     return Math.max(stored, Math.min(wanted, AHEAD_BYTES_MAX));
   }
 
+  /** Where a table's next bytes are read to: in place of its last ones, if they fit. */
+  #bufferFor(number: number, offset: number, stored: number): Uint8Array {
+    const length = this.#bytesFor(number, offset, stored);
+    const before = this.#ahead.get(number)?.bytes.buffer;
+    this.#ahead.delete(number);
+    return before?.byteLength === length
+      ? new Uint8Array(before)
+      : new Uint8Array(length);
+  }
+
   /** As `BlockFiles.loadNow`. */
   loadNow(
     number: number,
@@ -295,7 +354,7 @@ export class ReadAhead {
     if (heat >= HEAT_PARTITION) {
       return this.#source.loadNow(number, offset, stored, heat);
     }
-    const bytes = new Uint8Array(this.#bytesFor(number, offset, stored));
+    const bytes = this.#bufferFor(number, offset, stored);
     const count = this.#source.aheadNow(number, offset, bytes);
     return this.#keep(number, offset, stored, bytes, count, heat);
   }
@@ -312,7 +371,7 @@ export class ReadAhead {
     if (heat >= HEAT_PARTITION) {
       return await this.#source.load(number, offset, stored, heat);
     }
-    const bytes = new Uint8Array(this.#bytesFor(number, offset, stored));
+    const bytes = this.#bufferFor(number, offset, stored);
     const count = await this.#source.ahead(number, offset, bytes);
     return this.#keep(number, offset, stored, bytes, count, heat);
   }
@@ -341,7 +400,6 @@ export class ReadAhead {
       );
     }
     // The last one used stands at the end; a table that was left stands first.
-    this.#ahead.delete(number);
     this.#ahead.set(number, { offset, bytes: bytes.subarray(0, count) });
     if (this.#ahead.size > AHEAD_TABLES_MAX) {
       this.#ahead.delete(this.#ahead.keys().next().value!);

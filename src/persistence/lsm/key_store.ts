@@ -12,7 +12,11 @@ import {
   VALUE_HEAD_BYTES,
 } from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
-import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import {
+  FetchWouldBlock,
+  OutOfMemory,
+  StoreUnreadable,
+} from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
 import type { Documents } from "../snapshots/snapshot.ts";
 import { Checkpoint } from "./checkpoint.ts";
@@ -43,6 +47,8 @@ const BLESSED = serverKey("blessed");
 
 /** Reading from the page cache takes a tenth of this. */
 const SLOW_FETCH_MS = 0.5;
+/** One instance, because a stack trace costs more than a fetch. */
+const WOULD_BLOCK = new FetchWouldBlock();
 
 /** Dependencies of a key store. */
 export interface KeyStoreParts {
@@ -108,6 +114,10 @@ export class KeyStore implements ColdStore {
   fileFetches = 0;
   /** Of these, those that took so long that others should not have to wait. */
   slowFetches = 0;
+  /** Reads that were known to need a device. */
+  misses = 0;
+  /** The key in the store whose fetch last threw `FetchWouldBlock`. */
+  missedKey: Uint8Array = new Uint8Array(0);
 
   /**
    * Puts the store below the databases, which must be empty.
@@ -128,9 +138,14 @@ export class KeyStore implements ColdStore {
     this.pages = new PageStore({
       core,
       swap: parts.swap,
-      read: (key, visit) => {
+      read: (key, visit, isOptional) => {
         try {
-          return store.visitNow(key, visit);
+          return store.visitNow(
+            key,
+            visit,
+            undefined,
+            isOptional ? undefined : this.#onMiss,
+          );
         } catch (error) {
           throw this.#unreadable(error);
         }
@@ -215,26 +230,40 @@ export class KeyStore implements ColdStore {
 
   // ----------------------------------------------------------------- fetching
 
+  /** Abandons the running command, if that is possible, before a read waits for a device. */
+  readonly #onMiss = (key: Uint8Array): void => {
+    this.misses++;
+    if (!this.#core.isAbandonable?.()) return;
+    this.missedKey = key.slice();
+    throw WOULD_BLOCK;
+  };
+
   fetch(keyPtr: number, keyLength: number): number {
     const core = this.#core;
     const { monotonicMs } = this.#parts;
-    const startMs = monotonicMs();
+    const isTimed = !this.store.detectsMisses;
+    const startMs = isTimed ? monotonicMs() : 0;
     const { fileReads } = this.store;
     let length = -1;
     try {
-      this.store.visitNow(core.view(keyPtr, keyLength), (value) => {
-        length = value.length;
-        const room = core.x.coldRoom(length);
-        if (room === 0) throw new OutOfMemory();
-        core.u8.set(value, room >>> 0);
-      });
+      this.store.visitNow(
+        core.view(keyPtr, keyLength),
+        (value) => {
+          length = value.length;
+          const room = core.x.coldRoom(length);
+          if (room === 0) throw new OutOfMemory();
+          core.u8.set(value, room >>> 0);
+        },
+        undefined,
+        this.#onMiss,
+      );
     } catch (error) {
       throw this.#unreadable(error);
     }
     this.fetches++;
     if (this.store.fileReads === fileReads) return length;
     this.fileFetches++;
-    if (monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
+    if (isTimed && monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
     return length;
   }
 
@@ -299,7 +328,8 @@ export class KeyStore implements ColdStore {
   }
 
   isFetchFailure(error: unknown): boolean {
-    return error instanceof StoreUnreadable || error instanceof OutOfMemory;
+    return error === WOULD_BLOCK || error instanceof StoreUnreadable ||
+      error instanceof OutOfMemory;
   }
 
   // -------------------------------------------------------------- checkpoints

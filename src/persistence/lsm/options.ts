@@ -5,6 +5,8 @@ import type { TableOptions } from "./table_worker.ts";
 export interface LsmOptions extends TableOptions {
   /** Limit of the block cache of reads. */
   readonly cacheBytes: number;
+  /** The most of that for data blocks. The rest is for filters and indexes. */
+  readonly dataCacheBytes: number;
   /** Tables' files that reads keep open. */
   readonly openFilesMax: number;
   /** Entries gathered in memory before they are written as a table of level 0. */
@@ -30,6 +32,7 @@ export const DEFAULT_OPTIONS: LsmOptions = {
   bitsPerKey: 10,
   compress: true,
   cacheBytes: 64 * MIB,
+  dataCacheBytes: Infinity,
   openFilesMax: 512,
   batchBytes: 32 * MIB,
   level0Compact: 4,

@@ -16,10 +16,14 @@ import type { SwapFile } from "./swap_file.ts";
 /** Frames that one step of the cron frees. */
 const TIDY_STEP = 1024;
 
-/** Shows the value of a key to `visit`; false if there is none. Throws `StoreUnreadable`. */
+/**
+ * Shows the value of a key to `visit`; false if there is none. Throws `StoreUnreadable`,
+ * and `FetchWouldBlock` unless the page is optional.
+ */
 export type PageReader = (
   key: Uint8Array,
   visit: (value: Uint8Array<ArrayBuffer>) => void,
+  isOptional: boolean,
 ) => boolean;
 
 /** Dependencies of a page store. */
@@ -63,7 +67,9 @@ export class PageStore implements PageHost {
     const key = this.#parts.core.view(keyPtr, PAGE_KEY_BYTES);
     this.fetches++;
     try {
-      return this.#readers.get(reader)!(key, this.#take) ? this.#length : -1;
+      return this.#readers.get(reader)!(key, this.#take, isOptional)
+        ? this.#length
+        : -1;
     } catch (error) {
       if (isOptional && isPageFailure(error)) return -1;
       throw error;

@@ -7,15 +7,15 @@
  */
 
 import type { Clock, Files, OpenFile } from "../../base/interfaces.ts";
-import { LsmCore, present } from "../../core/mod.ts";
+import { LsmCore } from "../../core/mod.ts";
 import { backUp, prepareBackup } from "./backup.ts";
 import { Chunks } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
-import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
 import { Compactor, type ReclaimOutcome } from "./compactor.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import type { LiveBytes } from "./live_bytes.ts";
+import { Lookups, type OnMiss } from "./lookups.ts";
 import { makeDurableDirectory } from "./manifest.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
@@ -31,6 +31,7 @@ import {
   type TableInfo,
 } from "./table_info.ts";
 import type { TableWorker } from "./table_worker.ts";
+import type { Version } from "./versions.ts";
 
 /** Dependencies of a store. */
 export interface LsmEnvironment {
@@ -78,6 +79,7 @@ export class LsmStore {
   readonly #tables: TableWorker;
   readonly #blocks: BlockFiles;
   readonly #log: StateLog;
+  readonly #lookups: Lookups;
   readonly #compactor: Compactor;
   readonly #counters = new Counters();
   /** The first corruption found in each table, by its number. */
@@ -116,6 +118,13 @@ export class LsmStore {
       (bytes) => parts.core.crc32c(bytes),
       parts.recovered.state,
       (table) => this.#removeTable(table),
+    );
+    this.#lookups = new Lookups(
+      parts.core,
+      this.#log.versions,
+      this.#blocks,
+      this.#counters,
+      (error) => this.noteCorruption(error),
     );
     this.#compactor = new Compactor(
       this.#log,
@@ -160,6 +169,7 @@ export class LsmStore {
         tables,
         recovered,
       });
+      store.limitCache(all);
       await store.#begin(recovered.manifest);
       return store;
     } catch (error) {
@@ -218,28 +228,8 @@ export class LsmStore {
   // ------------------------------------------------------------------ reading
 
   /** The value of a key, or `null`. Rejects with `LsmCorruption` or `FileError`. */
-  async get(key: Uint8Array): Promise<Uint8Array<ArrayBuffer> | null> {
-    const { x } = this.#core;
-    const version = this.#log.versions.hold();
-    const op = this.#beginLookup(version.ptr, key);
-    let pinned = 0;
-    try {
-      for (;;) {
-        const code = x.lookupRun(op);
-        x.cacheUnpin(pinned);
-        pinned = 0;
-        if (code !== NEED) return this.#lookedUp(op, code);
-        pinned = await this.#blocks.load(
-          x.neededTable() >>> 0,
-          x.neededOffset() >>> 0,
-          x.neededLength() >>> 0,
-          x.neededHeat(),
-        );
-      }
-    } finally {
-      x.lookupFree(op);
-      this.#log.versions.release(version);
-    }
+  get(key: Uint8Array): Promise<Uint8Array<ArrayBuffer> | null> {
+    return this.#lookups.get(key);
   }
 
   /** {@linkcode get}, holding the loop up while it reads. */
@@ -251,65 +241,35 @@ export class LsmStore {
 
   /**
    * Shows the value of a key to `visit`, before the store is used again, holding
-   * the loop up while it reads; false if there is none.
+   * the loop up while it reads; false if there is none. A `version` must be held.
    */
   visitNow(
     key: Uint8Array,
     visit: (value: Uint8Array<ArrayBuffer>) => void,
+    version: Version = this.#log.versions.current,
+    onMiss?: OnMiss,
   ): boolean {
-    const { x } = this.#core;
-    const op = this.#beginLookup(this.#log.versions.current.ptr, key);
-    let pinned = 0;
-    try {
-      for (;;) {
-        const code = x.lookupRun(op);
-        x.cacheUnpin(pinned);
-        pinned = 0;
-        if (code !== NEED) return this.#found(op, code, visit);
-        pinned = this.#loadNeeded(op);
-      }
-    } finally {
-      x.lookupFree(op);
-    }
+    return this.#lookups.visitNow(key, visit, version, onMiss);
   }
 
-  /** The block that a look-up needs, pinned; 0 for a corrupt filter, which costs no key. */
-  #loadNeeded(op: number): number {
-    const { x } = this.#core;
-    try {
-      return this.#blocks.loadNeededNow();
-    } catch (error) {
-      if (!(error instanceof LsmCorruption && x.lookupSkipFilter(op))) {
-        throw error;
-      }
-      this.noteCorruption(error);
-      return 0;
-    }
-  }
-
-  /** Looks a key up without reading files: its value, `null`, or `undefined` if a file must be read. */
+  /** See {@linkcode Lookups.getCached}. */
   getCached(key: Uint8Array): Uint8Array<ArrayBuffer> | null | undefined {
-    const { x } = this.#core;
-    const op = this.#beginLookup(this.#log.versions.current.ptr, key);
-    try {
-      const code = x.lookupRun(op);
-      return code === NEED ? undefined : this.#lookedUp(op, code);
-    } finally {
-      x.lookupFree(op);
-    }
+    return this.#lookups.getCached(key);
   }
 
-  /**
-   * Reads what a look-up of a key needs into the cache: a promise of that, or
-   * undefined if nothing is to be read. It never rejects: `visitNow` tells what is wrong.
-   */
+  /** See {@linkcode Lookups.warm}. */
   warm(key: Uint8Array): Promise<void> | undefined {
-    const { x } = this.#core;
-    const op = this.#beginLookup(this.#log.versions.current.ptr, key);
-    const isNeeding = x.lookupRun(op) === NEED;
-    x.lookupFree(op);
-    if (!isNeeding) return undefined;
-    return this.get(key.slice()).then(() => {}, () => {});
+    return this.#lookups.warm(key);
+  }
+
+  /** Whether `visitNow` knows that a read will wait for a device. */
+  get detectsMisses(): boolean {
+    return this.#blocks.detectsMisses;
+  }
+
+  /** The number of lookups so far. */
+  get lookups(): number {
+    return this.#counters.lookups;
   }
 
   /** The number of reads from SSTables so far. */
@@ -319,41 +279,14 @@ export class LsmStore {
 
   /** Memory of the module that reads: mostly the cache. */
   get memoryBytes(): number {
-    return this.#core.u8.length;
+    return this.#core.x.memoryUsed();
   }
 
-  #beginLookup(version: number, key: Uint8Array): number {
-    this.#counters.lookups++;
-    return present(
-      this.#core.x.lookupNew(version, this.#core.put(key), key.length),
-    );
-  }
-
-  #lookedUp(op: number, code: number): Uint8Array<ArrayBuffer> | null {
-    let value: Uint8Array<ArrayBuffer> | null = null;
-    this.#found(op, code, (view) => value = view.slice());
-    return value;
-  }
-
-  #found(
-    op: number,
-    code: number,
-    visit: (value: Uint8Array<ArrayBuffer>) => void,
-  ): boolean {
+  /** Sets the limits of the block cache. */
+  limitCache(limits: Pick<LsmOptions, "cacheBytes" | "dataCacheBytes">): void {
     const { x } = this.#core;
-    if (code === END || code === TOMBSTONE) return false;
-    if (code === FOUND) {
-      this.#counters.found++;
-      visit(this.#core.view(x.lookupValue(op), x.lookupValueLength(op)));
-      return true;
-    }
-    if (code !== CORRUPT) present(0);
-    const number = x.failedTable() >>> 0;
-    throw new LsmCorruption(
-      tableName(number),
-      x.failedOffset() >>> 0,
-      "invalid block",
-    );
+    x.cacheSetLimit(limits.cacheBytes);
+    x.cacheSetDataLimit(Math.min(limits.cacheBytes, limits.dataCacheBytes));
   }
 
   /**

@@ -44,7 +44,8 @@ import { DiskLimit, type DiskLimitServer } from "./disk_limit.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
-import { Prefetch } from "./prefetch.ts";
+import { batchBytes, cacheLimits, dataBytes } from "./memory_budget.ts";
+import { Prefetch, type PrefetchParts } from "./prefetch.ts";
 import { WriteThrottle } from "./write_throttle.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
@@ -62,18 +63,6 @@ const GRAVES_SHARE = 1 / 16;
 const DIRTY_PAGES_SHARE = 1 / 3;
 /** Share by which one command may exceed the memory for data before it evicts pages itself. */
 const COMMAND_SHARE = 1 / 8;
-/** Memory that Deno takes with an empty data set, and garbage. */
-const PROCESS_BYTES = 128 * 1024 * 1024;
-/** Of the memory that the core has, so much is in use where keys come and go. */
-const ALLOCATED_SHARE = 0.9;
-/** One gathers here, one is sorted in the worker, and becomes a table there. */
-const BATCHES_ON_THE_WAY = 3;
-/** The least of `maxmemory` that is for data. */
-const DATA_SHARE_MIN = 1 / 2;
-/** Share of `maxmemory` that may gather in memory for a table, and its bounds. */
-const BATCH_SHARE = 1 / 8;
-const BATCH_BYTES_MIN = 8 * 1024 * 1024;
-const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 /**
  * Keys in the order of a hash touch all tables of the next level, whose cost is
  * the same for few tables and many: so more of them gather first. A look-up asks
@@ -94,6 +83,7 @@ export interface LsmEngineParts extends DiskLimitServer, ListingParts {
   readonly config: Config;
   readonly clock: Clock;
   readonly process: { blocksRead(): number };
+  readonly lane: PrefetchParts["lane"];
   readonly log: Logs;
   readonly trace: Trace;
   readonly json: JsonDocuments;
@@ -127,14 +117,6 @@ export function ensureMemoryLimit(config: Config, log: Logs): void {
     "maxmemory is not set, so the LSM engine keeps up to 3 GB in memory.",
   );
   config.assign("maxmemory", ["3gb"]);
-}
-
-/** Bytes that gather in memory before they are written as a table. */
-function batchBytes(maxmemory: number): number {
-  return Math.min(
-    BATCH_BYTES_MAX,
-    Math.max(BATCH_BYTES_MIN, maxmemory * BATCH_SHARE),
-  );
 }
 
 /** See the top of the file. */
@@ -209,7 +191,7 @@ export class LsmEngine implements StorageEngine {
   ): Promise<LsmEngine> {
     const { values } = parts.config;
     const store = await LsmStore.open(environment, values.lsmDir, {
-      cacheBytes: values.lsmBlockCacheSize,
+      ...cacheLimits(values),
       blockBytes: BLOCK_BYTES,
       batchBytes: batchBytes(values.maxmemory),
       openFilesMax: tablesMax,
@@ -250,20 +232,15 @@ export class LsmEngine implements StorageEngine {
     return engine;
   }
 
-  /**
-   * `maxmemory` is for everything that the process has in memory: what is left by
-   * the runtime, the store's cache and batches on their way is for data.
-   */
+  /** Divides `maxmemory`, which is for everything that the process has in memory. */
   #shareMemory(): void {
-    const { maxmemory } = this.#parts.config.values;
-    const taken = PROCESS_BYTES + this.keys.store.memoryBytes +
-      BATCHES_ON_THE_WAY * batchBytes(maxmemory);
-    const memoryMax = Math.min(
-      Math.max(
-        maxmemory * DATA_SHARE_MIN,
-        (maxmemory - taken) * ALLOCATED_SHARE,
-      ),
-      this.#parts.keyspace.capacity.heapBytesMax * ALLOCATED_SHARE,
+    const { config: { values }, keyspace: { capacity } } = this.#parts;
+    const { store } = this.keys;
+    store.limitCache(cacheLimits(values));
+    const memoryMax = dataBytes(
+      values,
+      store.memoryBytes,
+      capacity.heapBytesMax,
     );
     if (memoryMax === this.memoryMax) return;
     this.memoryMax = memoryMax;

@@ -1,8 +1,8 @@
 /**
- * Reading ahead of commands. A look-up reads from the disk at once, as that
- * takes microseconds while the system has the file in memory. Where it does not,
- * everybody would wait for one client's keys; then they are read before the
- * command runs, while others go on.
+ * Asynchronous reads for commands, so that other clients do not wait for the disk
+ * (docs/internals/decisions/0064-reads-that-do-not-block.md). A fetch reads at once,
+ * which takes microseconds from the page cache. While fetches need a device, the keys
+ * that a command declares are prefetched before it runs.
  */
 
 import type { Client } from "../../commands/client.ts";
@@ -11,6 +11,7 @@ import { FrameArguments } from "../../commands/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../commands/key_positions.ts";
 import type { Core } from "../../core/mod.ts";
 import type { KeyStore } from "../mod.ts";
+import { firstArguments } from "./pipeline_keys.ts";
 
 /** Slow reads since the last look, from which reading ahead is worth it. */
 const SLOW_READS_MIN = 4;
@@ -21,12 +22,15 @@ const SLOW_READS_MIN = 4;
 const SLOW_SHARE_MIN = 1 / 32;
 /** How long it goes on, before reading at once is tried again. */
 const AHEAD_MS = 1000;
+/** Commands behind a waiting one whose keys are read together with its own. */
+const PIPELINE_COMMANDS_MAX = 32;
 
 /** Parts of the server that reading ahead uses. */
 export interface PrefetchParts {
   readonly core: Core;
   readonly process: { blocksRead(): number };
-  /** Reading ahead closes the fast lane. */
+  /** The input behind the command that is being processed. */
+  readonly lane: { readonly position: number; readonly left: number };
   updateLane(): void;
 }
 
@@ -36,8 +40,10 @@ export class Prefetch {
   readonly #keys: KeyStore;
   /** Clients whose command has been read for: it is run now, whatever is there. */
   readonly #served = new WeakSet<Client>();
+  /** The reads for the commands that a client has queued in a transaction. */
+  readonly #queued = new WeakMap<Client, Promise<unknown>>();
   /** The counters at the last run of the cron. */
-  #seen = { reads: 0, slow: 0, blocks: 0 };
+  #seen = { reads: 0, slow: 0, blocks: 0, misses: 0 };
   #untilMs = 0;
   waits = 0;
 
@@ -46,17 +52,22 @@ export class Prefetch {
     this.#keys = keys;
   }
 
-  /** Whether the disk is slow: then the fast lane is closed. */
+  /** Whether fetches have lately waited for the disk. */
   get isOn(): boolean {
-    return this.#untilMs !== 0;
+    return this.#untilMs !== 0 || this.#keys.misses !== this.#seen.misses;
+  }
+
+  /** Whether kernels must not run, because their fetches would block unnoticed. */
+  get closesLane(): boolean {
+    return this.#untilMs !== 0 && !this.#keys.store.detectsMisses;
   }
 
   /** To be called by the cron. */
   cron(nowMs: number): void {
-    const wasOn = this.isOn;
+    const closedLane = this.closesLane;
     if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
-    if (this.isOn !== wasOn) this.#parts.updateLane();
+    if (this.closesLane || closedLane) this.#parts.updateLane();
   }
 
   /**
@@ -65,9 +76,10 @@ export class Prefetch {
    */
   #wasDiskSlow(): boolean {
     const before = this.#seen;
-    const { fileFetches: reads, slowFetches: slow } = this.#keys;
+    const { fileFetches: reads, slowFetches: slow, misses } = this.#keys;
     const blocks = this.#parts.process.blocksRead();
-    this.#seen = { reads, slow, blocks };
+    this.#seen = { reads, slow, blocks, misses };
+    if (misses !== before.misses) return true;
     const slowReads = slow - before.slow;
     return slowReads >= SLOW_READS_MIN &&
       (blocks > before.blocks ||
@@ -80,15 +92,44 @@ export class Prefetch {
    */
   before(client: Client, entry: CommandEntry): Promise<unknown> | undefined {
     if (this.#served.delete(client)) return undefined;
-    const reads = this.read(client, entry);
+    const reads: Promise<unknown>[] = this.#read(client, entry);
+    const queued = this.#queued.get(client);
+    if (queued !== undefined) reads.push(queued);
+    this.#queued.delete(client);
     if (reads.length === 0) return undefined;
+    return this.#waitFor(client, reads);
+  }
+
+  /** Begins to read the keys of a command that is being queued in a transaction. */
+  beforeQueuing(client: Client, entry: CommandEntry): void {
+    const reads = this.#read(client, entry);
+    if (reads.length === 0) return;
+    this.#queued.set(client, Promise.all([this.#queued.get(client), ...reads]));
+  }
+
+  /** Reads what the command in the current frame missed when it threw `FetchWouldBlock`. */
+  afterMiss(client: Client, entry: CommandEntry): Promise<unknown> {
+    const missed = this.#keys.store.warm(this.#keys.missedKey);
+    return this.#waitFor(client, [missed, ...this.#read(client, entry)]);
+  }
+
+  /** Adds the reads for the rest of the client's pipeline. */
+  #waitFor(
+    client: Client,
+    reads: (Promise<unknown> | undefined)[],
+  ): Promise<unknown> {
+    const { core, lane: { position, left } } = this.#parts;
+    const query = core.view(position, left);
+    for (const key of firstArguments(query, PIPELINE_COMMANDS_MAX)) {
+      reads.push(this.#keys.warm(client.db, position + key.start, key.length));
+    }
     this.waits++;
     this.#served.add(client);
     return Promise.all(reads);
   }
 
-  /** Begins to read what the command needs. */
-  read(client: Client, entry: CommandEntry): Promise<void>[] {
+  /** Begins to read the keys that a command declares. */
+  #read(client: Client, entry: CommandEntry): Promise<void>[] {
     const { core } = this.#parts;
     if (!hasKeys(entry.spec)) return [];
     const { x } = core;

@@ -7,6 +7,7 @@ import {
 } from "node:fs";
 import { FileError } from "../../base/file_error.ts";
 import type {
+  CachedRead,
   DirectoryWatch,
   Files,
   FileStat,
@@ -136,12 +137,15 @@ class DenoReadableFile implements ReadableFile {
 
 /** By descriptor: only Node's calls take a position, so that reads need not wait for each other. */
 class NodePositionedFile implements PositionedFile {
+  readonly readCachedAt: PositionedFile["readCachedAt"];
   readonly #descriptor: number;
   readonly #path: string;
 
-  constructor(descriptor: number, path: string) {
+  constructor(descriptor: number, path: string, cachedRead?: CachedRead) {
     this.#descriptor = descriptor;
     this.#path = path;
+    this.readCachedAt = cachedRead &&
+      ((bytes, offset) => cachedRead(descriptor, bytes, offset));
   }
 
   readAt(bytes: Uint8Array, offset: number): number {
@@ -207,6 +211,12 @@ class NodePositionedFile implements PositionedFile {
 
 /** The real file system. */
 export class DenoFiles implements Files {
+  readonly #cachedRead: CachedRead | undefined;
+
+  constructor(cachedRead?: CachedRead) {
+    this.#cachedRead = cachedRead;
+  }
+
   readFile(path: string): Uint8Array {
     return attempt(path, () => Deno.readFileSync(path));
   }
@@ -242,7 +252,7 @@ export class DenoFiles implements Files {
   openPositioned(path: string): PositionedFile {
     return attempt(
       path,
-      () => new NodePositionedFile(openSync(path, "r"), path),
+      () => new NodePositionedFile(openSync(path, "r"), path, this.#cachedRead),
     );
   }
 

@@ -67,7 +67,7 @@ export interface DispatchParts extends RejectionParts {
 interface SlowStore {
   readonly prefetch: {
     readonly isOn: boolean;
-    read(client: Client, entry: CommandEntry): unknown;
+    beforeQueuing(client: Client, entry: CommandEntry): void;
     before(client: Client, entry: CommandEntry): Promise<unknown> | undefined;
   };
   /** The client's command waits until there is room in memory. */
@@ -130,7 +130,7 @@ export class Dispatcher {
     ) {
       this.postpone(client, entry, engine!);
     } else if (client.inMulti && this.#neverQueued[entry.id] === 0) {
-      if (engine?.prefetch.isOn) engine.prefetch.read(client, entry);
+      if (engine?.prefetch.isOn) engine.prefetch.beforeQueuing(client, entry);
       this.queue(client, entry);
     } else if (inTransit.holdsUp(client, entry)) {
       this.postpone(client, entry, inTransit);
@@ -181,7 +181,16 @@ export class Dispatcher {
   /** Whether the command waits for its keys to be read from a slow disk. */
   #waitForKeys(client: Client, entry: CommandEntry): boolean {
     const reads = this.#parts.engine!.prefetch.before(client, entry);
-    if (reads === undefined) return false;
+    if (reads !== undefined) this.postponeFor(client, entry, reads);
+    return reads !== undefined;
+  }
+
+  /** Postpones the command in the current frame until reads from the disk have ended. */
+  postponeFor(
+    client: Client,
+    entry: CommandEntry,
+    reads: Promise<unknown>,
+  ): void {
     this.postpone(client, entry, {
       add: () =>
         reads.then(() => {
@@ -189,7 +198,6 @@ export class Dispatcher {
           client.port.resume();
         }),
     });
-    return true;
   }
 
   /**

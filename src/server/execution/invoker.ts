@@ -10,8 +10,9 @@ import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import { FetchWouldBlock, OutOfMemory } from "../../keyspace/mod.ts";
 import { StoreUnreadable } from "../../persistence/mod.ts";
+import { Abandonment, type AbandonmentParts } from "./abandonment.ts";
 import type { HeapPressure } from "./heap_pressure.ts";
 import { RUN_SCRIPTS } from "./refusals.ts";
 import { Savepoint, type SavepointParts } from "./savepoint.ts";
@@ -25,11 +26,23 @@ function hasKeys(entry: CommandEntry): boolean {
   return entry.firstKey !== 0 || (entry.flagBits & FLAG_BITS.movablekeys) !== 0;
 }
 
+/** Whether a command acts only on the key space. */
+function isRepeatable(entry: CommandEntry): boolean {
+  return hasKeys(entry) &&
+    (entry.flagBits & (WRITE | FLAG_BITS.readonly)) !== 0 &&
+    !RUN_SCRIPTS.has(entry.fullName) && entry.fullName !== "migrate";
+}
+
+/** Whether an error ends a command and leaves the server intact. */
+function isFailure(error: unknown): error is Error {
+  return error instanceof StoreUnreadable || error instanceof OutOfMemory ||
+    error instanceof FetchWouldBlock;
+}
+
 /** Parts of the server that running a handler uses. */
-export interface InvokerParts extends SavepointParts {
-  readonly engine: unknown;
+export interface InvokerParts extends SavepointParts, AbandonmentParts {
   readonly heapPressure: HeapPressure;
-  readonly dispatcher: {
+  readonly dispatcher: AbandonmentParts["dispatcher"] & {
     /** Keeps a client's command until the client is resumed. */
     postpone(
       client: Client,
@@ -48,8 +61,11 @@ export class Invoker {
   readonly #parts: InvokerParts;
   readonly #services: Services;
   readonly #savepoint: Savepoint;
+  readonly #abandonment: Abandonment;
   /** By command id: 1 for commands that run scripts. */
   readonly #runsScript: Uint8Array;
+  /** By command id: 1 for commands that a fetch may abandon. */
+  readonly #isRepeatable: Uint8Array;
 
   constructor(parts: InvokerParts, services: Services) {
     this.#parts = parts;
@@ -58,6 +74,11 @@ export class Invoker {
     this.#runsScript = Uint8Array.from(
       services.table.entries,
       ({ fullName }) => RUN_SCRIPTS.has(fullName) ? 1 : 0,
+    );
+    this.#abandonment = new Abandonment(parts, services);
+    this.#isRepeatable = Uint8Array.from(
+      services.table.entries,
+      (entry) => isRepeatable(entry) ? 1 : 0,
     );
   }
 
@@ -90,18 +111,20 @@ export class Invoker {
       (isLogged || hasEngine && hasKeys(entry) && x.pagedNextId() > 1);
     if (hasSavepoint) this.#savepoint.set();
     if (hasEngine) x.pagedWorkBegin();
-    let failure: OutOfMemory | StoreUnreadable | undefined = undefined;
+    const mayAbandon = hasEngine && mayWait &&
+      this.#isRepeatable[entry.id] !== 0;
+    if (mayAbandon) this.#abandonment.allow(call.client, dirty, hasSavepoint);
+    let failure: Error | undefined = undefined;
     call.effect.reset();
     if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
     try {
       if (isWrite) this.#admit(call, entry);
       handler(call);
     } catch (error) {
-      if (!(error instanceof StoreUnreadable || error instanceof OutOfMemory)) {
-        this.#crash(call, error);
-      }
+      if (!isFailure(error)) this.#crash(call, error);
       failure = error;
     } finally {
+      if (mayAbandon) this.#services.core.isAbandonable = undefined;
       if (isWrite) x.memoryCap(CAP_NONE);
       if (isNoTouch) x.setNoTouch(0);
     }
@@ -112,6 +135,10 @@ export class Invoker {
     // A read may have thrown while it had the script's undo log suspended.
     else if (failure !== undefined && isLogged) x.undoBegin();
     if (failure !== undefined && hasEngine) x.pagedAbort();
+    if (failure instanceof FetchWouldBlock) {
+      if (output !== 0) x.outputTruncate(output, mark);
+      return this.#abandonment.postpone(call.client, entry);
+    }
     const hasChanged = x.dirtyCount() !== dirty;
     // A script that failed for a command's lack of memory has been rolled back.
     const isShort = runsScript

@@ -33,7 +33,7 @@ export interface LaneParts {
   /** Keys may be read from a slow disk before their commands run, and writes may have to wait. */
   readonly engine:
     | {
-      readonly prefetch: { readonly isOn: boolean };
+      readonly prefetch: { readonly closesLane: boolean };
       readonly throttle: { readonly isHolding: boolean };
     }
     | undefined;
@@ -95,7 +95,7 @@ export class Lane {
       parts.latency.thresholdMs > 0 || parts.keyspace.hasListeners ||
       parts.cluster?.usage.isOn === true;
     this.modeForMaster = isSeen || parts.touched.isActive ? 0 : READS | WRITES;
-    const isClosed = isSeen || parts.engine?.prefetch.isOn === true;
+    const isClosed = isSeen || parts.engine?.prefetch.closesLane === true;
     const shift = parts.cluster === undefined ? 0 : SLOTS_SHIFT;
     const scriptMode = isClosed ? 0 : modeWithin(refusals.closesLane("script"));
     this.#scriptMode = scriptMode << shift;

@@ -8,7 +8,14 @@ import type {
 } from "../../../_support/simulation/mod.ts";
 import { restart } from "../../../_support/simulation/small_heap.ts";
 import { checkpoint } from "../../../property/_damaged_store.ts";
-import { describe, keysOf, randomWrites } from "./_commands.ts";
+import {
+  describe,
+  keysOf,
+  randomWrites,
+  readsOf,
+  sampleKey,
+} from "./_commands.ts";
+import type { Command } from "./_fixture.ts";
 import { FIXTURES } from "./_fixtures.ts";
 import {
   ENGINES,
@@ -17,6 +24,12 @@ import {
   populate,
   simulateEachType,
 } from "./_simulated.ts";
+
+/** Every block is read again. */
+const UNCACHED = "lsm-block-cache-size 1\nrepl-diskless-sync-delay 0\n";
+
+/** Reads whose replies depend on chance, the time or when a value was loaded. */
+const VARYING = /RAND|TTL|INFO|XPENDING/;
 
 /** Leaves every key on disk only. */
 async function evict(world: World, server: SimulatedServer): Promise<void> {
@@ -104,3 +117,50 @@ simulateEachType(
     }
   },
 );
+
+for (const [form, paging] of [["whole", "64mb"], ["paged", "0"]]) {
+  simulateEachType(
+    `a command that is abandoned for a read of a ${form} value takes effect once`,
+    async (world, fixture) => {
+      const server = await world.start(
+        "server",
+        `${ENGINES.lsm}${UNCACHED}lsm-paging-threshold ${paging}`,
+      );
+      let hitShare = 1;
+      server.files.isCached = () => world.random.chance(hitShare);
+      const replica = await world.start(
+        "replica",
+        `${ENGINES.memory}replicaof ${server.host} ${server.port}`,
+      );
+      assert.equal(await server.call("WAIT", 1, 20_000), 1);
+      await populate(server, fixture);
+      const withMisses = async (command: Command): Promise<unknown[]> => {
+        await evict(world, server);
+        hitShare = 0.8;
+        const replies = await pipeline(server, [command]);
+        hitShare = 1;
+        nodeOf(server).check(describe(command));
+        return replies;
+      };
+      for (const index of fixture.samples.keys()) {
+        for (const read of readsOf(fixture, sampleKey(index))) {
+          await evict(world, server);
+          const expected = await pipeline(server, [read]);
+          const replies = await withMisses(read);
+          if (VARYING.test(read[0])) continue;
+          assert.deepEqual(replies, expected, describe(read));
+        }
+      }
+      for (const write of randomWrites(world.random, fixture)) {
+        await withMisses(write);
+      }
+      await server.call("SET", "last", "write");
+      assert.equal(await server.call("WAIT", 1, 20_000), 1);
+      assert.deepEqual(nodeOf(server).state(), nodeOf(replica).state());
+      assert.ok(
+        server.server!.engine!.prefetch.waits > 0,
+        "nothing has waited",
+      );
+    },
+  );
+}

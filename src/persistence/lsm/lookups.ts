@@ -1,0 +1,169 @@
+/** Point lookups in the store: they run the module's lookup and load the blocks that it needs. */
+
+import { type LsmCore, present } from "../../core/mod.ts";
+import type { BlockFiles } from "./block_files.ts";
+import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
+import { isReadFailure, LsmCorruption } from "./errors.ts";
+import { tableName } from "./names.ts";
+import type { Counters } from "./statistics.ts";
+import type { Version, Versions } from "./versions.ts";
+
+/** Called before a lookup makes a read that is known to wait for a device. It may throw. */
+export type OnMiss = (key: Uint8Array) => void;
+
+/** The lookups of one store. */
+export class Lookups {
+  readonly #core: LsmCore;
+  readonly #versions: Versions;
+  readonly #blocks: BlockFiles;
+  readonly #counters: Counters;
+  readonly #onCorruption: (error: LsmCorruption) => void;
+
+  constructor(
+    core: LsmCore,
+    versions: Versions,
+    blocks: BlockFiles,
+    counters: Counters,
+    onCorruption: (error: LsmCorruption) => void,
+  ) {
+    this.#core = core;
+    this.#versions = versions;
+    this.#blocks = blocks;
+    this.#counters = counters;
+    this.#onCorruption = onCorruption;
+  }
+
+  /** The value of a key, or `null`. Rejects with `LsmCorruption` or `FileError`. */
+  async get(key: Uint8Array): Promise<Uint8Array<ArrayBuffer> | null> {
+    const { x } = this.#core;
+    const version = this.#versions.hold();
+    const op = this.#beginLookup(version.ptr, key);
+    let pinned = 0;
+    try {
+      for (;;) {
+        const code = x.lookupRun(op);
+        x.cacheUnpin(pinned);
+        pinned = 0;
+        if (code !== NEED) return this.#lookedUp(op, code);
+        pinned = await this.#blocks.load(
+          x.neededTable() >>> 0,
+          x.neededOffset() >>> 0,
+          x.neededLength() >>> 0,
+          x.neededHeat(),
+        );
+      }
+    } finally {
+      x.lookupFree(op);
+      this.#versions.release(version);
+    }
+  }
+
+  /**
+   * Shows the value of a key to `visit`, before the store is used again, holding
+   * the loop up while it reads; false if there is none.
+   */
+  visitNow(
+    key: Uint8Array,
+    visit: (value: Uint8Array<ArrayBuffer>) => void,
+    version: Version,
+    onMiss?: OnMiss,
+  ): boolean {
+    const { x } = this.#core;
+    const op = this.#beginLookup(version.ptr, key);
+    let pinned = 0;
+    try {
+      for (;;) {
+        const code = x.lookupRun(op);
+        x.cacheUnpin(pinned);
+        pinned = 0;
+        if (code !== NEED) return this.#found(op, code, visit);
+        pinned = this.#loadNeeded(op, onMiss && (() => onMiss(key)));
+      }
+    } finally {
+      x.lookupFree(op);
+    }
+  }
+
+  /** The block that a look-up needs, pinned; 0 for a corrupt filter, which costs no key. */
+  #loadNeeded(op: number, onMiss?: () => void): number {
+    const { x } = this.#core;
+    try {
+      return this.#blocks.loadNeededNow(onMiss);
+    } catch (error) {
+      if (!(error instanceof LsmCorruption && x.lookupSkipFilter(op))) {
+        throw error;
+      }
+      this.#onCorruption(error);
+      return 0;
+    }
+  }
+
+  /** Looks a key up without reading files: its value, `null`, or `undefined` if a file must be read. */
+  getCached(key: Uint8Array): Uint8Array<ArrayBuffer> | null | undefined {
+    const { x } = this.#core;
+    const op = this.#beginLookup(this.#versions.current.ptr, key);
+    try {
+      const code = x.lookupRun(op);
+      return code === NEED ? undefined : this.#lookedUp(op, code);
+    } finally {
+      x.lookupFree(op);
+    }
+  }
+
+  /**
+   * Reads what a look-up of a key needs into the cache: a promise of that, or
+   * undefined if nothing is to be read. It never rejects: `visitNow` tells what is wrong.
+   */
+  warm(key: Uint8Array): Promise<void> | undefined {
+    const { x } = this.#core;
+    const op = this.#beginLookup(this.#versions.current.ptr, key);
+    try {
+      for (let pinned = 0;;) {
+        const code = x.lookupRun(op);
+        x.cacheUnpin(pinned);
+        if (code !== NEED) return undefined;
+        pinned = this.#blocks.loadNeededCached();
+        if (pinned === 0) break;
+      }
+    } catch (error) {
+      if (!isReadFailure(error)) throw error;
+    } finally {
+      x.lookupFree(op);
+    }
+    return this.get(key.slice()).then(() => {}, () => {});
+  }
+
+  #beginLookup(version: number, key: Uint8Array): number {
+    this.#counters.lookups++;
+    return present(
+      this.#core.x.lookupNew(version, this.#core.put(key), key.length),
+    );
+  }
+
+  #lookedUp(op: number, code: number): Uint8Array<ArrayBuffer> | null {
+    let value: Uint8Array<ArrayBuffer> | null = null;
+    this.#found(op, code, (view) => value = view.slice());
+    return value;
+  }
+
+  #found(
+    op: number,
+    code: number,
+    visit: (value: Uint8Array<ArrayBuffer>) => void,
+  ): boolean {
+    const { x } = this.#core;
+    if (code === END || code === TOMBSTONE) return false;
+    if (code === FOUND) {
+      this.#counters.found++;
+      visit(this.#core.view(x.lookupValue(op), x.lookupValueLength(op)));
+      return true;
+    }
+    if (code !== CORRUPT) present(0);
+    const number = x.failedTable() >>> 0;
+    throw new LsmCorruption(
+      tableName(number),
+      x.failedOffset() >>> 0,
+      "invalid block",
+    );
+  }
+}

@@ -1,0 +1,85 @@
+/** How the LSM engine divides `maxmemory` among keys, the block cache and write buffers. */
+
+const MIB = 1024 * 1024;
+/** Memory that Deno takes with an empty data set, and garbage. */
+const PROCESS_BYTES = 128 * MIB;
+/** Of the memory that the core has, so much is in use where keys come and go. */
+const ALLOCATED_SHARE = 0.9;
+/** The least of `maxmemory` that is for data. */
+const DATA_SHARE_MIN = 1 / 2;
+/** One gathers here, one is sorted in the worker, and becomes a table there. */
+const BATCHES_ON_THE_WAY = 3;
+/** Share of `maxmemory` that may gather in memory for a table, and its bounds. */
+const BATCH_SHARE = 1 / 8;
+const BATCH_BYTES_MIN = 8 * MIB;
+const BATCH_BYTES_MAX = 32 * MIB;
+/** The automatic block cache is the small share, or the large one up to so many bytes. */
+const CACHE_SMALL_SHARE = 1 / 16;
+const CACHE_LARGE_SHARE = 1 / 4;
+const CACHE_LARGE_BYTES_MAX = 128 * MIB;
+const CACHE_BYTES_MIN = 8 * MIB;
+const CACHE_BYTES_MAX = 3072 * MIB;
+/**
+ * The automatic cache's data blocks. The key space keeps what is read, so these serve only
+ * neighboring keys, and a block that reuses memory in the CPU's cache is loaded faster.
+ */
+const DATA_BLOCKS_BYTES = 256 * 1024;
+/**
+ * The core's heap never shrinks, so the block cache's share is set aside before it is in
+ * use, except for this much.
+ */
+const CACHE_UNRESERVED_BYTES = 64 * MIB;
+
+/** The options that the budget follows. */
+export interface BudgetSettings {
+  readonly maxmemory: number;
+  /** 0 makes it follow `maxmemory`. */
+  readonly lsmBlockCacheSize: number;
+}
+
+/** Bytes that gather in memory before they are written as a table. */
+export function batchBytes(maxmemory: number): number {
+  return Math.min(
+    BATCH_BYTES_MAX,
+    Math.max(BATCH_BYTES_MIN, maxmemory * BATCH_SHARE),
+  );
+}
+
+/** The limits of the block cache: of all blocks, and of the data blocks among them. */
+export function cacheLimits(
+  { maxmemory, lsmBlockCacheSize }: BudgetSettings,
+): { readonly cacheBytes: number; readonly dataCacheBytes: number } {
+  if (lsmBlockCacheSize !== 0) {
+    return { cacheBytes: lsmBlockCacheSize, dataCacheBytes: lsmBlockCacheSize };
+  }
+  const bytes = Math.max(
+    CACHE_BYTES_MIN,
+    maxmemory * CACHE_SMALL_SHARE,
+    Math.min(CACHE_LARGE_BYTES_MAX, maxmemory * CACHE_LARGE_SHARE),
+  );
+  return {
+    cacheBytes: Math.min(CACHE_BYTES_MAX, bytes),
+    dataCacheBytes: DATA_BLOCKS_BYTES,
+  };
+}
+
+/**
+ * The limit of the core's heap: what the runtime, the block cache and batches leave.
+ *
+ * @param storeBytes memory that the store's reading instance uses
+ * @param heapBytesMax the most that the core's heap can hold
+ */
+export function dataBytes(
+  settings: BudgetSettings,
+  storeBytes: number,
+  heapBytesMax: number,
+): number {
+  const { maxmemory } = settings;
+  const reserved = cacheLimits(settings).cacheBytes - CACHE_UNRESERVED_BYTES;
+  const taken = PROCESS_BYTES + Math.max(storeBytes, reserved) +
+    BATCHES_ON_THE_WAY * batchBytes(maxmemory);
+  return Math.min(
+    Math.max(maxmemory * DATA_SHARE_MIN, (maxmemory - taken) * ALLOCATED_SHARE),
+    heapBytesMax * ALLOCATED_SHARE,
+  );
+}

@@ -1,0 +1,106 @@
+/**
+ * Decides whether a command is abandoned when one of its fetches would wait for a device,
+ * and runs it again after the read (docs/internals/decisions/0064-reads-that-do-not-block.md).
+ */
+
+import type { Client } from "../../commands/client.ts";
+import type { CommandEntry } from "../../commands/entries.ts";
+import type { Services } from "../../commands/services.ts";
+
+/** A command is abandoned at most this often: enough for the paths through a few trees. */
+const ATTEMPTS_MAX = 16;
+/** A command that has got further than this is not worth repeating. */
+const LOOKUPS_MAX = 256;
+const REPLY_BYTES_MAX = 256 * 1024;
+
+/** Parts of the server that abandoning a command uses. */
+export interface AbandonmentParts {
+  readonly engine:
+    | {
+      readonly keys: { readonly store: { readonly lookups: number } };
+      readonly prefetch: {
+        afterMiss(client: Client, entry: CommandEntry): Promise<unknown>;
+      };
+    }
+    | undefined;
+  readonly dispatcher: {
+    postponeFor(
+      client: Client,
+      entry: CommandEntry,
+      reads: Promise<unknown>,
+    ): void;
+  };
+}
+
+/** How often a client's command has been abandoned. */
+interface Attempts {
+  /** The client's count of commands, which identifies the command. */
+  readonly command: number;
+  readonly count: number;
+}
+
+/** Holds the state of the server at the start of the running command. */
+export class Abandonment {
+  readonly #parts: AbandonmentParts;
+  readonly #services: Services;
+  readonly #attempts = new WeakMap<Client, Attempts>();
+  #client: Client | undefined = undefined;
+  #hasSavepoint = false;
+  #dirty = 0;
+  #hits = 0;
+  #misses = 0;
+  #lookups = 0;
+  #replyStart = 0;
+
+  constructor(parts: AbandonmentParts, services: Services) {
+    this.#parts = parts;
+    this.#services = services;
+  }
+
+  /** Lets fetches abandon the command that begins, until `core.isAbandonable` is cleared. */
+  allow(client: Client, dirty: number, hasSavepoint: boolean): void {
+    const { core } = this.#services;
+    const { x } = core;
+    this.#client = client;
+    this.#hasSavepoint = hasSavepoint;
+    this.#dirty = dirty;
+    this.#hits = x.hitsCount();
+    this.#misses = x.missesCount();
+    this.#lookups = this.#parts.engine!.keys.store.lookups;
+    this.#replyStart = x.outputWritten() >>> 0;
+    core.isAbandonable = this.#isAbandonable;
+  }
+
+  readonly #isAbandonable = (): boolean => {
+    const { core: { x }, keyspace } = this.#services;
+    const hasChanged = x.dirtyCount() !== this.#dirty ||
+      (x.undoIsOpen() !== 0 && !this.#hasSavepoint);
+    // A `keymiss` event would be published twice.
+    const hasNotified = keyspace.hasListeners &&
+      x.missesCount() !== this.#misses;
+    return !hasChanged && !hasNotified &&
+      this.#attemptsOf(this.#client!) < ATTEMPTS_MAX &&
+      this.#parts.engine!.keys.store.lookups - this.#lookups <= LOOKUPS_MAX &&
+      (x.outputWritten() >>> 0) - this.#replyStart <= REPLY_BYTES_MAX;
+  };
+
+  #attemptsOf(client: Client): number {
+    const attempts = this.#attempts.get(client);
+    return attempts?.command === client.commandsProcessed ? attempts.count : 0;
+  }
+
+  /** Postpones the command in the current frame, which has thrown `FetchWouldBlock`. */
+  postpone(client: Client, entry: CommandEntry): void {
+    const { dispatcher, engine } = this.#parts;
+    this.#services.core.x.lookupsSet(this.#hits, this.#misses);
+    this.#attempts.set(client, {
+      command: client.commandsProcessed,
+      count: this.#attemptsOf(client) + 1,
+    });
+    dispatcher.postponeFor(
+      client,
+      entry,
+      engine!.prefetch.afterMiss(client, entry),
+    );
+  }
+}

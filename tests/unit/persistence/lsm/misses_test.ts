@@ -1,0 +1,170 @@
+/** Fetches that miss the page cache, where the file system reports that. */
+
+import { strict as assert } from "node:assert";
+import { firstArguments } from "../../../../src/persistence/node/pipeline_keys.ts";
+import { MemoryFiles } from "../../../_support/memory_files.ts";
+import { openEngine } from "../../commands/lsm_harness.ts";
+import { TestServer } from "../../commands/server_harness.ts";
+
+const KEYS = 20;
+/** Each value fills a block of its own. */
+const VALUE = "v".repeat(5000);
+const BULK = `$5000\r\n${VALUE}\r\n`;
+
+/** A server whose keys `key:N` are on disk only, and whose background reads wait. */
+class ColdServer {
+  /** Reads on the executing thread. */
+  blockingReads = 0;
+  readonly #gate = Promise.withResolvers<void>();
+
+  private constructor(readonly test: TestServer, readonly files: MemoryFiles) {}
+
+  static async start(
+    settings: Record<string, string> = {},
+    isSupported = true,
+  ): Promise<ColdServer> {
+    const files = new MemoryFiles();
+    files.isCached = () => isSupported;
+    const test = await TestServer.start(
+      { "storage-engine": "lsm", maxmemory: "1gb", save: "", ...settings },
+      files,
+    );
+    const engine = await openEngine(test, files);
+    assert.ok(await test.server.appendOnly.loadAtStart());
+    test.stopRecording();
+    const client = test.connect();
+    for (let i = 0; i < KEYS; i++) await client.send(`SET key:${i} ${VALUE}`);
+    await client.send("LSM CHECKPOINT");
+    for (let i = 0; engine.evictAll() === 0; i++) {
+      assert.ok(i < 1000, "the checkpoint does not end");
+      await test.elapse(1);
+    }
+    assert.equal(await client.send("GET key:0"), BULK);
+    await client.send("CONFIG RESETSTAT");
+    const cold = new ColdServer(test, files);
+    files.isCached = () => false;
+    files.readGate = cold.#gate.promise;
+    files.hook = (operation) => {
+      if (operation === "read") cold.blockingReads++;
+    };
+    return cold;
+  }
+
+  /** Sends commands that must wait for the disk while another client is served. */
+  async expectToWait(commands: string[], replies: string): Promise<void> {
+    const client = this.test.connect();
+    let received = await client.send(...commands);
+    assert.notEqual(received, replies);
+    assert.equal(await this.test.connect().send("STRLEN key:0"), ":5000\r\n");
+    assert.equal(this.blockingReads, 0);
+    this.#gate.resolve();
+    for (let i = 0; received.length < replies.length; i++) {
+      assert.ok(i < 1000, "no reply");
+      received += await client.receive();
+    }
+    assert.equal(received, replies);
+  }
+
+  get waits(): number {
+    return this.test.server.engine!.prefetch.waits;
+  }
+}
+
+Deno.test("a command that misses the page cache waits alone, and is counted once", async () => {
+  const cold = await ColdServer.start();
+  await cold.expectToWait(
+    ["MGET key:0 key:1 key:2"],
+    `*3\r\n${BULK.repeat(3)}`,
+  );
+  assert.equal(cold.waits, 1);
+  const info = await cold.test.connect().send("INFO stats commandstats");
+  assert.match(info, /keyspace_hits:4\r/);
+  assert.match(info, /cmdstat_mget:calls=1,.*failed_calls=0/);
+});
+
+Deno.test("a write that misses the page cache is applied once", async () => {
+  const cold = await ColdServer.start();
+  await cold.expectToWait(
+    ["APPEND key:1 x", "STRLEN key:1"],
+    ":5001\r\n:5001\r\n",
+  );
+});
+
+Deno.test("a key that a command does not declare is read without blocking", async () => {
+  const cold = await ColdServer.start();
+  cold.files.isCached = () => true;
+  await cold.test.connect().send("RPUSH list 0 1 2");
+  cold.files.isCached = () => false;
+  await cold.expectToWait(["SORT list GET key:*"], `*3\r\n${BULK.repeat(3)}`);
+});
+
+Deno.test("the keys of a pipeline are read together", async () => {
+  const cold = await ColdServer.start();
+  const commands = Array.from({ length: KEYS }, (_, i) => `GET key:${i}`);
+  await cold.expectToWait(commands, BULK.repeat(KEYS));
+  assert.equal(cold.waits, 1);
+});
+
+Deno.test("a script's first miss blocks, and then the keys of a transaction are prefetched", async () => {
+  const cold = await ColdServer.start();
+  const script = "EVAL return(redis.call('get',KEYS[1])) 1 key:1";
+  assert.equal(await cold.test.connect().send(script), BULK);
+  assert.ok(cold.blockingReads > 0);
+  cold.blockingReads = 0;
+  await cold.expectToWait(
+    ["MULTI", "GET key:2", "EXEC"],
+    `+OK\r\n+QUEUED\r\n*1\r\n${BULK}`,
+  );
+});
+
+Deno.test("a command that misses every time ends with a blocking read", async () => {
+  const cold = await ColdServer.start({ "lsm-block-cache-size": "1" });
+  await cold.expectToWait(["GET key:1"], BULK);
+  assert.ok(cold.waits > 1);
+});
+
+Deno.test("a read that fails in the background is reported to its command", async () => {
+  const cold = await ColdServer.start();
+  const [table] = [...cold.files.contents.keys()].filter((path) =>
+    path.endsWith(".sst")
+  );
+  cold.files.truncate(table, 0);
+  cold.files.readGate = Promise.resolve();
+  const client = cold.test.connect();
+  let reply = await client.send("GET key:1");
+  for (let i = 0; reply === "" && i < 1000; i++) reply = await client.receive();
+  assert.match(reply, /^-ERR the key cannot be read from disk/);
+});
+
+Deno.test("a file system that refuses reads from the page cache is read with blocking reads", async () => {
+  const cold = await ColdServer.start({}, false);
+  const client = cold.test.connect();
+  for (let i = 1; i < KEYS; i++) {
+    assert.equal(await client.send(`GET key:${i}`), BULK);
+  }
+  assert.equal(cold.waits, 0);
+});
+
+Deno.test("the first arguments of a pipeline are taken only from within its bytes", () => {
+  const text = "*2\r\n$3\r\nGET\r\n$2\r\nab\r\n*1\r\n$4\r\nPING\r\n" +
+    "*3\r\n$3\r\nSET\r\n$1\r\nc\r\n$0\r\n\r\n";
+  const keysOf = (query: string, count = 9): string[] =>
+    firstArguments(new TextEncoder().encode(query), count)
+      .map(({ start, length }) => query.slice(start, start + length));
+  assert.deepEqual(keysOf(text), ["ab", "c"]);
+  assert.deepEqual(keysOf(text, 2), ["ab"]);
+  for (let end = 0; end < text.length; end++) {
+    const keys = keysOf(text.slice(0, end));
+    assert.deepEqual(keys, ["ab", "c"].slice(0, keys.length));
+  }
+  for (
+    const bad of [
+      "GET a\r\n",
+      "*99999999999\r\n",
+      "*2\r\n$-1\r\n",
+      `*2\r\n$${"9".repeat(400)}\r\n`,
+    ]
+  ) {
+    assert.deepEqual(keysOf(bad), []);
+  }
+});
