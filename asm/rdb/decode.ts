@@ -74,7 +74,7 @@ function decodeAs(type: u32, rdbType: u32, version: u32): bool {
 /** Gives the value last decoded what the AUX fields in front of its key have said. */
 export function decodedTakeAux(): void {
   const loadAux = operationsOf(decodedType).loadAux;
-  if (loadAux) loadAux(decodedPtr);
+  if (loadAux) loadAux(decodedEncoding, decodedPtr);
 }
 
 /** Whether the value last decoded is the text of a document, which the host must store. */

@@ -62,7 +62,7 @@ export class TypeOperations {
   /** Optional: writes AUX fields in front of the key's record in a snapshot. */
   saveAux: ((entry: u32, rdbType: u32) => void) | null;
   /** Optional: applies those fields to the value that was loaded after them. */
-  loadAux: ((value: u32) => void) | null;
+  loadAux: ((encoding: u32, value: u32) => void) | null;
   /** Optional: passes all elements to `sortAdd`; false when out of memory. */
   sortLoad: ((entry: u32) => bool) | null;
   /** Optional: the dict of the value's members, or 0, for the fast lane to prefetch from. */

@@ -1,4 +1,6 @@
 /** Verifies what must hold of a stream: for tests of the invariants build. */
+import { pagedCheck } from "../../paged/check";
+import { pagedRest, pagedTree, treeLength } from "../../paged/layout";
 import { cursorNext, cursorStart, entryMs, entrySeq } from "./cursor";
 import { nextTurn } from "./deliveries";
 import { listAt, listCount, pendingConsumer } from "./groups";
@@ -10,11 +12,14 @@ import {
   GROUP_PENDING,
   GROUP_UNOWNED,
   idCompare,
+  pagesOf,
   STREAM_FIRST,
   STREAM_GROUPS,
   STREAM_LAST,
 } from "./layout";
 import { nodeCount, nodeListpack } from "./node";
+import { nodeFirst, nodeIsSealed, nodeNext } from "./nodes";
+import { sealedCount, sealedEntries } from "./sealed";
 import { lpBytes, lpValidate } from "../../structures/listpack";
 import { lengthOf } from "./stream";
 
@@ -25,14 +30,23 @@ const CHECK_LAST: u32 = 4;
 const CHECK_GROUP: u32 = 5;
 const CHECK_CONSUMER: u32 = 6;
 const CHECK_DELIVERIES: u32 = 7;
+const CHECK_SEALED: u32 = 8;
+
+function checkPages(stream: u32): u32 {
+  const paged = pagesOf(stream);
+  const isValid = pagedRest(paged) == stream && idCount(stream) <= 1 &&
+    treeLength(pagedTree(paged, 1)) == sealedCount(stream);
+  return isValid ? pagedCheck(paged) : CHECK_SEALED;
+}
 
 /** Listpacks are sound, and the entries counted are there, in order. */
 function checkEntries(stream: u32): u32 {
   if (!treeCheck(stream)) return CHECK_NODES;
   let counted: u64 = 0;
-  for (let node = idFirst(stream); node != 0; node = idNext(stream, node)) {
+  for (let node = nodeFirst(stream); node != 0; node = nodeNext(stream, node)) {
     const lp = nodeListpack(node);
     if (!lpValidate(lp, lpBytes(lp))) return CHECK_NODES;
+    if (nodeIsSealed(node) && <i64>sealedEntries(stream, node) != nodeCount(lp)) return CHECK_SEALED;
     counted += <u64>nodeCount(lp);
   }
   if (counted != lengthOf(stream)) return CHECK_LENGTH;
@@ -87,7 +101,8 @@ function checkGroup(group: u32): u32 {
 
 /** 0 if all is well, else CHECK_*. */
 export function streamCheck(stream: u32): u32 {
-  const result = checkEntries(stream);
+  let result = pagesOf(stream) == 0 ? 0 : checkPages(stream);
+  if (result == 0) result = checkEntries(stream);
   if (result != 0) return result;
   const groups = load<u32>(stream, STREAM_GROUPS);
   for (let i: u32 = 0; i < listCount(groups); i++) {

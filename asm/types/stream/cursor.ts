@@ -4,19 +4,14 @@
  * it is in must not change.
  */
 import { elementBytes, LP_HEADER_BYTES, lpLast, lpPrev } from "../../structures/listpack";
-import {
-  idAtOrBefore,
-  idFirst,
-  idNext,
-  idPrevious,
-  thingMs,
-  thingSeq,
-} from "../../structures/id_tree";
+import { thingMs, thingSeq } from "../../structures/id_tree";
 import { ENTRY_DELETED, ENTRY_SAME_FIELDS } from "./layout";
 import { integerAt, nodeListpack, skip } from "./node";
+import { nodeAtOrBefore, nodeFirst, nodeNext, nodePrevious } from "./nodes";
 
 const END: u8 = 0xff;
 
+/** 0 if the walk ends with its node. */
 let stream: u32 = 0;
 let backwards: bool = false;
 let startMs: u64 = 0;
@@ -112,9 +107,20 @@ export function cursorStart(
   endMs = toMs;
   endSeq = toSeq;
   let node = reverse
-    ? idAtOrBefore(stream, toMs, toSeq)
-    : idAtOrBefore(stream, fromMs, fromSeq);
-  if (node == 0 && !reverse) node = idFirst(stream);
+    ? nodeAtOrBefore(stream, toMs, toSeq)
+    : nodeAtOrBefore(stream, fromMs, fromSeq);
+  if (node == 0 && !reverse) node = nodeFirst(stream);
+  openNode(node);
+}
+
+/** Walks forwards over the entries of one node, up to an ID. */
+export function cursorStartIn(node: u32, toMs: u64, toSeq: u64): void {
+  stream = 0;
+  backwards = false;
+  startMs = thingMs(node);
+  startSeq = thingSeq(node);
+  endMs = toMs;
+  endSeq = toSeq;
   openNode(node);
 }
 
@@ -131,8 +137,9 @@ function step(): bool {
       readEntry(p);
       return true;
     }
+    if (stream == 0) return false;
     openNode(
-      backwards ? idPrevious(stream, cursorNode) : idNext(stream, cursorNode),
+      backwards ? nodePrevious(stream, cursorNode) : nodeNext(stream, cursorNode),
     );
   }
   return false;

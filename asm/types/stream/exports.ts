@@ -76,5 +76,6 @@ export {
   streamInfoFull,
   streamInfoGroups,
 } from "./commands/info";
+export { streamOf } from "./layout";
 export { streamLimits, streamTrimLimit } from "./node";
 export { streamCheck } from "./check";

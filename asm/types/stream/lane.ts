@@ -1,7 +1,7 @@
 /** Kernels of the fast lane for streams. */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import { valuePtr } from "../../keyspace/entry";
+import { entryIsPaged } from "../../keyspace/entry";
 import {
   effectArgument,
   effectBegin,
@@ -9,9 +9,12 @@ import {
   effectsRecording,
 } from "../../keyspace/effects_log";
 import { touched } from "../../keyspace/touched";
-import { argLength, argPtr, frameArgc } from "../../resp/frame";
+import { argLength, argPtr, frameArgc, frameBase } from "../../resp/frame";
 import { replyInteger } from "../../resp/reply";
-import { trimLimit } from "./node";
+import { idLast } from "../../structures/id_tree";
+import { streamOf } from "./layout";
+import { nodeCount, nodeIsFull, nodeListpack, pairsBytes, trimLimit } from "./node";
+import { nodeFirst } from "./nodes";
 import { REFERENCES_KEEP } from "./references";
 import { lengthOf } from "./stream";
 import { streamTrim, trimmed } from "./trim";
@@ -54,6 +57,15 @@ function trim(stream: u32, lengthMax: i64): void {
   );
 }
 
+/** Whether XADD changes no page of a paged stream. Otherwise the handler runs, under an undo log. */
+function changesNoPage(stream: u32, first: u32, fields: u32, lengthMax: i64): bool {
+  const last = idLast(stream);
+  const bytes = <u32>pairsBytes(frameBase + (first << 3), fields);
+  if (last == 0 || nodeIsFull(nodeListpack(last), bytes)) return false;
+  const excess = <i64>lengthOf(stream) + 1 - lengthMax;
+  return lengthMax == 0 || excess <= 0 || excess < nodeCount(nodeListpack(nodeFirst(stream)));
+}
+
 /** XADD with an ID of the server's choice, without options or with `MAXLEN ~`. */
 export function laneXadd(): bool {
   if (frameArgc < 5) return false;
@@ -65,6 +77,8 @@ export function laneXadd(): bool {
   if (!hasMemory() || !areShort()) return false;
   const old = peekOf(TYPE_STREAM);
   if (old == KEY_OTHER) return false;
+  const isPaged = old != KEY_ABSENT && entryIsPaged(old);
+  if (isPaged && !changesNoPage(streamOf(old), idIndex + 1, fields, lengthMax)) return false;
   const key = argPtr(1);
   const added = streamAdd(
     laneDb,
@@ -78,9 +92,9 @@ export function laneXadd(): bool {
   if (added != 1) return false;
   touchFound(old);
   // A new stream has no node to spare.
-  if (lengthMax != 0 && old != KEY_ABSENT) trim(valuePtr(old), lengthMax);
+  if (lengthMax != 0 && old != KEY_ABSENT && !isPaged) trim(streamOf(old), lengthMax);
   if (effectsRecording()) {
-    recordXadd(idIndex, old == KEY_ABSENT ? 1 : lengthOf(valuePtr(old)));
+    recordXadd(idIndex, old == KEY_ABSENT ? 1 : lengthOf(streamOf(old)));
   }
   streamIdReply();
   return true;
@@ -112,7 +126,8 @@ export function laneXtrim(): bool {
     replyInteger(0);
     return true;
   }
-  const stream = valuePtr(entry);
+  if (entryIsPaged(entry)) return false;
+  const stream = streamOf(entry);
   trim(stream, lengthMax);
   if (trimmed != 0) {
     touched(laneDb, entry, <u32>trimmed);

@@ -1,16 +1,16 @@
 /**
  * The parts of a stream. IDs are two u64: milliseconds, then the sequence.
  *
- *   stream, 80 bytes             node, 24 bytes: a listpack of entries
+ *   stream, 84 bytes             node, 24 bytes: a listpack of entries
  *   +0  tree of nodes            +0  ID of the master entry
  *   +8  u64 length               +16 u32 listpack
- *   +16 ID last generated        +20 u32 spare
+ *   +16 ID last generated        +20 u32 0, or the tree of a view (sealed.ts)
  *   +32 ID of the first entry
  *   +48 ID greatest deleted      pending entry, 40 bytes
  *   +64 u64 entries ever added   +0  ID
  *   +72 u32 list of groups       +16 i64 last delivery, ms of Unix time
- *   +76 u32 producers                +24 u32 consumer, u32 turn
- *                                +32 u64 deliveries
+ *   +76 u32 producers            +24 u32 consumer, u32 turn
+ *   +80 u32 head, if paged       +32 u64 deliveries
  *
  *   group, 56 bytes and its name      consumer, 56 bytes and its name
  *   +0  u32 length of the name        +0  u32 length of the name
@@ -31,8 +31,10 @@
  * ID, number of fields and fields unless they are the master's, values, number
  * of elements of the entry).
  */
+import { entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedRest } from "../../paged/layout";
 
-export const STREAM_BYTES: u32 = 80;
+export const STREAM_BYTES: u32 = 84;
 export const STREAM_NODES: u32 = 0;
 export const STREAM_LENGTH: u32 = 8;
 export const STREAM_LAST: u32 = 16;
@@ -42,9 +44,13 @@ export const STREAM_ADDED: u32 = 64;
 export const STREAM_GROUPS: u32 = 72;
 /** Drawn in producers.ts; 0: there are none. */
 export const STREAM_PRODUCERS: u32 = 76;
+export const STREAM_PAGES: u32 = 80;
+/** Bytes of the IDs and counters, from the length on. */
+export const STREAM_FIGURES_BYTES: u32 = STREAM_GROUPS - STREAM_LENGTH;
 
 export const NODE_BYTES: u32 = 24;
 export const NODE_LISTPACK: u32 = 16;
+export const NODE_TREE: u32 = 20;
 
 export const PENDING_BYTES: u32 = 40;
 export const PENDING_TIME: u32 = 16;
@@ -73,6 +79,18 @@ export const ENTRY_SAME_FIELDS: u32 = 2;
 
 /** `entries read` of a group whose place in the stream is not known. */
 export const READ_UNKNOWN: i64 = -1;
+
+/** The stream of an entry, paged or not. */
+export function streamOf(entry: u32): u32 {
+  return entryIsPaged(entry) ? pagedRest(valuePtr(entry)) : valuePtr(entry);
+}
+
+/** The head of a paged stream (paged.ts); 0 if it is not paged. */
+// @ts-ignore: decorator
+@inline
+export function pagesOf(stream: u32): u32 {
+  return load<u32>(stream, STREAM_PAGES);
+}
 
 /** The ID at an address is above the other: 1, equal: 0, below: -1. */
 export function idCompare(a: u32, ms: u64, seq: u64): i32 {

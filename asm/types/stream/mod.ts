@@ -1,6 +1,7 @@
 /** Values of type stream: what values of every type have to offer (types/table.ts). */
 import { free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { deliveryFirst, deliveryNext, nextTurn } from "./deliveries";
 import {
   consumerFind,
   consumerNew,
@@ -13,7 +14,6 @@ import {
   pendingNew,
 } from "./groups";
 import {
-  idAdd,
   idCount,
   idFirst,
   idNext,
@@ -31,13 +31,16 @@ import {
   GROUP_LAST,
   GROUP_PENDING,
   GROUP_READ,
+  GROUP_TURN,
   PENDING_BYTES,
   PENDING_DELIVERIES,
   PENDING_TIME,
+  STREAM_FIGURES_BYTES,
   STREAM_GROUPS,
   STREAM_LENGTH,
 } from "./layout";
-import { nodeCopy, nodeFree, nodeListpack } from "./node";
+import { nodeListpack } from "./node";
+import { nodeAddCopy } from "./nodes";
 import {
   producersCopy,
   producersFreeSome,
@@ -117,9 +120,12 @@ function copyConsumers(from: u32, to: u32): bool {
   return true;
 }
 
+/** Copies pending entries in the order of their deliveries, if the group keeps one. */
 function copyPending(from: u32, to: u32): bool {
   const tree = from + GROUP_PENDING;
-  let pending = idFirst(tree);
+  const hasTurns = nextTurn(from) != 0;
+  store<u32>(to, <u32>hasTurns, GROUP_TURN);
+  let pending = hasTurns ? deliveryFirst(from) : idFirst(tree);
   while (pending != 0) {
     const consumer = pendingConsumer(pending);
     const copied = pendingNew(
@@ -133,7 +139,7 @@ function copyPending(from: u32, to: u32): bool {
       load<u64>(pending, PENDING_DELIVERIES),
     );
     if (copied == 0) return false;
-    pending = idNext(tree, pending);
+    pending = hasTurns ? deliveryNext(from, pending) : idNext(tree, pending);
   }
   return true;
 }
@@ -157,30 +163,23 @@ function copyGroups(from: u32, to: u32): bool {
 }
 
 function copyNodes(from: u32, to: u32): bool {
-  let node = idFirst(from);
-  while (node != 0) {
-    const copy = nodeCopy(node);
-    if (copy == 0) return false;
-    if (!idAdd(to, copy)) {
-      nodeFree(copy);
-      return false;
-    }
-    node = idNext(from, node);
+  for (let node = idFirst(from); node != 0; node = idNext(from, node)) {
+    if (nodeAddCopy(to, node) == 0) return false;
   }
-  memory.copy(
-    to + STREAM_LENGTH,
-    from + STREAM_LENGTH,
-    STREAM_GROUPS - STREAM_LENGTH,
-  );
   return true;
+}
+
+/** Copies the IDs, counters, groups and producers to a new stream; false when out of memory. */
+export function copyAllButNodes(from: u32, to: u32): bool {
+  memory.copy(to + STREAM_LENGTH, from + STREAM_LENGTH, STREAM_FIGURES_BYTES);
+  return copyGroups(from, to) && producersCopy(from, to);
 }
 
 /** A deep copy, the groups included; 0 when out of memory. */
 export function streamCopy(encoding: u32, ptr: u32): u32 {
   const wasOpen = undoSuspend();
   let copy = streamNew();
-  const isWhole = copy != 0 && copyNodes(ptr, copy) && copyGroups(ptr, copy) &&
-    producersCopy(ptr, copy);
+  const isWhole = copy != 0 && copyNodes(ptr, copy) && copyAllButNodes(ptr, copy);
   if (copy != 0 && !isWhole) {
     streamFreeSome(encoding, copy, FREE_ALL);
     copy = 0;

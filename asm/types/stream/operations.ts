@@ -1,5 +1,8 @@
 /** The operations of streams (types/table.ts). */
-import { valuePtr } from "../../keyspace/entry";
+import { ENCODING_PAGED } from "../../keyspace/entry";
+import { pagedRest } from "../../paged/layout";
+import { pagedOperations } from "../../paged/operations";
+import { pagedUsage } from "../../paged/value";
 import {
   RDB_STREAM,
   RDB_STREAM_2,
@@ -7,69 +10,96 @@ import {
   RDB_STREAM_4,
   RDB_STREAM_5,
 } from "../../rdb/layout";
-import { loaded, registerRdbType, registerType } from "../table";
+import { registerRdbType, registerType } from "../table";
 import { streamCheck } from "./check";
 import { streamDigest } from "./digest";
+import { streamOf } from "./layout";
 import { streamCopy, streamFreeSome, streamLength, streamUsage } from "./mod";
+import {
+  pagedStreamAbsorb,
+  pagedStreamCopy,
+  pagedStreamFreeSome,
+  pagedStreamNew,
+  streamWeight,
+} from "./paged";
 import { putConsumerTimes, takeConsumerTimes } from "./rdb_consumer_times";
-import { decodeStream } from "./rdb_decode";
-import { encodeStream, olderStreamType, streamForm } from "./rdb_encode";
+import { decodeRest, decodeStream } from "./rdb_decode";
+import { encodeRest, encodeStream, encodeStreamPiece, olderStreamType, streamForm } from "./rdb_encode";
 import { writeStream } from "./rewrite";
-import { ENCODING_STREAM, TYPE_STREAM } from "./tag";
+import { TYPE_STREAM } from "./tag";
+
+// @ts-ignore: decorator
+@inline
+function streamIn(encoding: u32, value: u32): u32 {
+  return encoding == ENCODING_PAGED ? pagedRest(value) : value;
+}
 
 @unmanaged
 export class StreamOperations {
   length(encoding: u32, value: u32): u32 {
-    return streamLength(encoding, value);
+    return streamLength(encoding, streamIn(encoding, value));
   }
 
   memory(encoding: u32, value: u32): f64 {
-    return streamUsage(encoding, value);
+    const bytes = streamUsage(encoding, streamIn(encoding, value));
+    return encoding == ENCODING_PAGED ? bytes + pagedUsage(value) : bytes;
   }
 
   copy(encoding: u32, value: u32): u32 {
-    return streamCopy(encoding, value);
+    return encoding == ENCODING_PAGED ? pagedStreamCopy(value) : streamCopy(encoding, value);
   }
 
   freeSome(encoding: u32, value: u32, limit: u32): bool {
+    if (encoding == ENCODING_PAGED) return pagedStreamFreeSome(value, limit);
     return streamFreeSome(encoding, value, limit);
   }
 
   rdbType(entry: u32): u32 {
-    return streamForm(valuePtr(entry));
+    return streamForm(streamOf(entry));
   }
 
   save(entry: u32, rdbType: u32): void {
-    encodeStream(valuePtr(entry), rdbType);
+    encodeStream(streamOf(entry), rdbType);
   }
 
   load(rdbType: u32, _version: u32): u64 {
-    return loaded(ENCODING_STREAM, decodeStream(rdbType));
+    return decodeStream(rdbType);
   }
 
   rewrite(entry: u32): bool {
-    return writeStream(entry, valuePtr(entry));
+    return writeStream(entry, streamOf(entry));
   }
 
   digest(digest: u32, entry: u32): bool {
-    streamDigest(digest, valuePtr(entry));
+    streamDigest(digest, streamOf(entry));
     return true;
   }
 
   check(_db: u32, entry: u32): u32 {
-    return streamCheck(valuePtr(entry));
+    return streamCheck(streamOf(entry));
   }
 }
 
 function saveAux(entry: u32, rdbType: u32): void {
-  if (rdbType == RDB_STREAM_2) putConsumerTimes(valuePtr(entry));
+  if (rdbType == RDB_STREAM_2) putConsumerTimes(streamOf(entry));
+}
+
+function loadAux(encoding: u32, value: u32): void {
+  takeConsumerTimes(streamIn(encoding, value));
 }
 
 export function registerStream(): void {
   const type = registerType<StreamOperations>(TYPE_STREAM);
   type.olderRdbType = olderStreamType;
   type.saveAux = saveAux;
-  type.loadAux = takeConsumerTimes;
+  type.loadAux = loadAux;
+  const paging = pagedOperations(TYPE_STREAM);
+  paging.weight = streamWeight;
+  paging.create = pagedStreamNew;
+  paging.absorb = pagedStreamAbsorb;
+  paging.savePiece = encodeStreamPiece;
+  paging.saveRest = encodeRest;
+  paging.loadRest = decodeRest;
   registerRdbType(TYPE_STREAM, RDB_STREAM);
   registerRdbType(TYPE_STREAM, RDB_STREAM_2);
   registerRdbType(TYPE_STREAM, RDB_STREAM_3);

@@ -1,5 +1,9 @@
 /** Streams from RDB: the forms of Redis 5, 7.0, 7.2, 8.6 and 8.8. */
 import { alloc, free } from "../../base/memory";
+import { ENCODING_PAGED } from "../../keyspace/entry";
+import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { pagingBytes } from "../../paged/value";
+import { loaded } from "../table";
 import { FEATURE_STREAM_8_8, featureNote } from "../../keyspace/features";
 import { lpCount, lpGet, lpInt, lpNext, lpFirst } from "../../structures/listpack";
 import {
@@ -31,6 +35,7 @@ import {
   idCompare,
   NODE_BYTES,
   NODE_LISTPACK,
+  pagesOf,
   PENDING_BYTES,
   PENDING_CONSUMER,
   PENDING_DELIVERIES,
@@ -38,18 +43,25 @@ import {
   PENDING_TURN,
   STREAM_ADDED,
   STREAM_DELETED,
+  STREAM_FIGURES_BYTES,
   STREAM_GROUPS,
   STREAM_LAST,
   STREAM_LENGTH,
+  STREAM_PAGES,
 } from "./layout";
 import { nodeCountDeleted, SLACK_BYTES } from "./node";
 import { streamFreeSome } from "./mod";
-import { entriesUpTo, findFirst, streamNew } from "./stream";
+import { nodesSeal } from "./nodes";
+import { pagedStreamAround, pagedStreamFreeSome } from "./paged";
+import { entriesUpTo, findFirst, lengthOf, setId, streamNew } from "./stream";
+import { ENCODING_STREAM } from "./tag";
 import {
   read64,
   read64Big,
+  readByte,
   readCount,
   readLength,
+  readRaw,
   readString,
   textLength,
   textPtr,
@@ -63,6 +75,7 @@ import {
   PROBLEM_CONSUMER_DUPLICATE,
   PROBLEM_CONSUMER_UNKNOWN_ENTRY,
   PROBLEM_GROUP_DUPLICATE,
+  PROBLEM_LENGTH,
   PROBLEM_MEMORY,
   PROBLEM_PENDING_DUPLICATE,
   PROBLEM_PENDING_UNASSIGNED,
@@ -410,18 +423,73 @@ export function readActiveTimes(stream: u32): void {
   }
 }
 
-/** A stream; 0 if there is a problem. No undo log may be open. */
-export function decodeStream(type: u32): u32 {
-  const stream = streamNew();
-  if (stream == 0) return refuse(0, PROBLEM_MEMORY);
-  hasLast = false;
-  isRecounted = false;
-  const packs = readCount();
-  for (let i: u32 = 0; i < packs && problem == 0; i++) readPack(stream);
+/**
+ * Reads nodes into a stream that is being loaded, which has the ID of the last live entry
+ * as its last ID meanwhile. No undo log may be open.
+ */
+export function readNodes(stream: u32, count: u32): void {
+  for (let i: u32 = 0; i < count && problem == 0; i++) {
+    recallLast(stream);
+    readPack(stream);
+    if (hasLast) setId(stream + STREAM_LAST, lastMs, lastSeq);
+    if (pagesOf(stream) != 0 && !nodesSeal(stream)) problemNote(PROBLEM_STREAM_REPEATED);
+  }
+}
+
+function recallLast(stream: u32): void {
+  hasLast = lengthOf(stream) != 0;
+  lastMs = load<u64>(stream, STREAM_LAST);
+  lastSeq = load<u64>(stream, STREAM_LAST + 8);
+}
+
+/** Reads all that follows the nodes of a stream. No undo log may be open. */
+export function readTrailer(stream: u32, type: u32): void {
+  recallLast(stream);
   if (problem == 0) readFigures(stream, type);
+  readGroups(stream, type);
+}
+
+/** Reads the groups, and the producers if the type has them. */
+function readGroups(stream: u32, type: u32): void {
   const groups = problem == 0 ? readLength() : 0;
   for (let i: u64 = 0; i < groups && problem == 0; i++) readGroup(stream, type);
   if (problem == 0 && type >= RDB_STREAM_4) readProducers(stream);
+}
+
+/** A stream, as `load` returns it: paged if it is large. No undo log may be open. */
+export function decodeStream(type: u32): u64 {
+  const stream = streamNew();
+  if (stream == 0) return refuse(0, PROBLEM_MEMORY);
+  isRecounted = false;
+  let bytes: f64 = 0;
+  for (let left = readCount(); left != 0 && problem == 0; left--) {
+    if (bytes >= pagingBytes && pagesOf(stream) == 0) pagedStreamAround(stream);
+    readNodes(stream, 1);
+    bytes += <f64>textLength;
+  }
+  readTrailer(stream, type);
+  const paged = pagesOf(stream);
+  if (problem == 0) return paged == 0 ? loaded(ENCODING_STREAM, stream) : loaded(ENCODING_PAGED, paged);
+  if (paged == 0) streamFreeSome(0, stream, FREE_ALL);
+  else pagedStreamFreeSome(paged, FREE_ALL);
+  return 0;
+}
+
+/** Reads what `encodeRest` has written; 0 if there is a problem. */
+export function decodeRest(paged: u32): u32 {
+  const type = readByte();
+  const figures = readRaw(STREAM_FIGURES_BYTES);
+  const nodes = readCount();
+  if (type != RDB_STREAM_3 && type != RDB_STREAM_5 || nodes > 1) problemNote(PROBLEM_LENGTH);
+  if (problem != 0) return 0;
+  const stream = streamNew();
+  if (stream == 0) return refuse(0, PROBLEM_MEMORY);
+  const wasOpen = undoSuspend();
+  readNodes(stream, nodes);
+  memory.copy(stream + STREAM_LENGTH, figures, STREAM_FIGURES_BYTES);
+  readGroups(stream, type);
+  undoResume(wasOpen);
+  store<u32>(stream, paged, STREAM_PAGES);
   if (problem == 0) return stream;
   streamFreeSome(0, stream, FREE_ALL);
   return 0;

@@ -30,21 +30,29 @@ import {
   PENDING_TIME,
   STREAM_ADDED,
   STREAM_DELETED,
+  STREAM_FIGURES_BYTES,
   STREAM_FIRST,
   STREAM_GROUPS,
   STREAM_LAST,
   STREAM_LENGTH,
+  streamOf,
 } from "./layout";
 import { nodeListpack } from "./node";
+import { nodesCount } from "./nodes";
+import { SAVING_VIEW, sealedAt, sealedCount, sealedNext } from "./sealed";
+import { pagedRest } from "../../paged/layout";
+import { goOnAt, place } from "../../rewrite/progress";
 import { lpBytes } from "../../structures/listpack";
 import { producersOf } from "./producers";
 import { RDB_STREAM_2, RDB_STREAM_3, RDB_STREAM_5 } from "../../rdb/layout";
-import { put64Bits, putByte, putId, putLength, putString } from "../../rdb/out";
+import { put64Bits, putByte, putId, putLength, putRaw, putString } from "../../rdb/out";
 import { encodeProducers } from "./rdb_producers";
 import { FORM_REDIS_7_0, FORM_REDIS_8_8 } from "../../rdb/record";
 
 /** Bytes of an ID as a string. */
 const ID_BYTES: u32 = 16;
+/** Bytes of listpacks that a piece has, about. */
+const PIECE_BYTES: u64 = 32768;
 
 function putIdLengths(id: u32): void {
   putLength(load<u64>(id));
@@ -69,20 +77,70 @@ export function olderStreamType(type: u32, form: u32): u32 {
 
 /** Writes a stream as a type, RDB_STREAM_2, RDB_STREAM_3 or RDB_STREAM_5. */
 export function encodeStream(stream: u32, type: u32): void {
+  putLength(nodesCount(stream));
+  encodeSealed(stream, 0, u64.MAX_VALUE);
+  encodeUnsealed(stream, type);
+}
+
+/** `encodeStream` of a paged stream in pieces; true while more remain. */
+export function encodeStreamPiece(entry: u32, type: u32): bool {
+  const stream = streamOf(entry);
+  if (place == 0) putLength(nodesCount(stream));
+  goOnAt(0, encodeSealed(stream, place, PIECE_BYTES));
+  if (place < sealedCount(stream)) return true;
+  encodeUnsealed(stream, type);
+  return false;
+}
+
+/** Writes the rest of a paged stream for the store (paged.ts). */
+export function encodeRest(paged: u32): void {
+  const stream = pagedRest(paged);
+  const type = streamForm(stream) == RDB_STREAM_5 ? RDB_STREAM_5 : RDB_STREAM_3;
+  putByte(type);
+  putRaw(stream + STREAM_LENGTH, STREAM_FIGURES_BYTES);
   putLength(idCount(stream));
-  let node = idFirst(stream);
-  while (node != 0) {
-    putByte(ID_BYTES);
-    putId(thingMs(node), thingSeq(node));
-    const lp = nodeListpack(node);
-    putString(lp, lpBytes(lp));
-    node = idNext(stream, node);
+  encodeNodes(stream);
+  encodeGroups(stream, type);
+}
+
+function encodeNode(node: u32): void {
+  putByte(ID_BYTES);
+  putId(thingMs(node), thingSeq(node));
+  const lp = nodeListpack(node);
+  putString(lp, lpBytes(lp));
+}
+
+/** Writes about `bytesMax` of sealed nodes from a rank on, and returns the next rank. */
+function encodeSealed(stream: u32, rank: u32, bytesMax: u64): u32 {
+  if (rank == sealedCount(stream)) return rank;
+  let bytes: u64 = 0;
+  for (let node = sealedAt(SAVING_VIEW, stream, rank); node != 0; node = sealedNext(node)) {
+    encodeNode(node);
+    rank++;
+    bytes += lpBytes(nodeListpack(node));
+    if (bytes >= bytesMax) break;
   }
+  return rank;
+}
+
+/** Writes the nodes that are in memory. */
+function encodeNodes(stream: u32): void {
+  for (let node = idFirst(stream); node != 0; node = idNext(stream, node)) encodeNode(node);
+}
+
+/** Writes all that follows the sealed nodes. */
+function encodeUnsealed(stream: u32, type: u32): void {
+  encodeNodes(stream);
   putLength(load<u64>(stream, STREAM_LENGTH));
   putIdLengths(stream + STREAM_LAST);
   putIdLengths(stream + STREAM_FIRST);
   putIdLengths(stream + STREAM_DELETED);
   putLength(load<u64>(stream, STREAM_ADDED));
+  encodeGroups(stream, type);
+}
+
+/** Writes the groups, and the producers if the type has them. */
+function encodeGroups(stream: u32, type: u32): void {
   const groups = load<u32>(stream, STREAM_GROUPS);
   putLength(listCount(groups));
   for (let i: u32 = 0; i < listCount(groups); i++) {

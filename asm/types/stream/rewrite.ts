@@ -33,6 +33,7 @@ import {
 } from "./layout";
 import { nodeListpack } from "./node";
 import { producersOf } from "./producers";
+import { SAVING_VIEW, sealedAt, sealedCount, sealedNext } from "./sealed";
 import {
   bulk,
   bulkElement,
@@ -61,15 +62,33 @@ function bulkIdAt(at: u32): void {
 /** Nodes of entries that are written at once. */
 const NODES: u32 = 4;
 
-/** Parts of a stream: its entries, its memory, its producers, and each of its groups. */
-const PART_ENTRIES: u32 = 0;
-const PART_MEMORY: u32 = 1;
-const PART_PRODUCERS: u32 = 2;
-const PART_GROUPS: u32 = 3;
+/** Parts of a stream: its sealed and other nodes, its memory, its producers, and each of its groups. */
+const PART_SEALED: u32 = 0;
+const PART_ENTRIES: u32 = 1;
+const PART_MEMORY: u32 = 2;
+const PART_PRODUCERS: u32 = 3;
+const PART_GROUPS: u32 = 4;
+
+/** Writes a piece of the sealed nodes from a rank on, and returns the next rank. */
+function writeSealed(entry: u32, stream: u32, rank: u32): u32 {
+  const end = rank + NODES;
+  for (let node = sealedAt(SAVING_VIEW, stream, rank); node != 0; node = sealedNext(node)) {
+    writeNode(entry, thingMs(node), thingSeq(node), nodeListpack(node));
+    if (++rank == end) break;
+  }
+  return rank;
+}
 
 /** Writes a piece of a stream, of a group from a consumer on; true while there are more. */
 export function writeStream(entry: u32, stream: u32): bool {
   const groups = load<u32>(stream, STREAM_GROUPS);
+  if (part == PART_SEALED) {
+    if (place < sealedCount(stream)) {
+      goOnAt(PART_SEALED, writeSealed(entry, stream, place));
+      return true;
+    }
+    goOnAt(PART_ENTRIES, 0);
+  }
   if (part == PART_ENTRIES) {
     let node = place == 0 ? idFirst(stream) : place;
     for (let i: u32 = 0; node != 0 && i < NODES; i++, node = idNext(stream, node)) {

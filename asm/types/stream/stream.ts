@@ -3,10 +3,11 @@
  * IDs (layout.ts draws it).
  *
  * Everything here either happens whole or, when memory runs out, not at all;
- * only while an undo log is open may it stop half-way.
+ * only while an undo log is open may it stop half-way. Changing a sealed node needs one.
  */
 import { alloc } from "../../base/memory";
-import { put64, put8, undoReserve } from "../../keyspace/undo";
+import { put64, undoReserve } from "../../keyspace/undo";
+import { hostPageFailed, PAGE_CORRUPT } from "../../paged/host";
 import {
   cursorEntry,
   cursorFind,
@@ -17,11 +18,12 @@ import {
   entryMs,
   entrySeq,
 } from "./cursor";
-import { idAdd, idLast, idRemove, thingMs, thingSeq } from "../../structures/id_tree";
+import { idAdd, idLast } from "../../structures/id_tree";
 import {
   ENTRY_DELETED,
   idCompare,
   idIsZero,
+  pagesOf,
   READ_UNKNOWN,
   STREAM_ADDED,
   STREAM_BYTES,
@@ -34,7 +36,6 @@ import {
   FAILED,
   nodeAppend,
   nodeCount,
-  nodeCountDeleted,
   nodeFree,
   nodeIsFull,
   nodeListpack,
@@ -42,6 +43,7 @@ import {
   nodeShrink,
   pairsBytes,
 } from "./node";
+import { countDeleted, nodesSeal, nodeUnseal, removeNode, setEntryFlags } from "./nodes";
 
 /** Records that one change may write. */
 export const RECORDS: u32 = 128;
@@ -110,7 +112,8 @@ export function streamAppend(
   fields: u32,
 ): bool {
   if (!undoReserve(RECORDS)) return false;
-  const last = idLast(stream);
+  let last = idLast(stream);
+  if (last == 0 && pagesOf(stream) != 0) last = nodeUnseal(stream);
   const bytes = <u32>pairsBytes(pairs, fields);
   if (last == 0 || nodeIsFull(nodeListpack(last), bytes)) {
     const node = nodeNew(ms, seq, pairs, fields);
@@ -119,7 +122,9 @@ export function streamAppend(
       nodeFree(node);
       return false;
     }
-    if (last != 0) nodeShrink(last);
+    if (pagesOf(stream) != 0) {
+      if (!nodesSeal(stream)) hostPageFailed(PAGE_CORRUPT);
+    } else if (last != 0) nodeShrink(last);
   } else if (!nodeAppend(last, ms, seq, pairs, fields)) return false;
   if (!undoReserve(RECORDS)) return false;
   const length = lengthOf(stream) + 1;
@@ -150,9 +155,9 @@ export function streamDelete(stream: u32, ms: u64, seq: u64): i32 {
   } else {
     const at = cursorEntry - lp;
     const flags = entryFlags | ENTRY_DELETED;
-    const shift = nodeCountDeleted(node, 1);
+    const shift = countDeleted(stream, node, 1);
     if (shift == FAILED) return -1;
-    put8(nodeListpack(node) + at + shift, flags);
+    setEntryFlags(node, nodeListpack(node) + at + shift, flags);
   }
   if (!undoReserve(RECORDS)) return -1;
   put64(stream + STREAM_LENGTH, lengthOf(stream) - 1);
@@ -163,14 +168,6 @@ export function streamDelete(stream: u32, ms: u64, seq: u64): i32 {
     findFirst(stream);
   }
   return 1;
-}
-
-/** Frees a node whose entries are all deleted, or are to be. */
-export function removeNode(stream: u32, node: u32): bool {
-  if (!idRemove(stream, thingMs(node), thingSeq(node))) return false;
-  if (!undoReserve(2)) return false;
-  nodeFree(node);
-  return true;
 }
 
 // -------------------------------------------------------------- where an ID is

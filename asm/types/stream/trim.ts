@@ -5,23 +5,23 @@
  * Everything here either happens whole or, when memory runs out, not at all;
  * only while an undo log is open may it stop half-way.
  */
-import { put64, put8, undoReserve } from "../../keyspace/undo";
+import { put64, undoReserve } from "../../keyspace/undo";
 import {
   cursorEntry,
   cursorNext,
   cursorNextAny,
-  cursorNode,
   cursorNodeLast,
-  cursorStart,
+  cursorStartIn,
   entryFlags,
   entryMs,
   entrySeq,
 } from "./cursor";
 import { departureNote } from "./departures";
 import { groupsOf, listAt, listCount } from "./groups";
-import { idAfter, idFirst, thingMs, thingSeq } from "../../structures/id_tree";
-import { ENTRY_DELETED, GROUP_LAST, STREAM_LENGTH } from "./layout";
-import { FAILED, nodeCount, nodeCountDeleted, nodeListpack } from "./node";
+import { thingMs, thingSeq } from "../../structures/id_tree";
+import { ENTRY_DELETED, GROUP_LAST, pagesOf, STREAM_LENGTH } from "./layout";
+import { FAILED, nodeCount, nodeListpack } from "./node";
+import { countDeleted, nodeAfter, nodeFirst, removeNode, setEntryFlags } from "./nodes";
 import {
   isReferenced,
   REFERENCES_DELETE,
@@ -29,7 +29,8 @@ import {
   REFERENCES_NONE,
   referencesRemove,
 } from "./references";
-import { findFirst, lengthOf, RECORDS, removeNode } from "./stream";
+import { sealedTrim } from "./sealed";
+import { findFirst, lengthOf, RECORDS } from "./stream";
 
 const U64_MAX: u64 = u64.MAX_VALUE;
 
@@ -42,16 +43,11 @@ function isBelow(node: u32, ms: u64, seq: u64): bool {
   return entryMs < ms || entryMs == ms && entrySeq < seq;
 }
 
-/** The cursor will go over the entries from the node's first on. */
-function startAt(stream: u32, node: u32): void {
-  cursorStart(stream, thingMs(node), thingSeq(node), U64_MAX, U64_MAX, false);
-}
-
 /** Entries at the node's start that are not deleted and below the ID. */
-function countBelow(stream: u32, node: u32, ms: u64, seq: u64): u64 {
+function countBelow(node: u32, ms: u64, seq: u64): u64 {
   let entries: u64 = 0;
-  startAt(stream, node);
-  while (cursorNextAny() && cursorNode == node) {
+  cursorStartIn(node, U64_MAX, U64_MAX);
+  while (cursorNextAny()) {
     if (entryMs > ms || entryMs == ms && entrySeq >= seq) break;
     if ((entryFlags & ENTRY_DELETED) == 0) entries++;
   }
@@ -70,18 +66,18 @@ function countTrimmed(stream: u32, entries: u64): bool {
 function trimNode(stream: u32, node: u32, entries: u64): bool {
   if (entries == 0) return true;
   if (!undoReserve(RECORDS + <u32>entries)) return false;
-  if (nodeCountDeleted(node, <i64>entries) == FAILED) return false;
-  startAt(stream, node);
+  if (countDeleted(stream, node, <i64>entries) == FAILED) return false;
+  cursorStartIn(node, U64_MAX, U64_MAX);
   for (let i: u64 = 0; i < entries; i++) {
     if (!cursorNext()) break;
-    put8(cursorEntry, entryFlags | ENTRY_DELETED);
+    setEntryFlags(node, cursorEntry, entryFlags | ENTRY_DELETED);
   }
   return countTrimmed(stream, entries);
 }
 
 /** Removes all references to the first so many entries of a node. */
 function release(stream: u32, node: u32, entries: u64): bool {
-  startAt(stream, node);
+  cursorStartIn(node, U64_MAX, U64_MAX);
   for (let i: u64 = 0; i < entries; i++) {
     if (!cursorNext()) break;
     if (referencesRemove(stream, entryMs, entrySeq) < 0) return false;
@@ -128,6 +124,15 @@ export function streamTrim(
   return true;
 }
 
+/** Removes the whole nodes of a paged stream that can go without being read. */
+function trimSealed(stream: u32, byLength: bool, lengthMax: u64, ms: u64, seq: u64, limit: u64): bool {
+  const length = lengthOf(stream);
+  if (byLength && length <= lengthMax) return true;
+  let most = byLength ? length - lengthMax : length;
+  if (limit != 0) most = min<u64>(most, limit);
+  return countTrimmed(stream, sealedTrim(stream, most, byLength ? U64_MAX : ms, byLength ? U64_MAX : seq));
+}
+
 function trimOldest(
   stream: u32,
   byLength: bool,
@@ -138,10 +143,14 @@ function trimOldest(
   limit: u64,
   releasing: bool,
 ): bool {
+  if (pagesOf(stream) != 0 && !releasing) {
+    if (!trimSealed(stream, byLength, lengthMax, ms, seq, limit)) return false;
+  }
   for (;;) {
-    const node = idFirst(stream);
     const length = lengthOf(stream);
-    if (node == 0 || byLength && length <= lengthMax) break;
+    if (byLength && length <= lengthMax) break;
+    const node = nodeFirst(stream);
+    if (node == 0) break;
     const entries = <u64>nodeCount(nodeListpack(node));
     if (limit != 0 && trimmed + entries > limit) break;
     const isWhole = byLength
@@ -151,7 +160,7 @@ function trimOldest(
       if (approximate) break;
       const more = byLength
         ? length - lengthMax
-        : countBelow(stream, node, ms, seq);
+        : countBelow(node, ms, seq);
       if (releasing && !release(stream, node, more)) return false;
       return trimNode(stream, node, more);
     }
@@ -200,7 +209,7 @@ function trimUnreferenced(
     if ((ms | seq) == 0) return true;
     endAt(seq == 0 ? ms - 1 : ms, seq - 1);
   }
-  let node = idFirst(stream);
+  let node = nodeFirst(stream);
   while (node != 0) {
     const nodeMs = thingMs(node);
     const nodeSeq = thingSeq(node);
@@ -211,7 +220,7 @@ function trimUnreferenced(
     if (limit != 0 && trimmed + entries > limit) return true;
     const most = byLength ? length - lengthMax : entries;
     if (!sweepNode(stream, node, most)) return false;
-    node = idAfter(stream, nodeMs, nodeSeq);
+    node = nodeAfter(stream, nodeMs, nodeSeq);
   }
   return true;
 }
@@ -221,16 +230,16 @@ function sweepNode(stream: u32, node: u32, most: u64): bool {
   const entries = <u64>nodeCount(nodeListpack(node));
   if (!undoReserve(RECORDS + <u32>entries)) return false;
   let swept: u64 = 0;
-  cursorStart(stream, thingMs(node), thingSeq(node), endMs, endSeq, false);
-  while (swept < most && cursorNext() && cursorNode == node) {
+  cursorStartIn(node, endMs, endSeq);
+  while (swept < most && cursorNext()) {
     if (isReferenced(stream, entryMs, entrySeq)) continue;
     if (!departureNote(0, entryMs, entrySeq)) return false;
-    put8(cursorEntry, entryFlags | ENTRY_DELETED);
+    setEntryFlags(node, cursorEntry, entryFlags | ENTRY_DELETED);
     swept++;
   }
   if (swept == 0) return true;
   if (swept == entries) {
     if (!removeNode(stream, node)) return false;
-  } else if (nodeCountDeleted(node, <i64>swept) == FAILED) return false;
+  } else if (countDeleted(stream, node, <i64>swept) == FAILED) return false;
   return countTrimmed(stream, swept);
 }

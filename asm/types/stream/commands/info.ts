@@ -18,7 +18,7 @@ import {
   namePtr,
   pendingOwner,
 } from "../groups";
-import { idCount, idFirst, idNext } from "../../../structures/id_tree";
+import { idCount, idFirst, idNext, thingMs, thingSeq } from "../../../structures/id_tree";
 import {
   CONSUMER_PENDING,
   CONSUMER_ACTIVE,
@@ -37,6 +37,8 @@ import {
   STREAM_GROUPS,
   STREAM_LAST,
 } from "../layout";
+import { nodeNext, nodesCount } from "../nodes";
+import { sealedCount, sealedFirstId } from "../sealed";
 import {
   additionsKnown,
   keptMost,
@@ -67,12 +69,14 @@ function replyName(named: u32): void {
 const BRANCHES: u32 = <u32>memory.data(17 * 4, 16);
 /** Bytes of a key: an ID, the highest byte first. */
 const KEY_BYTES: u32 = 16;
+/** Listpacks of a paged stream that are looked at; the others are taken to be alike. */
+const SEALED_SAMPLED: u32 = 4096;
 
 /** Bytes that two IDs have in common, the highest byte first. */
-function commonBytes(a: u32, b: u32): u32 {
-  const ms = load<u64>(a) ^ load<u64>(b);
+function commonBytes(aMs: u64, aSeq: u64, b: u32): u32 {
+  const ms = aMs ^ load<u64>(b);
   if (ms != 0) return <u32>clz(ms) >> 3;
-  return 8 + (<u32>clz(load<u64>(a, 8) ^ load<u64>(b, 8)) >> 3);
+  return 8 + (<u32>clz(aSeq ^ load<u64>(b, 8)) >> 3);
 }
 
 /** A node for the bytes between a branch (0: none above) and what is below it. */
@@ -87,16 +91,21 @@ function chain(branchAbove: u32, depth: u32): u32 {
  * listpack, each place where keys part, and each run of bytes in between.
  */
 export function radixNodes(stream: u32): u32 {
-  let node = idFirst(stream);
+  const sealed = sealedCount(stream);
+  let node = sealed == 0 ? idFirst(stream) : sealedFirstId(stream);
   if (node == 0) return 1;
+  const total = nodesCount(stream);
+  const sampled = sealed > SEALED_SAMPLED ? SEALED_SAMPLED : total;
   let nodes: u32 = 0;
   let branches: u32 = 0;
-  while (node != 0) {
-    const following = idNext(stream, node);
+  for (let seen: u32 = 1; node != 0; seen++) {
+    const ms = thingMs(node);
+    const seq = thingSeq(node);
+    const following = seen == sampled ? 0 : nodeNext(stream, node);
     // `above` is behind the byte by which the deepest branch tells keys apart.
     const common: u32 = following == 0
       ? 0
-      : commonBytes(node, following) + 1;
+      : commonBytes(ms, seq, following) + 1;
     const top: u32 = branches == 0 ? 0 : load<u32>(BRANCHES + (branches - 1 << 2));
     nodes += 1 + chain(max<u32>(top, common), KEY_BYTES);
     while (branches > 0) {
@@ -117,7 +126,7 @@ export function radixNodes(stream: u32): u32 {
     }
     node = following;
   }
-  return nodes;
+  return <u32>(<u64>nodes * total / sampled);
 }
 
 // ---------------------------------------------------------------- XINFO STREAM
@@ -126,7 +135,7 @@ function replyHead(stream: u32): void {
   replyText("length");
   replyInteger(<i64>lengthOf(stream));
   replyText("radix-tree-keys");
-  replyInteger(<i64>idCount(stream));
+  replyInteger(<i64>nodesCount(stream));
   replyText("radix-tree-nodes");
   replyInteger(<i64>radixNodes(stream));
   replyText("last-generated-id");

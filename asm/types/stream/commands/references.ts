@@ -1,10 +1,10 @@
 /** XDELEX and XACKDEL: deleting entries with a look at who refers to them. */
 import { dirtyAdd, touched } from "../../../keyspace/touched";
-import { valuePtr } from "../../../keyspace/entry";
 import { argLength, argPtr } from "../../../resp/frame";
 import { replyArray, replyInteger } from "../../../resp/reply";
 import { departureNote } from "../departures";
 import { pendingFind, pendingRemove } from "../groups";
+import { streamOf } from "../layout";
 import {
   isReferenced,
   REFERENCES_DELETE,
@@ -70,7 +70,7 @@ export function streamDeleteReferenced(
       if (!pendingRemove(group, pending)) return -1;
       changed++;
     }
-    const result = deleteEntry(valuePtr(entry), ms, seq, references);
+    const result = deleteEntry(streamOf(entry), ms, seq, references);
     if (result == OUT_OF_MEMORY) return -1;
     // An entry that was pending, and somebody else has deleted, is gone as well.
     replyInteger(group != 0 && result == NOT_THERE ? DELETED : result);

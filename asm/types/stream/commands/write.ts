@@ -1,7 +1,6 @@
 /** Commands that change the entries of a stream, or its IDs. */
 import { nowMs } from "../../../keyspace/clock";
 import { collectionNew } from "../../../keyspace/collection";
-import { valuePtr } from "../../../keyspace/entry";
 import { dirtyAdd, touched } from "../../../keyspace/touched";
 import {
   put64,
@@ -17,6 +16,7 @@ import {
   STREAM_ADDED,
   STREAM_DELETED,
   STREAM_LAST,
+  streamOf,
 } from "../layout";
 import { streamFreeSome } from "../mod";
 import { NODE_BYTES_MAX, pairsBytes } from "../node";
@@ -73,7 +73,7 @@ export function streamAdd(
   fields: u32,
   how: u32,
 ): i32 {
-  const stream = entry == 0 ? streamNew() : valuePtr(entry);
+  const stream = entry == 0 ? streamNew() : streamOf(entry);
   if (stream == 0) return ADD_OUT_OF_MEMORY;
   const result = addTo(db, key, keyLength, entry, stream, first, fields, how);
   if (entry == 0 && result != 1) streamFreeSome(0, stream, FREE_ALL);
@@ -183,7 +183,7 @@ export function streamIdsValid(first: u32, last: u32): u32 {
 
 /** XDEL: how many of the IDs from argument 2 on were deleted, -1 when out of memory. */
 export function streamDeleteIds(db: u32, entry: u32, argc: u32): i32 {
-  const stream = valuePtr(entry);
+  const stream = streamOf(entry);
   let deleted: i32 = 0;
   for (let i: u32 = 2; i < argc; i++) {
     idParse(ID, argPtr(i), argLength(i));

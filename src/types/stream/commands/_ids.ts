@@ -109,7 +109,7 @@ export function groupOf(
   groupIndex: number,
 ): Group | undefined {
   if (entry === 0) return undefined;
-  const stream = call.x.valuePtr(entry);
+  const stream = call.x.streamOf(entry);
   const group = call.x.streamGroupFind(stream, groupIndex);
   return group === 0 ? undefined : { entry, stream, group };
 }

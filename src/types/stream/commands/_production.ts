@@ -88,7 +88,7 @@ export function findRepeated(
   setIid(call, production, first);
   // In a log, the ID that was chosen stands where an entry was added.
   if (idHow !== ID_AUTOMATIC) return false;
-  const stream = entry === 0 ? 0 : x.valuePtr(entry);
+  const stream = entry === 0 ? 0 : x.streamOf(entry);
   const isKnown = stream !== 0 &&
     x.streamProducerFind(stream, production.producer) !== 0;
   if (!isKnown && !call.isReplay) return false;
@@ -111,7 +111,7 @@ export function addOnce(
     if (result < 0) return 0;
     if (result === 0) return -1;
     const entry = x.find(call.db, x.argPtr(1), x.argLength(1));
-    const stream = x.valuePtr(entry);
+    const stream = x.streamOf(entry);
     return x.streamProducerNote(stream, production.producer) - 1;
   });
   return result;

@@ -400,7 +400,7 @@ function finishAdding(call: Call, options: Options): void {
   if (options.isNew) call.translate(() => tellAdded(call, options, id));
   let trimmedTo: Trimming | undefined;
   if (trimming !== undefined) {
-    const stream = x.valuePtr(x.find(call.db, x.argPtr(1), x.argLength(1)));
+    const stream = x.streamOf(x.find(call.db, x.argPtr(1), x.argLength(1)));
     if (trim(call, stream, trimming) !== 0) call.notify("stream", "xtrim", 1);
     if (trimming.isApproximate) trimmedTo = trimming;
     if (isRecording && trimmedTo !== undefined) {
@@ -440,7 +440,7 @@ function tellAdded(
 function tellTrimmed(call: Call, { references }: Trimming): void {
   const { x } = call;
   if (references !== REFERENCES_KEEP) tellDeleted(call);
-  const stream = x.valuePtr(x.find(call.db, x.argPtr(1), x.argLength(1)));
+  const stream = x.streamOf(x.find(call.db, x.argPtr(1), x.argLength(1)));
   const left = x.streamCount(stream);
   call.emit(["XTRIM", call.effectArg(1), "MAXLEN", "=", left]);
 }
@@ -509,7 +509,7 @@ function xtrimHandler(call: Call): void {
     call.reply.integer(0);
     return;
   }
-  const stream = x.valuePtr(entry);
+  const stream = x.streamOf(entry);
   const trimmed = trim(call, stream, trimming);
   if (trimmed !== 0) {
     x.streamTouched(call.db, entry, trimmed);

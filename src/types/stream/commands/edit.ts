@@ -124,7 +124,7 @@ function xsetidHandler(call: Call): void {
   }
   if (!call.checkType(entry, TYPE_STREAM)) return;
   const result = x.streamSetId(
-    x.valuePtr(entry),
+    x.streamOf(entry),
     options.entriesAdded ?? -1n,
     // Redis 7.0 and AiKv's first release let a stream be set back behind a deletion.
     call.isReplay ? 1 : 0,

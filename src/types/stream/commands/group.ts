@@ -207,7 +207,7 @@ function needStream(call: Call): number {
 
 /** The group of a stream, which must be there; 0 after an error. */
 function needGroup(call: Call, entry: number): number {
-  const group = call.x.streamGroupFind(call.x.valuePtr(entry), GROUP);
+  const group = call.x.streamGroupFind(call.x.streamOf(entry), GROUP);
   if (group === 0) noSuchGroup(call, KEY, GROUP);
   return group;
 }
@@ -237,9 +237,9 @@ function xgroupCreateHandler(call: Call): void {
     replyUnknownSubcommand(call);
     return;
   }
-  if (call.argIs(4, "$")) x.streamIdLast(entry === 0 ? 0 : x.valuePtr(entry));
+  if (call.argIs(4, "$")) x.streamIdLast(entry === 0 ? 0 : x.streamOf(entry));
   else if (!readId(call, 4)) return;
-  if (entry !== 0 && x.streamGroupFind(x.valuePtr(entry), GROUP) !== 0) {
+  if (entry !== 0 && x.streamGroupFind(x.streamOf(entry), GROUP) !== 0) {
     call.reply.error("BUSYGROUP Consumer Group name already exists");
     return;
   }
@@ -249,8 +249,8 @@ function xgroupCreateHandler(call: Call): void {
       x.streamCreate(call.db, x.argPtr(KEY), x.argLength(KEY)),
     );
   }
-  const entriesRead = entriesReadOf(call, x.valuePtr(entry), options);
-  const group = x.streamGroupCreate(x.valuePtr(entry), GROUP, entriesRead);
+  const entriesRead = entriesReadOf(call, x.streamOf(entry), options);
+  const group = x.streamGroupCreate(x.streamOf(entry), GROUP, entriesRead);
   if (group === 0 && isNew) x.dropEntry(call.db, entry);
   keyspace.need(group);
   if (isNew) call.notify("new", "new", KEY);
@@ -266,7 +266,7 @@ function xgroupSetidHandler(call: Call): void {
   if (entry === 0) return;
   const group = needGroup(call, entry);
   if (group === 0) return;
-  const stream = x.valuePtr(entry);
+  const stream = x.streamOf(entry);
   if (call.argc !== 5 && call.argc !== 7) {
     replyUnknownSubcommand(call);
     return;
@@ -286,7 +286,7 @@ function xgroupDestroyHandler(call: Call): void {
   const { x } = call;
   const entry = needStream(call);
   if (entry === 0) return;
-  const stream = x.valuePtr(entry);
+  const stream = x.streamOf(entry);
   const group = x.streamGroupFind(stream, GROUP);
   if (group === 0) {
     call.reply.integer(0);

@@ -19,7 +19,7 @@ export function groupsReply(
   const protocol = x.replyProtocol();
   x.outputSelect(output);
   x.replySetProtocol(2);
-  x.streamInfoGroups(x.valuePtr(entry));
+  x.streamInfoGroups(x.streamOf(entry));
   const reply = core.bytes(x.outputStart(output), x.outputLength(output));
   x.replySetProtocol(protocol);
   x.outputSelect(selected);

@@ -125,7 +125,7 @@ function needStream(call: Call): number {
     call.reply.error(errors.NO_SUCH_KEY);
     return 0;
   }
-  return call.checkType(entry, TYPE_STREAM) ? call.x.valuePtr(entry) : 0;
+  return call.checkType(entry, TYPE_STREAM) ? call.x.streamOf(entry) : 0;
 }
 
 function xinfoConsumersHandler(call: Call): void {

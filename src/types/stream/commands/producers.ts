@@ -68,7 +68,7 @@ function needStream(call: Call): number {
     call.reply.error(errors.NO_SUCH_KEY);
     return 0;
   }
-  return call.x.valuePtr(entry);
+  return call.x.streamOf(entry);
 }
 
 /** The values of SETTINGS, 0 for those not given, or undefined after an error. */

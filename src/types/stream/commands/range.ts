@@ -76,7 +76,7 @@ function xlenHandler(call: Call): void {
   const { x } = call;
   const entry = call.lookupReadOf(1, TYPE_STREAM);
   if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : x.streamCount(x.valuePtr(entry)));
+  call.reply.integer(entry === 0 ? 0 : x.streamCount(x.streamOf(entry)));
 }
 
 function xrangeHandler(call: Call): void {
@@ -109,5 +109,5 @@ function replyRange(
   if (entry === WRONG) return;
   if (entry === 0) call.reply.array(0);
   else if (count === 0) call.reply.nullArray();
-  else x.streamRangeReply(x.valuePtr(entry), count ?? 0, isReverse ? 1 : 0);
+  else x.streamRangeReply(x.streamOf(entry), count ?? 0, isReverse ? 1 : 0);
 }

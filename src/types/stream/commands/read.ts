@@ -243,7 +243,7 @@ function streamAt(call: Call, keyIndex: number): number {
   const { x } = call;
   const entry = call.lookupRead(keyIndex);
   if (entry === 0 || x.entryType(entry) !== TYPE_STREAM) return 0;
-  return x.valuePtr(entry);
+  return x.streamOf(entry);
 }
 
 // ---------------------------------------------------------------------- XREAD

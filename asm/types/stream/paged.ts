@@ -1,0 +1,92 @@
+/**
+ * Paged streams. The `rest` of the head is an ordinary stream that points back to it. That
+ * has the IDs and counters, the groups with their pending entries, the producers, and at
+ * most one node, the last. The other nodes are in pages (sealed.ts). The head's own bytes
+ * are not used.
+ *
+ *   rest in the store   u8 RDB type: RDB_STREAM_3 or RDB_STREAM_5
+ *                       the 64 bytes of the stream from its length on (layout.ts)
+ *                       count and nodes, then groups and producers, as in that RDB type
+ */
+import { valuePtr } from "../../keyspace/entry";
+import { undoResume, undoSuspend } from "../../keyspace/undo";
+import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
+import { HEAD_REST, pagedRest } from "../../paged/layout";
+import { pagedCopy, pagedFreeSome, pagedNew } from "../../paged/value";
+import { idCount, idFirst, idLast, idNext } from "../../structures/id_tree";
+import { lpBytes } from "../../structures/listpack";
+import { pagesOf, STREAM_PAGES } from "./layout";
+import { copyAllButNodes, streamCopy, streamFreeSome } from "./mod";
+import { nodeListpack } from "./node";
+import { nodeAddCopy, nodesCount } from "./nodes";
+import { sealedAdd, sealedInit } from "./sealed";
+import { streamNew } from "./stream";
+import { ENCODING_STREAM, TYPE_STREAM } from "./tag";
+
+/** Bytes of the nodes of a stream that is not paged, estimated from the first and the last. */
+export function streamWeight(entry: u32): f64 {
+  const stream = valuePtr(entry);
+  if (idCount(stream) == 0) return 0;
+  return <f64>(idCount(stream) - 1) * <f64>lpBytes(nodeListpack(idFirst(stream))) +
+    <f64>lpBytes(nodeListpack(idLast(stream)));
+}
+
+/** Makes a stream the rest of a head. It throws for a stream of 0, which is out of memory. */
+function adopt(paged: u32, stream: u32): u32 {
+  if (stream == 0) hostPageFailed(PAGE_NO_MEMORY);
+  store<u32>(paged, stream, HEAD_REST);
+  store<u32>(stream, paged, STREAM_PAGES);
+  return paged;
+}
+
+function headNew(): u32 {
+  const paged = pagedNew(TYPE_STREAM);
+  sealedInit(paged);
+  return paged;
+}
+
+/** An empty paged stream. */
+export function pagedStreamNew(): u32 {
+  return adopt(headNew(), streamNew());
+}
+
+/** Gives a stream that nobody sees yet a head, which owns it. `nodesSeal` must follow. */
+export function pagedStreamAround(stream: u32): void {
+  adopt(headNew(), stream);
+}
+
+/**
+ * Copies a whole stream into an empty paged one.
+ *
+ * A long RDB record is not absorbed piece after piece, because its trailer describes all
+ * of its nodes. It is read straight into `pagedRest(pagedStreamNew())` (rdb_decode.ts):
+ * the count of nodes, `readNodes` for each piece of whole nodes (two strings each), and
+ * then `readTrailer` once, with the remainder of the record as its input.
+ */
+export function pagedStreamAbsorb(paged: u32, entry: u32): bool {
+  const from = valuePtr(entry);
+  const to = pagedRest(paged);
+  if (pagesOf(from) != 0 || nodesCount(to) != 0) unreachable();
+  const last = idLast(from);
+  for (let node = idFirst(from); node != last; node = idNext(from, node)) {
+    if (!sealedAdd(to, node)) return false;
+  }
+  if (last != 0 && nodeAddCopy(to, last) == 0 || !copyAllButNodes(from, to)) {
+    hostPageFailed(PAGE_NO_MEMORY);
+  }
+  return true;
+}
+
+export function pagedStreamCopy(paged: u32): u32 {
+  const wasOpen = undoSuspend();
+  const copy = pagedCopy(paged);
+  undoResume(wasOpen);
+  return adopt(copy, streamCopy(ENCODING_STREAM, pagedRest(paged)));
+}
+
+export function pagedStreamFreeSome(paged: u32, limit: u32): bool {
+  const stream = pagedRest(paged);
+  if (stream != 0 && streamFreeSome(ENCODING_STREAM, stream, limit)) return true;
+  store<u32>(paged, 0, HEAD_REST);
+  return pagedFreeSome(paged, limit);
+}
