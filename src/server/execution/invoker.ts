@@ -157,11 +157,11 @@ export class Invoker {
     }
     if (failure !== undefined) {
       this.resourceFailures++;
-      if (failure instanceof OutOfMemory) this.#memoryFailures++;
+      const { message } = failure;
+      const isOutOfMemory = failure instanceof OutOfMemory;
+      if (isOutOfMemory) this.#memoryFailures++;
       if (output !== 0) x.outputTruncate(output, mark);
-      call.reply.error(
-        failure instanceof OutOfMemory ? errors.OUT_OF_MEMORY : failure.message,
-      );
+      call.reply.error(isOutOfMemory ? errors.OUT_OF_MEMORY : message);
     }
     propagate(call, hasChanged);
   }
