@@ -21,8 +21,10 @@ import {
   ARRAY_BYTES,
   ARRAY_COUNT,
   ARRAY_CURSOR,
+  ARRAY_LONGEST,
   arrayBits,
   arrayCount,
+  arrayIsPaged,
   indexOf,
   LONE_SLICE,
   newBits,
@@ -36,6 +38,16 @@ import {
   sparseMax,
 } from "./layout";
 import {
+  pagedCut,
+  pagedGet,
+  pagedLength,
+  pagedPut,
+  pagedWalkFrom,
+  pagedWalkIndex,
+  pagedWalkStep,
+  pagedWalkWord,
+} from "./paged";
+import {
   placeFrom,
   placeUpTo,
   RECORDS,
@@ -46,7 +58,7 @@ import {
   sliceNew,
   slicePut,
 } from "./slice";
-import { wordDrop, wordNew } from "./word";
+import { blockLength, wordCopy, wordDrop, wordIsBlock, wordNew, wordOfView, wordWithin } from "./word";
 import { TYPE_ARRAY } from "./tag";
 
 /** Arrays that there are, with those that are being freed. */
@@ -54,6 +66,11 @@ let arrays: u32 = 0;
 
 export function arrayTotal(): u32 {
   return arrays;
+}
+
+/** Counts heads of paged arrays that are made or freed. */
+export function arraysAdd(change: i32): void {
+  arrays += change;
 }
 
 /** An empty array, which nobody has; 0 when out of memory. `arrayEnd` frees it. */
@@ -87,12 +104,14 @@ export function placeOf(array: u32, index: u64): u32 {
 
 /** The word at an index; 0 if that is a hole. */
 export function arrayGet(array: u32, index: u64): u64 {
+  if (arrayIsPaged(array)) return pagedGet(array, index);
   const slice = idFind(array, numberOf(array, index), 0);
   return slice == 0 ? 0 : sliceGet(slice, placeOf(array, index));
 }
 
 /** The greatest index that has a value, and one; 0 of an empty array. */
 export function arrayLength(array: u32): u64 {
+  if (arrayIsPaged(array)) return pagedLength(array);
   const slice = idLast(array);
   if (slice == 0) return 0;
   return indexOf(array, slice, placeUpTo(slice, SPARSE - 1)) + 1;
@@ -119,13 +138,28 @@ function addSlice(array: u32, number: u64, dense: u32): u32 {
  * log is open to take that back.
  */
 export function arrayPut(array: u32, index: u64, ptr: u32, length: u32): i32 {
+  if (arrayIsPaged(array)) {
+    const within = wordWithin(ptr, length);
+    return pagedPut(array, index, within != 0 ? within : wordOfView(ptr, length));
+  }
   if (!undoReserve(RECORDS)) return -1;
   const word = wordNew(ptr, length);
   return word == 0 ? -1 : arrayPutWord(array, index, word);
 }
 
-/** `arrayPut` of a word, which is the array's then, or dropped. */
+/** `arrayPut` of the value of another array's word. */
+export function arrayPutCopy(array: u32, index: u64, word: u64): i32 {
+  if (arrayIsPaged(array)) return pagedPut(array, index, word);
+  const copy = wordCopy(word);
+  return copy == 0 ? -1 : arrayPutWord(array, index, copy);
+}
+
+/** `arrayPut` of a word, which is the array's then, or dropped. The array is not paged. */
 export function arrayPutWord(array: u32, index: u64, word: u64): i32 {
+  if (wordIsBlock(word)) {
+    const longest = max<u32>(load<u8>(array, ARRAY_LONGEST), 31 - clz(blockLength(word)));
+    store<u8>(array, <u8>longest, ARRAY_LONGEST);
+  }
   const number = numberOf(array, index);
   const place = placeOf(array, index);
   let slice = idFind(array, number, 0);
@@ -156,7 +190,7 @@ function countBetween(slice: u32, from: u32, to: u32): u32 {
  * dense that they would make dense one by one. False when out of memory.
  */
 export function arrayExpect(array: u32, from: u64, to: u64): bool {
-  if (sparseMax == 0) return true;
+  if (sparseMax == 0 || arrayIsPaged(array)) return true;
   const bits = arrayBits(array);
   const last = numberOf(array, to);
   for (let number = numberOf(array, from); number <= last; number++) {
@@ -191,6 +225,7 @@ function removeSlice(array: u32, slice: u32): bool {
  * there were, or -1 when out of memory, which is only so while an undo log is open.
  */
 export function arrayCut(array: u32, from: u64, to: u64): f64 {
+  if (arrayIsPaged(array)) return pagedCut(array, from, to);
   const last = numberOf(array, to);
   let deleted: f64 = 0;
   let slice = idAtOrAfter(array, numberOf(array, from), 0);
@@ -222,6 +257,9 @@ let walkedSlice: u32 = 0;
 let nextPlace: u32 = 0;
 let walkEnd: u64 = 0;
 let walksBack: bool = false;
+/** Whether a walk of a paged array stands on a value, and whether `walkNext` has yet to return that. */
+let isOnPage: bool = false;
+let isAhead: bool = false;
 
 /** Where the walk has come to, and the word there. */
 export let walkIndex: u64 = 0;
@@ -235,7 +273,21 @@ export function walkBegin(array: u32, from: u64, to: u64): void {
   walked = array;
   walkEnd = to;
   walksBack = from > to;
-  enter(from);
+  isOnPage = false;
+  if (!arrayIsPaged(array)) return enter(from);
+  walkedSlice = 0;
+  isAhead = true;
+  isOnPage = pagedWalkFrom(array, from, walksBack);
+}
+
+function nextPaged(): bool {
+  isOnPage = isAhead || walkIndex != walkEnd && pagedWalkStep(walksBack);
+  isAhead = false;
+  if (!isOnPage) return false;
+  walkIndex = pagedWalkIndex();
+  isOnPage = walksBack ? walkIndex >= walkEnd : walkIndex <= walkEnd;
+  if (isOnPage) walkWord = pagedWalkWord();
+  return isOnPage;
 }
 
 /** Goes on at an index, or, where no slice is, at the next one. */
@@ -266,7 +318,7 @@ export function walkNext(): bool {
     leave();
   }
   walkedSlice = 0;
-  return false;
+  return isOnPage && nextPaged();
 }
 
 /** Goes on to the next slice. */

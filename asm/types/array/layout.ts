@@ -9,7 +9,8 @@
  *
  *   an array       +0  tree of its slices, by number (structures/id_tree.ts)
  *                  +8  u64 index that ARINSERT or ARRING wrote last, or NOWHERE
- *                  +16 u32 values   +20 u32 bits of an index that are the place
+ *                  +16 u32 values   +20 u8 bits of an index that are the place
+ *                  +21 u8 log2 of the longest text it has had, rounded down
  *   a slice        +0  u64 number, the index without those bits   +8 u64 0
  *                  +16 u32 block of its words   +20 u32 values
  *                  +24 u32 room: places of the window, or words of a sparse one
@@ -21,11 +22,18 @@
  * a key holds has a value. Finding a slice is O(log slices), a place in it O(1).
  * Slices change their encoding when Redis's do.
  */
+import { entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedOwn } from "../../paged/layout";
 
 export const ARRAY_CURSOR: u32 = 8;
 export const ARRAY_COUNT: u32 = 16;
 export const ARRAY_BITS: u32 = 20;
+export const ARRAY_LONGEST: u32 = 21;
 export const ARRAY_BYTES: u32 = 24;
+/** What a paged array (paged.ts) has in place of the root of its slices. No block has this address. */
+export const PAGED_MARK: u32 = 1;
+/** Slices that a directory has places for, and each entry of a directory of those. */
+export const DIRECTORY_BITS: u64 = 11;
 
 export const SLICE_BLOCK: u32 = 16;
 export const SLICE_COUNT: u32 = 20;
@@ -66,6 +74,19 @@ export function arrayLimits(
   sparseMin = sparseValuesMin;
 }
 
+/** The array of an entry, paged or not. */
+// @ts-ignore: decorator
+@inline
+export function arrayOf(entry: u32): u32 {
+  return entryIsPaged(entry) ? pagedOwn(valuePtr(entry)) : valuePtr(entry);
+}
+
+// @ts-ignore: decorator
+@inline
+export function arrayIsPaged(array: u32): bool {
+  return load<u32>(array) == PAGED_MARK;
+}
+
 // @ts-ignore: decorator
 @inline
 export function arrayCount(array: u32): u32 {
@@ -75,7 +96,7 @@ export function arrayCount(array: u32): u32 {
 // @ts-ignore: decorator
 @inline
 export function arrayBits(array: u32): u32 {
-  return load<u32>(array, ARRAY_BITS);
+  return <u32>load<u8>(array, ARRAY_BITS);
 }
 
 // @ts-ignore: decorator

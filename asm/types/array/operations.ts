@@ -1,31 +1,44 @@
 /** The operations of arrays (types/table.ts). */
-import { valuePtr } from "../../keyspace/entry";
+import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { pagedOwn } from "../../paged/layout";
+import { pagedOperations } from "../../paged/operations";
+import { pagedUsage } from "../../paged/value";
 import { RDB_ARRAY } from "../../rdb/layout";
-import { loaded, registerRdbType, registerType } from "../table";
+import { registerRdbType, registerType } from "../table";
 import { arrayCheck } from "./check";
 import { arrayDigest } from "./commands/digest";
 import { arrayCopy, arrayFreeSome, arrayLengthOf, arrayUsage } from "./mod";
+import { pagedRewrite, pagedSaveFrom, pagedSavePiece } from "./paged_transfer";
+import {
+  arrayWeight,
+  pagedAbsorb,
+  pagedArrayCheck,
+  pagedArrayCopy,
+  pagedArrayFreeSome,
+  pagedArrayLoaded,
+  pagedArrayNew,
+} from "./paged_value";
 import { decodeArray } from "./rdb_decode";
 import { encodeArray } from "./rdb_encode";
 import { writeArray } from "./rewrite";
-import { ENCODING_SLICED_ARRAY, TYPE_ARRAY } from "./tag";
+import { TYPE_ARRAY } from "./tag";
 
 @unmanaged
 export class ArrayOperations {
   length(encoding: u32, value: u32): u32 {
-    return arrayLengthOf(encoding, value);
+    return arrayLengthOf(encoding, encoding == ENCODING_PAGED ? pagedOwn(value) : value);
   }
 
   memory(encoding: u32, value: u32): f64 {
-    return arrayUsage(encoding, value);
+    return encoding == ENCODING_PAGED ? pagedUsage(value) : arrayUsage(encoding, value);
   }
 
   copy(encoding: u32, value: u32): u32 {
-    return arrayCopy(encoding, value);
+    return encoding == ENCODING_PAGED ? pagedArrayCopy(value) : arrayCopy(encoding, value);
   }
 
   freeSome(encoding: u32, value: u32, limit: u32): bool {
-    return arrayFreeSome(encoding, value, limit);
+    return encoding == ENCODING_PAGED ? pagedArrayFreeSome(value, limit) : arrayFreeSome(encoding, value, limit);
   }
 
   rdbType(_entry: u32): u32 {
@@ -33,15 +46,18 @@ export class ArrayOperations {
   }
 
   save(entry: u32, _rdbType: u32): void {
-    encodeArray(valuePtr(entry));
+    if (!entryIsPaged(entry)) return encodeArray(valuePtr(entry));
+    let rank: u32 = 0;
+    do rank = pagedSaveFrom(entry, rank);
+    while (rank != 0);
   }
 
   load(_rdbType: u32, _version: u32): u64 {
-    return loaded(ENCODING_SLICED_ARRAY, decodeArray());
+    return decodeArray();
   }
 
   rewrite(entry: u32): bool {
-    return writeArray(entry, valuePtr(entry));
+    return entryIsPaged(entry) ? pagedRewrite(entry) : writeArray(entry, valuePtr(entry));
   }
 
   digest(digest: u32, entry: u32): bool {
@@ -50,11 +66,17 @@ export class ArrayOperations {
   }
 
   check(_db: u32, entry: u32): u32 {
-    return arrayCheck(valuePtr(entry));
+    return entryIsPaged(entry) ? pagedArrayCheck(valuePtr(entry)) : arrayCheck(valuePtr(entry));
   }
 }
 
 export function registerArray(): void {
   registerType<ArrayOperations>(TYPE_ARRAY);
   registerRdbType(TYPE_ARRAY, RDB_ARRAY);
+  const paged = pagedOperations(TYPE_ARRAY);
+  paged.weight = arrayWeight;
+  paged.create = pagedArrayNew;
+  paged.absorb = (value: u32, entry: u32): bool => pagedAbsorb(value, valuePtr(entry));
+  paged.savePiece = pagedSavePiece;
+  paged.loadRest = pagedArrayLoaded;
 }

@@ -23,7 +23,12 @@ import { put64Bits, putLength, putString } from "../../rdb/out";
 
 const TEXT: u32 = <u32>memory.data(8, 16);
 
-function encodeWord(word: u64): void {
+export function encodeText(ptr: u32, length: u32): void {
+  putLength(ELEMENT_TEXT);
+  putString(ptr, length);
+}
+
+export function encodeWord(word: u64): void {
   if (wordIsInteger(word)) {
     putLength(ELEMENT_INTEGER);
     put64Bits(<u64>wordInteger(word));
@@ -31,19 +36,23 @@ function encodeWord(word: u64): void {
     putLength(ELEMENT_DOUBLE);
     put64Bits(reinterpret<u64>(wordDouble(word)));
   } else if (wordIsBlock(word)) {
-    putLength(ELEMENT_TEXT);
-    putString(blockPtr(word), blockLength(word));
+    encodeText(blockPtr(word), blockLength(word));
   } else {
     putLength(ELEMENT_SHORT);
     putString(TEXT, wordWrite(TEXT, word));
   }
 }
 
-export function encodeArray(array: u32): void {
+/** Writes what precedes the elements. */
+export function encodeHead(array: u32): void {
   const cursor = load<u64>(array, ARRAY_CURSOR);
   putLength(arrayCount(array));
   putLength(cursor == NOWHERE ? 0 : 1);
   if (cursor != NOWHERE) putLength(cursor);
+}
+
+export function encodeArray(array: u32): void {
+  encodeHead(array);
   for (let slice = idFirst(array); slice != 0; slice = idNext(array, slice)) {
     for (let place = placeFrom(slice, 0); place != NO_PLACE;) {
       putLength(indexOf(array, slice, place));

@@ -19,12 +19,34 @@ import { bulk, bulkKey, bulkWord, command } from "../../rewrite/out";
 import { goOnAt, PIECE, place } from "../../rewrite/progress";
 
 /** Pairs of one command, as Redis's AOF_REWRITE_ITEMS_PER_CMD. */
-const PAIRS_MAX: u32 = 64;
+export const PAIRS_MAX: u32 = 64;
 
 const TEXT: u32 = <u32>memory.data(40, 16);
 
-function bulkIndex(index: u64): void {
+export function bulkIndex(index: u64): void {
   bulk(TEXT, writeU64(TEXT, index));
+}
+
+export function bulkValue(word: u64): void {
+  if (wordIsBlock(word)) bulk(blockPtr(word), blockLength(word));
+  else bulk(TEXT, wordWrite(TEXT, word));
+}
+
+/** Begins a command that sets so many values. */
+export function beginPairs(entry: u32, count: u32): void {
+  command(2 + 2 * count);
+  bulkWord("ARMSET");
+  bulkKey(entry);
+}
+
+export function writeCursor(entry: u32, array: u32): void {
+  const cursor = load<u64>(array, ARRAY_CURSOR);
+  if (cursor != NOWHERE) {
+    command(3);
+    bulkWord("ARSEEK");
+    bulkKey(entry);
+    bulkIndex(cursor + 1);
+  }
 }
 
 function writeSlice(entry: u32, array: u32, slice: u32): void {
@@ -34,14 +56,10 @@ function writeSlice(entry: u32, array: u32, slice: u32): void {
     if (inCommand == 0) {
       inCommand = min<u32>(left, PAIRS_MAX);
       left -= inCommand;
-      command(2 + 2 * inCommand);
-      bulkWord("ARMSET");
-      bulkKey(entry);
+      beginPairs(entry, inCommand);
     }
     bulkIndex(indexOf(array, slice, at));
-    const word = sliceGet(slice, at);
-    if (wordIsBlock(word)) bulk(blockPtr(word), blockLength(word));
-    else bulk(TEXT, wordWrite(TEXT, word));
+    bulkValue(sliceGet(slice, at));
     at = placeFrom(slice, at + 1);
   }
 }
@@ -56,12 +74,6 @@ export function writeArray(entry: u32, array: u32): bool {
   }
   goOnAt(0, slice);
   if (slice != 0) return true;
-  const cursor = load<u64>(array, ARRAY_CURSOR);
-  if (cursor != NOWHERE) {
-    command(3);
-    bulkWord("ARSEEK");
-    bulkKey(entry);
-    bulkIndex(cursor + 1);
-  }
+  writeCursor(entry, array);
   return false;
 }

@@ -6,7 +6,7 @@
  *   … 01          an integer of 62 bits
  *   … 10          a double whose lowest two bits are 0
  *   … lll 11      a string of up to seven bytes, from the second byte on
- *   u32 length, u32 block    any other string
+ *   u32 length, u32 block    any other string; block 0 stands for the last `wordOfView`
  *
  * A value is a number only if that prints as the same text again. So a text has
  * one word, and texts in words are equal where the words are.
@@ -65,11 +65,19 @@ export function wordDouble(word: u64): f64 {
   return reinterpret<f64>(word & ~TAGS);
 }
 
+let viewedText: u32 = 0;
+
+/** A word for a text at any address, such as in a page. It owns nothing, and lasts until the next one. */
+export function wordOfView(ptr: u32, length: u32): u64 {
+  viewedText = ptr;
+  return <u64>length << 32;
+}
+
 /** The bytes of a word that `wordIsBlock`. */
 // @ts-ignore: decorator
 @inline
 export function blockPtr(word: u64): u32 {
-  return <u32>word;
+  return select<u32>(<u32>word, viewedText, <u32>word != 0);
 }
 
 // @ts-ignore: decorator

@@ -1,9 +1,8 @@
 /** Arrays in the fingerprints of DEBUG DIGEST. */
 import { digestMix } from "../../../base/sha1";
 import { writeU64 } from "../../../base/number";
-import { valuePtr } from "../../../keyspace/entry";
 import { walkBegin, walkIndex, walkNext, walkWord } from "../array";
-import { INDEX_MAX } from "../layout";
+import { arrayOf, INDEX_MAX } from "../layout";
 import { textLength, textPtr, wordView } from "../word";
 
 const TEXT: u32 = <u32>memory.data(40, 16);
@@ -16,7 +15,7 @@ const HOLES_MAX: u64 = 1 << 16;
 /** Adds an entry's array to a digest, value by value. */
 export function arrayDigest(digest: u32, entry: u32): void {
   let expected: u64 = 0;
-  walkBegin(valuePtr(entry), 0, INDEX_MAX);
+  walkBegin(arrayOf(entry), 0, INDEX_MAX);
   while (walkNext()) {
     const holes = walkIndex - expected;
     if (holes > HOLES_MAX) digestMix(digest, TEXT, writeU64(TEXT, holes));

@@ -8,7 +8,6 @@ import { bytesEqual, lowerByte } from "../../../base/bytes";
 import { globMatch } from "../../../base/glob";
 import { alloc, free } from "../../../base/memory";
 import { searchFind, searchPrepare } from "../../../base/search";
-import { valuePtr } from "../../../keyspace/entry";
 import { argLength, argPtr } from "../../../resp/frame";
 import { replyDeferred, replyDeferredArray } from "../../../resp/reply";
 import {
@@ -17,6 +16,7 @@ import {
   walkNext,
   walkWord,
 } from "../array";
+import { arrayOf } from "../layout";
 import { textLength, textPtr, wordView } from "../word";
 import { boundAt } from "./indexes";
 import { replyIndex, replyPair } from "./reply";
@@ -66,7 +66,7 @@ export function arrayGrepAdd(kind: u32, argument: u32): void {
 
 /** Starts replying what is found between the bounds in arguments 2 and 3, `limit` at most. */
 export function arrayGrepStart(entry: u32, flags: u32, limit: f64): void {
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   options = flags;
   left = limit;
   found = 0;

@@ -1,33 +1,41 @@
 /** ARINFO: figures of an array, named as Redis does. */
-import { valuePtr } from "../../../keyspace/entry";
 import { replyDouble, replyInteger, replyMap, replyText } from "../../../resp/reply";
+import { arrayLength, numberOf } from "../array";
 import {
   arrayBits,
   arrayCount,
+  arrayIsPaged,
+  arrayOf,
+  DIRECTORY_BITS,
   powerFrom,
   sliceCount,
   sliceIsSparse,
   sliceNumber,
   sliceRoom,
+  sparseMax,
 } from "../layout";
-import { idAfter, idCount, idFirst, idLast, idNext } from "../../../structures/id_tree";
+import { groupEnd, PAGED_DIRECTORIES, PAGED_SLICES, treeOf } from "../paged";
+import { idAfter, idCount, idFirst, idNext } from "../../../structures/id_tree";
 import { arrayLengthReply, arrayNextReply } from "./reply";
 
 /** Values of an entry's array. */
 export function arrayValues(entry: u32): u32 {
-  return arrayCount(valuePtr(entry));
+  return arrayCount(arrayOf(entry));
 }
 
 // --------------------------------------------------- the directory Redis would have
 
-/** Slices that a directory has places for, and each entry of a directory of those. */
-const DIRECTORY_BITS: u64 = 11;
 /** Entries that a new directory of directories has places for. */
 const ENTRIES_MIN: u32 = 4;
 
+function lastSlice(array: u32): u64 {
+  return numberOf(array, arrayLength(array) - 1);
+}
+
 /** Directories of which a slice is in use, if one is not enough; else 0. */
 function directories(array: u32): u32 {
-  if (sliceNumber(idLast(array)) >> DIRECTORY_BITS == 0) return 0;
+  if (lastSlice(array) >> DIRECTORY_BITS == 0) return 0;
+  if (arrayIsPaged(array)) return load<u32>(array, PAGED_DIRECTORIES);
   let count: u32 = 0;
   for (let slice = idFirst(array); slice != 0; count++) {
     slice = idAfter(
@@ -42,7 +50,7 @@ function directories(array: u32): u32 {
 /** Places of the directory of slices, or of that of directories. */
 function directorySize(array: u32, directories: u32): u32 {
   return directories == 0
-    ? powerFrom(<u32>sliceNumber(idLast(array)) + 1)
+    ? powerFrom(<u32>lastSlice(array) + 1)
     : max<u32>(ENTRIES_MIN, powerFrom(directories));
 }
 
@@ -59,14 +67,14 @@ function average(name: string, sum: f64, number: f64): void {
 
 /** Replies a map of the entry's figures; `full`: also of its slices. */
 export function arrayInfoReply(entry: u32, full: bool): void {
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   replyMap(full ? 12 : 7);
   count("count", arrayCount(array));
   replyText("len");
   arrayLengthReply(entry);
   replyText("next-insert-index");
   arrayNextReply(entry, false);
-  count("slices", idCount(array));
+  count("slices", arrayIsPaged(array) ? load<u32>(array, PAGED_SLICES) : idCount(array));
   const entries = directories(array);
   count("directory-size", directorySize(array, entries));
   count("super-dir-entries", entries);
@@ -80,7 +88,20 @@ function replySlices(array: u32): void {
   let denseValues: f64 = 0;
   let sparse: u32 = 0;
   let sparsePlaces: f64 = 0;
-  for (let slice = idFirst(array); slice != 0; slice = idNext(array, slice)) {
+  // A paged array has no slices: they are estimated from the number of their values.
+  for (let rank: u32 = 0; arrayIsPaged(array) && rank < arrayCount(array);) {
+    const values = groupEnd(treeOf(array), rank, <u64>arrayBits(array)) - rank;
+    rank += values;
+    if (values <= sparseMax) {
+      sparse++;
+      sparsePlaces += <f64>min<u32>(powerFrom(values), sparseMax);
+    } else {
+      dense++;
+      densePlaces += <f64>powerFrom(values);
+      denseValues += <f64>values;
+    }
+  }
+  for (let slice: u32 = arrayIsPaged(array) ? 0 : idFirst(array); slice != 0; slice = idNext(array, slice)) {
     if (sliceIsSparse(slice)) {
       sparse++;
       sparsePlaces += <f64>sliceRoom(slice);

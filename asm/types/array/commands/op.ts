@@ -17,13 +17,13 @@ import {
   NO_NUMBER,
   PARSED,
 } from "../../../base/extended";
-import { valuePtr } from "../../../keyspace/entry";
 import { argLength, argPtr } from "../../../resp/frame";
 import {
   walkBegin,
   walkNext,
   walkWord,
 } from "../array";
+import { arrayOf } from "../layout";
 import {
   textLength,
   textPtr,
@@ -58,7 +58,7 @@ const value: u32 = <u32>memory.data(EXTENDED_BYTES, 16);
 
 /** Begins a walk over the values from the index in one argument to that in another. */
 function walkArguments(entry: u32, from: u32, to: u32): void {
-  walkBegin(valuePtr(entry), indexAt(from), indexAt(to));
+  walkBegin(arrayOf(entry), indexAt(from), indexAt(to));
 }
 
 /** How many values there are from the index in argument 2 to that in argument 3. */

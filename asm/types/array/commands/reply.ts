@@ -1,6 +1,5 @@
 /** Replies of commands that read arrays. `entry` is 0 where there is no key. */
 import { writeU64 } from "../../../base/number";
-import { valuePtr } from "../../../keyspace/entry";
 import { frameArgc } from "../../../resp/frame";
 import {
   replyArray,
@@ -25,6 +24,8 @@ import {
   ARRAY_CURSOR,
   arrayBits,
   arrayCount,
+  arrayIsPaged,
+  arrayOf,
   INDEX_MAX,
   NOWHERE,
 } from "../layout";
@@ -50,7 +51,7 @@ export function replyIndex(index: u64): void {
 
 /** ARGET: replies the value at the index in an argument. */
 export function arrayGetReply(entry: u32, argument: u32): void {
-  replyWord(entry == 0 ? 0 : arrayGet(valuePtr(entry), indexAt(argument)));
+  replyWord(entry == 0 ? 0 : arrayGet(arrayOf(entry), indexAt(argument)));
 }
 
 /** ARMGET: replies the values at the indexes from an argument on. */
@@ -60,12 +61,12 @@ export function arrayGetManyReply(entry: u32, first: u32): void {
 }
 
 export function arrayLengthReply(entry: u32): void {
-  replyIndex(entry == 0 ? 0 : arrayLength(valuePtr(entry)));
+  replyIndex(entry == 0 ? 0 : arrayLength(arrayOf(entry)));
 }
 
 /** Replies where ARINSERT writes next; `orNull` if that is nowhere, else 0 then. */
 export function arrayNextReply(entry: u32, orNull: bool): void {
-  const cursor = entry == 0 ? NOWHERE : load<u64>(valuePtr(entry), ARRAY_CURSOR);
+  const cursor = entry == 0 ? NOWHERE : load<u64>(arrayOf(entry), ARRAY_CURSOR);
   if (cursor != INDEX_MAX) replyIndex(cursor + 1);
   else if (orNull) replyNull();
   else replyInteger(0);
@@ -73,7 +74,7 @@ export function arrayNextReply(entry: u32, orNull: bool): void {
 
 /** Replies the index that was written at the cursor last. */
 export function arrayCursorReply(entry: u32): void {
-  replyIndex(load<u64>(valuePtr(entry), ARRAY_CURSOR));
+  replyIndex(load<u64>(arrayOf(entry), ARRAY_CURSOR));
 }
 
 // --------------------------------------------------------------------- ranges
@@ -85,9 +86,22 @@ export function arraySpan(from: u32, to: u32): f64 {
   return (start > end ? <f64>(start - end) : <f64>(end - start)) + 1;
 }
 
+function replyPagedRange(array: u32, from: u64, to: u64, step: u64): void {
+  walkBegin(array, from, to);
+  let hasValue = walkNext();
+  for (let index = from;; index += step) {
+    if (hasValue && walkIndex == index) {
+      replyWord(walkWord);
+      hasValue = walkNext();
+    } else replyNull();
+    if (index == to) return;
+  }
+}
+
 /** Replies what is at each index from one to another, either way, without the head of an array. */
 function replyRange(array: u32, from: u64, to: u64): void {
   const step: u64 = from > to ? u64.MAX_VALUE : 1;
+  if (array != 0 && arrayIsPaged(array)) return replyPagedRange(array, from, to, step);
   let slice: u32 = 0;
   let number = NOWHERE;
   for (let index = from;; index += step) {
@@ -103,7 +117,7 @@ function replyRange(array: u32, from: u64, to: u64): void {
 /** ARGETRANGE: replies all from the index in one argument to that in another. */
 export function arrayRangeReply(entry: u32, from: u32, to: u32): void {
   replyArray(<u32>arraySpan(from, to));
-  replyRange(entry == 0 ? 0 : valuePtr(entry), indexAt(from), indexAt(to));
+  replyRange(entry == 0 ? 0 : arrayOf(entry), indexAt(from), indexAt(to));
 }
 
 /**
@@ -112,7 +126,7 @@ export function arrayRangeReply(entry: u32, from: u32, to: u32): void {
  * more of them than values.
  */
 export function arrayLastReply(entry: u32, count: f64, newestFirst: bool): void {
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   const length = arrayLength(array);
   const wanted = <u64>min<f64>(count, <f64>arrayCount(array));
   const cursor = load<u64>(array, ARRAY_CURSOR);
@@ -137,7 +151,7 @@ export function arrayScanReply(
 ): void {
   const handle = replyDeferred();
   let count: u32 = 0;
-  walkBegin(valuePtr(entry), indexAt(from), indexAt(to));
+  walkBegin(arrayOf(entry), indexAt(from), indexAt(to));
   while (<f64>count < limit && walkNext()) {
     replyPair(walkIndex, walkWord);
     count++;
@@ -154,5 +168,5 @@ export function replyPair(index: u64, word: u64): void {
 
 /** Places of a slice of the array. */
 export function arraySliceSize(entry: u32): u32 {
-  return 1 << arrayBits(valuePtr(entry));
+  return 1 << arrayBits(arrayOf(entry));
 }

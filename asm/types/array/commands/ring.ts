@@ -3,7 +3,7 @@
  * than the array has, its values are laid out anew, the oldest first, so that the
  * next ones follow them.
  */
-import { valuePtr } from "../../../keyspace/entry";
+import { ENCODING_PAGED } from "../../../keyspace/entry";
 import { replaceValue } from "../../../keyspace/entry_value";
 import { touched } from "../../../keyspace/touched";
 import {
@@ -12,17 +12,18 @@ import {
   undoResume,
   undoSuspend,
 } from "../../../keyspace/undo";
+import { pagedOwn } from "../../../paged/layout";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import {
   arrayGet,
   arrayLength,
   arrayNew,
   arrayPut,
-  arrayPutWord,
+  arrayPutCopy,
 } from "../array";
-import { ARRAY_CURSOR, NOWHERE } from "../layout";
+import { ARRAY_CURSOR, arrayIsPaged, arrayOf, NOWHERE } from "../layout";
 import { arrayFreeSome } from "../mod";
-import { wordCopy } from "../word";
+import { pagedArrayNew } from "../paged_value";
 import { ENCODING_SLICED_ARRAY } from "../tag";
 
 const RECORDS: u32 = 8;
@@ -37,8 +38,8 @@ function kept(array: u32, size: u64): u64 {
 }
 
 /**
- * An array of the latest `most` values up to the cursor, as far as there is no hole
- * between them; 0 when out of memory.
+ * A value in the same encoding with the latest `most` values up to the cursor, as far as
+ * there is no hole between them; 0 when out of memory.
  */
 function layOut(array: u32, most: u64): u32 {
   const length = arrayLength(array);
@@ -49,18 +50,19 @@ function layOut(array: u32, most: u64): u32 {
     count++;
     index = index == 0 ? length - 1 : index - 1;
   }
-  const fresh = arrayNew();
-  if (fresh == 0) return 0;
+  const value = arrayIsPaged(array) ? pagedArrayNew() : arrayNew();
+  if (value == 0) return 0;
+  const fresh = arrayIsPaged(array) ? pagedOwn(value) : value;
   for (let to: u64 = 0; to < count; to++) {
     index = index + 1 == length ? 0 : index + 1;
-    const word = wordCopy(arrayGet(array, index));
-    if (word == 0 || arrayPutWord(fresh, to, word) < 0) {
+    // A paged array throws instead.
+    if (arrayPutCopy(fresh, to, arrayGet(array, index)) < 0) {
       while (arrayFreeSome(ENCODING_SLICED_ARRAY, fresh, 1 << 30));
       return 0;
     }
   }
   store<u64>(fresh, count - 1, ARRAY_CURSOR);
-  return fresh;
+  return value;
 }
 
 /**
@@ -68,16 +70,16 @@ function layOut(array: u32, most: u64): u32 {
  * False when out of memory: an undo log must be open. The cursor is at the last one then.
  */
 export function arrayRing(db: u32, entry: u32, size: i64): bool {
-  const most = kept(valuePtr(entry), <u64>size);
+  const most = kept(arrayOf(entry), <u64>size);
   if (most != 0) {
     if (!undoReserve(RECORDS)) return false;
     const wasOpen = undoSuspend();
-    const fresh = layOut(valuePtr(entry), most);
+    const fresh = layOut(arrayOf(entry), most);
     undoResume(wasOpen);
     if (fresh == 0) return false;
-    replaceValue(entry, ENCODING_SLICED_ARRAY, fresh);
+    replaceValue(entry, arrayIsPaged(arrayOf(entry)) ? ENCODING_PAGED : ENCODING_SLICED_ARRAY, fresh);
   }
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   let cursor = load<u64>(array, ARRAY_CURSOR);
   for (let i: u32 = 3; i < frameArgc; i++) {
     cursor = (cursor + 1) % <u64>size;

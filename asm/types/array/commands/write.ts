@@ -1,10 +1,9 @@
 /**
  * Commands that change arrays. They return a negative number when memory runs out,
  * and then an undo log must be open to take back what they have done; those that
- * only delete need none.
+ * only delete need none, unless the array is paged.
  */
 import { collectionNew } from "../../../keyspace/collection";
-import { valuePtr } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
 import { put64, undoReserve } from "../../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
@@ -14,7 +13,7 @@ import {
   arrayNew,
   arrayPut,
 } from "../array";
-import { ARRAY_CURSOR, INDEX_MAX, NOWHERE } from "../layout";
+import { ARRAY_CURSOR, arrayOf, INDEX_MAX, NOWHERE } from "../layout";
 import { arrayFreeSome } from "../mod";
 import { indexAt } from "./indexes";
 import { ENCODING_SLICED_ARRAY, TYPE_ARRAY } from "../tag";
@@ -42,7 +41,7 @@ function fits(index: u64, first: u32): bool {
 
 /** Puts the arguments from `first` on at an index and those behind it; returns how many were holes. */
 function putAll(db: u32, entry: u32, index: u64, first: u32): i32 {
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   const count = frameArgc - first;
   if (count > 1 && !arrayExpect(array, index, index + count - 1)) return -1;
   let added: i32 = 0;
@@ -67,7 +66,7 @@ export function arraySetArguments(db: u32, entry: u32): i32 {
 
 /** ARMSET, with pairs of index and value from argument 2 on: how many indexes were holes. */
 export function arraySetPairs(db: u32, entry: u32): i32 {
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   let added: i32 = 0;
   for (let i: u32 = 2; i < frameArgc; i += 2) {
     const one = arrayPut(array, indexAt(i), argPtr(i + 1), argLength(i + 1));
@@ -80,12 +79,12 @@ export function arraySetPairs(db: u32, entry: u32): i32 {
 
 /** Whether ARINSERT has indexes for all its values in the entry's array. */
 export function arrayInsertFits(entry: u32): bool {
-  return fits(load<u64>(valuePtr(entry), ARRAY_CURSOR) + 1, 2);
+  return fits(load<u64>(arrayOf(entry), ARRAY_CURSOR) + 1, 2);
 }
 
 /** ARINSERT: false when out of memory. The cursor is at the last value then. */
 export function arrayInsert(db: u32, entry: u32): bool {
-  const array = valuePtr(entry);
+  const array = arrayOf(entry);
   const first = load<u64>(array, ARRAY_CURSOR) + 1;
   if (putAll(db, entry, first, 2) < 0 || !undoReserve(1)) return false;
   put64(array + ARRAY_CURSOR, first + frameArgc - 3);
@@ -96,7 +95,7 @@ export function arrayInsert(db: u32, entry: u32): bool {
 export function arraySeek(db: u32, entry: u32, argument: u32): bool {
   if (!undoReserve(1)) return false;
   // Of 0, this is NOWHERE; and what is no index is the one after the last.
-  put64(valuePtr(entry) + ARRAY_CURSOR, indexAt(argument) - 1);
+  put64(arrayOf(entry) + ARRAY_CURSOR, indexAt(argument) - 1);
   touched(db, entry, 1);
   return true;
 }
@@ -106,7 +105,7 @@ export function arrayDeleteIndexes(db: u32, entry: u32): f64 {
   let deleted: f64 = 0;
   for (let i: u32 = 2; i < frameArgc; i++) {
     const index = indexAt(i);
-    const one = arrayCut(valuePtr(entry), index, index);
+    const one = arrayCut(arrayOf(entry), index, index);
     if (one < 0) return -1;
     deleted += one;
   }
@@ -121,7 +120,7 @@ export function arrayDeleteRanges(db: u32, entry: u32): f64 {
     const from = indexAt(i);
     const to = indexAt(i + 1);
     const some = arrayCut(
-      valuePtr(entry),
+      arrayOf(entry),
       min<u64>(from, to),
       max<u64>(from, to),
     );
