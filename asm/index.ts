@@ -414,6 +414,7 @@ export {
   memberExpiresAny,
   fieldExpiresCount,
   fieldExpiresNext,
+  fieldExpiresPostpone,
 } from "./keyspace/field_expires";
 export { featureWasUsed } from "./keyspace/features";
 export {

@@ -1,14 +1,14 @@
 /**
  * The index of hashes by their fields' expiries, and of sets by their members'
- * (ENCODING_TABLE), which count as hashes here: per database, a heap of the
- * hashes of which a field expires, by the time of the next one (expires.ts). It
+ * (ENCODING_TABLE or paged), which count as hashes here: per database, a heap of
+ * the hashes of which a field expires, by the time of the next one (expires.ts). It
  * is made when the first hash needs it.
  *
  * A hash may stand in it too early: a field that is deleted, or expires later than
  * before, leaves it where it is. It never stands too late, but for a while where its
- * slot has to stay as it is (slot_states.ts). What comes up too early is put right
- * when its time comes (`fieldExpiresNext`). So undoing a change needs only to see to
- * it that the hash stands early enough again (UNDO_FIELD_EXPIRY).
+ * slot has to stay as it is (slot_states.ts) or its pages are unreadable. What comes up
+ * too early is put right when its time comes (`fieldExpiresNext`). So undoing a change
+ * needs only to see to it that the hash stands early enough again (UNDO_FIELD_EXPIRY).
  *
  * Hashes enter and leave it with their entries (`fieldExpiresArrive`,
  * `fieldExpiresLeave`), wherever these enter or leave a database.
@@ -178,4 +178,9 @@ export function fieldExpiresNext(db: u32): u32 {
     }
   }
   return 0;
+}
+
+/** Skips the result of `fieldExpiresNext` for a while, so that other hashes get their turn. */
+export function fieldExpiresPostpone(db: u32, entry: u32): void {
+  expiresUpdateAt(index(db), entryFieldPlace(entry) - 1, entry, expiryMs + STILL_MS);
 }

@@ -12,6 +12,9 @@ export const SCAN_IN_SLOT = 4;
 /** NOSCORES is an option (ZSCAN), as in Valkey. */
 export const SCAN_NOSCORES = 8;
 
+/** Bits of a cursor over a collection: a bucket or a hash, and a mark for paged values. */
+export const ELEMENT_CURSOR_BITS = 33;
+
 /** Options that leave out half of what is found. */
 const BARE = [
   { word: "novalues", flag: SCAN_NOVALUES, command: "HSCAN" },

@@ -5,7 +5,13 @@
  */
 
 import { FREE_BATCH } from "../base/limits.ts";
-import { type Core, EXPIRED, LOOKUP_STATS, LOOKUP_TOUCH } from "../core/mod.ts";
+import {
+  type Core,
+  ENCODING_PAGED,
+  EXPIRED,
+  LOOKUP_STATS,
+  LOOKUP_TOUCH,
+} from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
 import { Capacity } from "./capacity.ts";
 import type { StorageEngine } from "./eviction.ts";
@@ -109,6 +115,7 @@ export class Keyspace {
   readonly #listeners = new Set<EventListener>();
   /** Fields dropped since `afterDrop`, if somebody wants to know. */
   #droppedFields: string[] = [];
+  #droppedFrom = 0;
 
   constructor(
     core: Core,
@@ -385,13 +392,18 @@ export class Keyspace {
       { ptr: fieldPtr, length: fieldLength },
     ]);
     if (this.wantsFields) {
+      // A command that failed between two fields has left those of another key.
+      if (entry !== this.#droppedFrom) this.#droppedFields = [];
+      this.#droppedFrom = entry;
       this.#droppedFields.push(this.core.text(fieldPtr, fieldLength));
     }
     this.onDrop(false);
-    if (!x.hashDropField(db, entry, fieldPtr, fieldLength)) {
+    try {
+      this.need(x.hashDropField(db, entry, fieldPtr, fieldLength));
+    } catch (error) {
       this.#droppedFields = [];
       effects.truncate(mark);
-      throw new OutOfMemory();
+      throw error;
     }
     this.onDrop(true);
     this.stats.expiredFields++;
@@ -467,7 +479,9 @@ export class Keyspace {
     do {
       const entry = x.fieldExpiresNext(db);
       if (entry === 0) return false;
-      if (!quiet) this.expireFields(db, entry, EXPIRE_BATCH);
+      if (x.entryEncoding(entry) === ENCODING_PAGED) {
+        this.#expirePaged(db, entry);
+      } else if (!quiet) this.expireFields(db, entry, EXPIRE_BATCH);
       else {
         const dropped = x.hashDropDue(db, entry, EXPIRE_BATCH);
         this.stats.expiredFields += dropped;
@@ -475,6 +489,20 @@ export class Keyspace {
       }
     } while (!isTimeUp());
     return x.fieldExpiresNext(db) !== 0;
+  }
+
+  /** Expires a batch of fields of a paged value. If a page cannot be had, it is tried later. */
+  #expirePaged(db: number, entry: number): void {
+    const before = this.stats.expiredFields;
+    try {
+      this.expireFields(db, entry, EXPIRE_BATCH);
+    } catch (error) {
+      if (!(error instanceof StoreUnreadable || error instanceof OutOfMemory)) {
+        throw error;
+      }
+      this.core.x.fieldExpiresPostpone(db, entry);
+      if (this.stats.expiredFields > before) this.afterDrop(db, entry);
+    }
   }
 
   /** Deletes a key; false if it was not there. Notifies `del`. */

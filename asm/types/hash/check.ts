@@ -7,6 +7,7 @@ import { dictCheck } from "../../keyspace/check";
 import { databaseExpires } from "../../keyspace/database";
 import {
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   entryEncoding,
   entryFieldPlace,
   valuePtr,
@@ -26,6 +27,12 @@ import { tableDict } from "../../structures/field_table/table";
 import { isTable } from "./limits";
 import { entryIsSet } from "../set/tag";
 import { entryIsHash } from "./tag";
+import { pagedCheck } from "../../paged/check";
+import { cursorName, cursorNameLength, cursorNumber, treeEdge, treeSeek } from "../../paged/cursor";
+import { treeLength } from "../../paged/layout";
+import { nameHash } from "../../paged/value";
+import { expiriesTree, expiryNumber, expiryUnder, foundCursor, pagedNextExpiry, pagedWhen } from "./paged";
+import { pagedWalkBegin, pagedWalkNext, walkCursor } from "./paged_walk";
 
 /** The dict, the heap's order, and fields that know their places. */
 function checkTable(table: u32): i32 {
@@ -53,13 +60,34 @@ function checkPack(lp: u32, step: u32): i32 {
   return 0;
 }
 
-/** A hash, or a set that is a table; and that its database's index has it early enough. */
+/** The trees, the hashes of the names, and that tree 1 has exactly the fields that expire. */
+function checkPaged(paged: u32): i32 {
+  const code = <i32>pagedCheck(paged);
+  if (code != 0) return code;
+  const expiries = expiriesTree(paged);
+  let expiring: u32 = 0;
+  for (pagedWalkBegin(paged); pagedWalkNext();) {
+    const name = cursorName(walkCursor);
+    const length = cursorNameLength(walkCursor);
+    const hash = cursorNumber(walkCursor);
+    if (hash != nameHash(name, length)) return 83;
+    const whenMs = pagedWhen(walkCursor);
+    if (whenMs == 0) continue;
+    if (!treeSeek(foundCursor, expiries, expiryNumber(whenMs, hash), name, length)) return 84;
+    expiring++;
+  }
+  if (expiring != treeLength(expiries)) return 85;
+  const firstMs = treeEdge(foundCursor, expiries, false) ? expiryUnder(foundCursor) : 0;
+  return firstMs == pagedNextExpiry(paged) ? 0 : 86;
+}
+
+/** A hash, or a set that is a table or paged; and that its database's index has it early enough. */
 export function hashCheck(db: u32, entry: u32): i32 {
   if (!INVARIANTS) return 0;
   const encoding = entryEncoding(entry);
   const value = valuePtr(entry);
   const step = encoding == ENCODING_LISTPACK ? PLAIN_STEP : EXPIRY_STEP;
-  const code = isTable(encoding) ? checkTable(value) : checkPack(value, step);
+  const code = isTable(encoding) ? checkTable(value) : encoding == ENCODING_PAGED ? checkPaged(value) : checkPack(value, step);
   if (code != 0) return code;
   const whenMs = hashNextExpiry(encoding, value);
   if (whenMs == 0) return 0;

@@ -8,6 +8,7 @@ import { emittedAt, emittedCount } from "../../structures/dict/dict_scan";
 import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   entryEncoding,
   valuePtr,
 } from "../../keyspace/entry";
@@ -22,11 +23,14 @@ import {
 } from "./pack";
 import { tableDict, tableWhen } from "../../structures/field_table/table";
 import { isTable } from "./limits";
+import { cursorName, cursorNameLength } from "../../paged/cursor";
+import { pagedWhen } from "./paged";
+import { pagedWalkBegin, pagedWalkNext, pagedWalkScanned, walkCursor } from "./paged_walk";
 
 let encoding: u32 = 0;
 let value: u32 = 0;
 let step: u32 = 0;
-/** The field the walk has come to: an element, or a place in the listpack. */
+/** The field the walk has come to: an element, a place in the listpack, or a cursor. */
 export let eachAt: u32 = 0;
 let isStarted: bool = false;
 /** In a table: the bucket, its slots that are left, and the next position. */
@@ -40,7 +44,7 @@ let emitted: i32 = -1;
 export let nameText: u32 = 0;
 export let nameLength: u32 = 0;
 
-/** Starts a walk over a hash, or a set that is a table. */
+/** Starts a walk over a hash, or a set that is a table or paged. */
 export function hashEachBegin(entry: u32): void {
   encoding = entryEncoding(entry);
   value = valuePtr(entry);
@@ -50,13 +54,15 @@ export function hashEachBegin(entry: u32): void {
   slots = 0;
   position = 0;
   emitted = -1;
+  if (encoding == ENCODING_PAGED) pagedWalkBegin(value);
 }
 
-/** Starts a walk over the fields of a table that have been emitted. */
+/** Starts a walk over the fields of a large hash that a scan has covered. */
 export function eachEmitted(entry: u32): void {
   encoding = entryEncoding(entry);
   value = valuePtr(entry);
   emitted = 0;
+  if (encoding == ENCODING_PAGED) pagedWalkScanned(value);
 }
 
 /** Goes to the next bucket; false behind the last. */
@@ -89,6 +95,10 @@ function nextElement(): bool {
 /** Goes to the next field; false behind the last. */
 export function hashEachNext(): bool {
   if (isTable(encoding)) return nextElement();
+  if (encoding == ENCODING_PAGED) {
+    eachAt = walkCursor;
+    return pagedWalkNext();
+  }
   eachAt = isStarted ? packNext(value, eachAt, step) : lpFirst(value);
   isStarted = true;
   return eachAt != 0;
@@ -96,9 +106,8 @@ export function hashEachNext(): bool {
 
 /** When the field expires, 0 for never. */
 export function hashEachWhen(): i64 {
-  return isTable(encoding)
-    ? tableWhen(value, eachAt)
-    : packWhen(value, eachAt, step);
+  if (isTable(encoding)) return tableWhen(value, eachAt);
+  return encoding == ENCODING_PAGED ? pagedWhen(eachAt) : packWhen(value, eachAt, step);
 }
 
 /** Whether the field is past its time. */
@@ -120,11 +129,14 @@ export function hashEachValue(): void {
   viewValue(encoding, value, eachAt);
 }
 
-/** The name of the field at an element or place in a listpack. */
+/** The name of the field at an element, a place in a listpack or a cursor. */
 export function viewName(encoding: u32, at: u32): void {
   if (isTable(encoding)) {
     nameText = fieldKey(at);
     nameLength = fieldKeyLength(at);
+  } else if (encoding == ENCODING_PAGED) {
+    nameText = cursorName(at);
+    nameLength = cursorNameLength(at);
   } else {
     lpView(at);
     nameText = lpPtr;

@@ -1,7 +1,8 @@
 /**
  * Hashes, whatever their encoding: a listpack (pack.ts) while they are small, a
- * table (structures/field_table) from then on, for good. A hash of which a field has had an
- * expiry is listed in its database's index of them (field_expires.ts).
+ * table (structures/field_table) from then on, for good, or pages (paged.ts) above an
+ * LSM store. A hash of which a field has had an expiry is listed in its database's
+ * index of them (field_expires.ts).
  *
  * Policy is not here: a field past its time is found, and the caller is told so
  * (FIELD_EXPIRED); what to do with it is his business.
@@ -14,6 +15,7 @@ import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   entryEncoding,
   valuePtr,
 } from "../../keyspace/entry";
@@ -36,7 +38,7 @@ import {
 import { undoRollback } from "../../keyspace/undo_apply";
 import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { fieldValue } from "../../structures/dict/field";
-import { hashEntriesMax, hashValueBytesMax, isTable } from "./limits";
+import { hashEntriesMax, hashValueBytesMax, isLargeEncoding, isTable } from "./limits";
 import {
   EXPIRY_STEP,
   PACK_RECORDS,
@@ -66,6 +68,18 @@ import {
   tableWhen,
 } from "../../structures/field_table/table";
 import { ENCODING_LISTPACK_EX, TYPE_HASH } from "./tag";
+import { cursorValue } from "../../paged/cursor";
+import {
+  foundCursor,
+  pagedCount,
+  pagedExpire,
+  pagedFind,
+  pagedInsert,
+  pagedRemove,
+  pagedReplace,
+  pagedValueLength,
+  pagedWhen,
+} from "./paged";
 
 /** Undo records one change of one field may take. */
 const RECORDS: u32 = PACK_RECORDS + TABLE_RECORDS;
@@ -95,9 +109,8 @@ function stepOf(encoding: u32): u32 {
 export function hashCount(entry: u32): u32 {
   const encoding = entryEncoding(entry);
   const value = valuePtr(entry);
-  return isTable(encoding)
-    ? tableLength(value)
-    : lpCount(value) / stepOf(encoding);
+  if (isTable(encoding)) return tableLength(value);
+  return encoding == ENCODING_PAGED ? pagedCount(value) : lpCount(value) / stepOf(encoding);
 }
 
 // ------------------------------------------------------------------- finding
@@ -110,6 +123,10 @@ export function hashFind(entry: u32, name: u32, length: u32): i32 {
     found = tableFind(value, name, length);
     if (found == 0) return FIELD_ABSENT;
     foundWhen = tableWhen(value, found);
+  } else if (encoding == ENCODING_PAGED) {
+    if (!pagedFind(value, name, length)) return FIELD_ABSENT;
+    found = foundCursor;
+    foundWhen = pagedWhen(found);
   } else {
     const step = stepOf(encoding);
     found = packFind(value, name, length, step);
@@ -124,12 +141,15 @@ export function hashFoundView(entry: u32): void {
   viewValue(entryEncoding(entry), valuePtr(entry), found);
 }
 
-/** The value of the field at an element or place in a listpack. */
+/** The value of the field at an element, a place in a listpack or a cursor. */
 export function viewValue(encoding: u32, value: u32, at: u32): void {
   if (isTable(encoding)) {
     const header = fieldValue(at);
     valueText = memberKey(header);
     valueLength = memberKeyLength(header);
+  } else if (encoding == ENCODING_PAGED) {
+    valueText = cursorValue(at);
+    valueLength = pagedValueLength(at);
   } else {
     lpView(lpNext(value, at));
     valueText = lpPtr;
@@ -167,11 +187,11 @@ function enlarge(entry: u32): bool {
   return true;
 }
 
-/** Where an undo log that is open stands, 0 if none is: for `takeBack`. */
+/** The mark for `takeBack`; 0 if no undo log is open, and for a paged hash, whose changes throw instead. */
 // @ts-ignore: decorator
 @inline
-function markHere(): u32 {
-  return undoOpen ? undoMark() : 0;
+function markHere(entry: u32): u32 {
+  return undoOpen && entryEncoding(entry) != ENCODING_PAGED ? undoMark() : 0;
 }
 
 /**
@@ -208,10 +228,24 @@ export function hashPut(
   keepExpiry: bool,
 ): i32 {
   if (!undoReserve(RECORDS)) return PUT_OUT_OF_MEMORY;
-  const mark = markHere();
+  if (entryEncoding(entry) == ENCODING_PAGED) {
+    return putPaged(db, entry, name, nameLength, value, length, keepExpiry);
+  }
+  const mark = markHere(entry);
   const result = put(db, entry, name, nameLength, value, length, keepExpiry);
   if (result == PUT_OUT_OF_MEMORY) takeBack(mark);
   return result;
+}
+
+function putPaged(db: u32, entry: u32, name: u32, nameLength: u32, value: u32, length: u32, keepExpiry: bool): i32 {
+  const paged = valuePtr(entry);
+  if (!pagedFind(paged, name, nameLength)) {
+    pagedInsert(paged, name, nameLength, value, length, 0);
+    return PUT_CREATED;
+  }
+  if (undoOpen && !keepExpiry) noteExpiry(db, entry, pagedWhen(foundCursor));
+  pagedReplace(paged, value, length, keepExpiry);
+  return PUT_UPDATED;
 }
 
 function put(
@@ -267,7 +301,7 @@ export function hashEnsure(
 ): u32 {
   const isMany = count > hashEntriesMax;
   if (entry != 0) {
-    const isRoomy = !isMany || isTable(entryEncoding(entry));
+    const isRoomy = !isMany || isLargeEncoding(entryEncoding(entry));
     return isRoomy || undoReserve(RECORDS) && enlarge(entry) ? entry : 0;
   }
   const isLarge = isMany || nameLength > hashValueBytesMax ||
@@ -393,6 +427,10 @@ export function hashTake(db: u32, entry: u32, name: u32, length: u32): i32 {
     tableRemoveFound(value, found);
     return 1;
   }
+  if (encoding == ENCODING_PAGED) {
+    pagedRemove(value);
+    return 1;
+  }
   const lp = packRemove(value, found, stepOf(encoding));
   if (lp == 0) return -1;
   setValue(entry, lp);
@@ -474,7 +512,7 @@ export function hashExpireField(
   if (!undoReserve(RECORDS) || !fieldExpiresReserve(db)) {
     return EXPIRE_OUT_OF_MEMORY;
   }
-  const mark = markHere();
+  const mark = markHere(entry);
   noteExpiry(db, entry, foundWhen);
   if (!setFoundExpiry(entry, whenMs)) {
     takeBack(mark);
@@ -490,15 +528,17 @@ function dropFoundExpiry(entry: u32): bool {
   if (isTable(entryEncoding(entry))) {
     return tablePersistFound(value, found);
   }
-  const lp = packExpire(value, found, 0);
-  if (lp != 0) setValue(entry, lp);
-  return lp != 0;
+  return setFoundExpiry(entry, 0);
 }
 
 function setFoundExpiry(entry: u32, whenMs: i64): bool {
   const value = valuePtr(entry);
   if (isTable(entryEncoding(entry))) {
     return tableExpireFound(value, found, whenMs);
+  }
+  if (entryEncoding(entry) == ENCODING_PAGED) {
+    pagedExpire(value, whenMs);
+    return true;
   }
   const lp = packExpire(value, found, whenMs);
   if (lp != 0) setValue(entry, lp);
@@ -518,7 +558,7 @@ export function hashPersistField(
   if (hashFind(entry, name, length) != FIELD_FOUND) return EXPIRE_NO_FIELD;
   if (foundWhen == 0) return PERSIST_NO_EXPIRY;
   if (!undoReserve(RECORDS)) return EXPIRE_OUT_OF_MEMORY;
-  const mark = markHere();
+  const mark = markHere(entry);
   noteExpiry(db, entry, foundWhen);
   if (!dropFoundExpiry(entry)) {
     takeBack(mark);

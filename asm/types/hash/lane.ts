@@ -4,7 +4,7 @@
  */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import { ENCODING_HASHTABLE, entryEncoding } from "../../keyspace/entry";
+import { entryEncoding, entryIsPaged } from "../../keyspace/entry";
 import { countLookup, dropEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import {
@@ -20,7 +20,7 @@ import {
   hashCount,
   hashFind,
 } from "./hash";
-import { hashEntriesMax } from "./limits";
+import { hashEntriesMax, isLargeEncoding } from "./limits";
 import {
   hashAllReply,
   hashDeleteArguments,
@@ -113,7 +113,7 @@ export function laneHset(isHmset: bool): bool {
   const entry = peekOf(TYPE_HASH);
   if (entry == KEY_OTHER) return false;
   const isLarge = <u32>frameArgc - 2 >> 1 > hashEntriesMax ||
-    entry != KEY_ABSENT && entryEncoding(entry) == ENCODING_HASHTABLE;
+    entry != KEY_ABSENT && isLargeEncoding(entryEncoding(entry));
   if (isLarge && frameArgc != 4) return false;
   touchFound(entry);
   const created = hashSetArguments(laneDb, entry);
@@ -152,6 +152,8 @@ export function laneHdel(): bool {
   if (frameArgc < 3 || memoryNearLimit()) return false;
   const entry = peekLive(TYPE_HASH);
   if (entry == KEY_OTHER) return false;
+  // The page of a later field may be unreadable, so the handler's undo log is needed.
+  if (frameArgc != 3 && entry != KEY_ABSENT && entryIsPaged(entry)) return false;
   touchFound(entry);
   // Memory cannot run out here.
   const deleted = entry == KEY_ABSENT ? 0 : hashDeleteArguments(laneDb, entry);

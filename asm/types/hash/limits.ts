@@ -1,5 +1,5 @@
 /** Which hashes are kept small. */
-import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, ENCODING_PAGED, ENCODING_TABLE } from "../../keyspace/entry";
 
 /** `hash-max-listpack-entries` and `hash-max-listpack-value`. */
 export let hashEntriesMax: u32 = 512;
@@ -20,4 +20,11 @@ export function hashBelongsSmall(fields: u32, longest: u32): bool {
 @inline
 export function isTable(encoding: u32): bool {
   return encoding == ENCODING_HASHTABLE || encoding == ENCODING_TABLE;
+}
+
+/** Whether a hash of this encoding is a table or paged. */
+// @ts-ignore: decorator
+@inline
+export function isLargeEncoding(encoding: u32): bool {
+  return encoding == ENCODING_HASHTABLE || encoding == ENCODING_PAGED;
 }

@@ -1,7 +1,9 @@
 /** The operations of hashes (types/table.ts). */
 import {
   ENCODING_HASHTABLE,
+  ENCODING_PAGED,
   entryEncoding,
+  entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
 import { VALKEY_HASH } from "../../rdb/dialect";
@@ -35,6 +37,10 @@ import {
 import { encodePairs } from "./rdb_pairs";
 import { writeHash } from "./rewrite";
 import { TYPE_HASH } from "./tag";
+import { pagedOperations } from "../../paged/operations";
+import { pagedFieldsNew } from "./paged";
+import { hashAbsorb, hashWeight, loadBegin } from "./paged_convert";
+import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "./paged_save";
 
 @unmanaged
 export class HashOperations {
@@ -61,16 +67,19 @@ export class HashOperations {
   save(entry: u32, rdbType: u32): void {
     const encoding = entryEncoding(entry);
     const value = valuePtr(entry);
-    if (rdbType == hashRdbType(encoding, value)) encodeHash(encoding, value);
+    if (encoding == ENCODING_PAGED) pagedFieldsSave(value, rdbType);
+    else if (rdbType == hashRdbType(encoding, value)) encodeHash(encoding, value);
     else encodePairs(entry, rdbType == RDB_HASH_VALKEY);
   }
 
   load(rdbType: u32, _version: u32): u64 {
+    loadBegin(TYPE_HASH);
     const value = decodeHash(rdbType);
     return loaded(hashEncoding, value);
   }
 
   rewrite(entry: u32): bool {
+    if (entryIsPaged(entry)) return pagedFieldsRewrite(entry);
     return writeHash(entryEncoding(entry), valuePtr(entry));
   }
 
@@ -95,6 +104,11 @@ export function registerHash(): void {
   type.savedFits = savedHashFits;
   type.memberDict = memberDict;
   type.isMemberFirst = true;
+  const paged = pagedOperations(TYPE_HASH);
+  paged.weight = hashWeight;
+  paged.create = (): u32 => pagedFieldsNew(TYPE_HASH);
+  paged.absorb = hashAbsorb;
+  paged.savePiece = pagedFieldsSavePiece;
   registerRdbType(TYPE_HASH, RDB_HASH);
   registerRdbType(TYPE_HASH, RDB_HASH_ZIPMAP);
   registerRdbType(TYPE_HASH, RDB_HASH_ZIPLIST);

@@ -1,6 +1,6 @@
 /** Hashes from RDB, those of which fields expire included. */
 import { free } from "../../base/memory";
-import { ENCODING_HASHTABLE, ENCODING_LISTPACK } from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
 import { hashBelongsSmall } from "./limits";
 import {
   EXPIRY_STEP,
@@ -11,12 +11,7 @@ import {
   packToTable,
   PLAIN_STEP,
 } from "./pack";
-import {
-  tableFill,
-  tableFind,
-  tableFree,
-  tableNew,
-} from "../../structures/field_table/table";
+import { tableNew } from "../../structures/field_table/table";
 import { lpAppend, lpCount, lpFirst, lpGet, lpInt, lpNew, lpNext } from "../../structures/listpack";
 import { VALKEY_HASH } from "../../rdb/dialect";
 import {
@@ -67,6 +62,7 @@ import {
   problemNote,
 } from "../../rdb/problem";
 import { ENCODING_LISTPACK_EX } from "./tag";
+import { loadedPaged, loadEnd, loadField } from "./paged_convert";
 
 /** Times beyond 48 bits are none (Redis: EB_EXPIRE_TIME_MAX). */
 export const WHEN_MAX: u64 = 0xffffffffffff;
@@ -155,11 +151,13 @@ function readTemplatePair(): bool {
 
 /** Adds the pair read to a table. */
 function addPair(table: u32, whenMs: i64): void {
-  if (tableFind(table, name, nameLength) != 0) {
-    problemNote(PROBLEM_HASH_DUPLICATE);
-  } else if (
-    !tableFill(table, name, nameLength, textPtr, textLength, whenMs)
-  ) problemNote(PROBLEM_MEMORY);
+  loadField(table, name, nameLength, textPtr, textLength, whenMs, PROBLEM_HASH_DUPLICATE);
+}
+
+/** The large hash that `addPair` has filled; 0 after a problem. */
+function finishTable(table: u32): u32 {
+  hashEncoding = loadedPaged != 0 ? ENCODING_PAGED : ENCODING_HASHTABLE;
+  return loadEnd(table);
 }
 
 /** Fields and values one by one, small for as long as they may be. */
@@ -189,14 +187,9 @@ function readPairs(count: u32, hasTemplate: bool): u32 {
     else lp = appendPair(lp);
     if (problem != 0) break;
   }
-  if (problem != 0) {
-    free(lp);
-    if (table != 0) tableFree(table);
-    return 0;
-  }
-  if (lp != 0) return finishPack(lp, PLAIN_STEP, 0, PROBLEM_HASH_DUPLICATE);
-  hashEncoding = ENCODING_HASHTABLE;
-  return table;
+  if (problem != 0) free(lp);
+  else if (lp != 0) return finishPack(lp, PLAIN_STEP, 0, PROBLEM_HASH_DUPLICATE);
+  return finishTable(table);
 }
 
 /** Appends the pair read; the listpack, whole or not. */
@@ -254,13 +247,10 @@ function readExpiring(type: u32): u32 {
     else addPair(table, <i64>whenMs);
     if (problem != 0) break;
   }
-  if (problem != 0) {
-    free(lp);
-    if (table != 0) tableFree(table);
-    return 0;
-  }
-  hashEncoding = lp != 0 ? ENCODING_LISTPACK_EX : ENCODING_HASHTABLE;
-  return lp != 0 ? lp : table;
+  if (problem != 0) free(lp);
+  if (problem != 0 || lp == 0) return finishTable(table);
+  hashEncoding = ENCODING_LISTPACK_EX;
+  return lp;
 }
 
 /** Adds the pair read where its expiry belongs; the listpack, whole or not. */
@@ -289,7 +279,7 @@ function addExpiring(lp: u32, whenMs: i64): u32 {
   return ordered == 0 ? longer : ordered;
 }
 
-/** A hash, or the table of a set; 0 if there is a problem. No undo log may be open. */
+/** A hash, or the table of a set, after `loadBegin`; 0 if there is a problem. No undo log may be open. */
 export function decodeHash(type: u32): u32 {
   if (type == RDB_HASH) return readPairs(readCount(), false);
   if (isTemplateType(type)) {

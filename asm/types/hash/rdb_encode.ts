@@ -40,7 +40,7 @@ import { ENCODING_LISTPACK_EX } from "./tag";
 export function hashRdbType(encoding: u32, ptr: u32): u32 {
   if (encoding == ENCODING_LISTPACK) return RDB_HASH_LISTPACK;
   if (encoding == ENCODING_LISTPACK_EX) return RDB_HASH_LISTPACK_EX;
-  return heapCount(ptr) == 0 ? RDB_HASH : RDB_HASH_METADATA;
+  return hashNextExpiry(encoding, ptr) == 0 ? RDB_HASH : RDB_HASH_METADATA;
 }
 
 /** The type to write instead for a reader that lacks Redis 7.4's forms. */

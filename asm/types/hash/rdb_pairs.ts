@@ -26,7 +26,8 @@ export function encodePairs(entry: u32, hasExpiries: bool): void {
   else putListpack(value, hasExpiries);
 }
 
-function putExpiry(whenMs: i64): void {
+/** Writes an expiry (0: none) as Valkey's type has it. */
+export function putExpiry(whenMs: i64): void {
   put64Bits(<u64>(whenMs == 0 ? NO_EXPIRY : whenMs));
 }
 

@@ -64,7 +64,7 @@ export function writeHash(encoding: u32, ptr: u32): bool {
 }
 
 /** The field, or member, that is written next expires. */
-function fieldExpiry(whenMs: i64): void {
+export function fieldExpiry(whenMs: i64): void {
   const isSet = entryIsSet(keyEntry);
   command(6);
   bulkWord(isSet ? "SPEXPIREAT" : "HPEXPIREAT");

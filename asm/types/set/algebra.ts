@@ -3,7 +3,7 @@
  * after the other (`setOperand`), 0 for a key that is not there, and then asks
  * for a reply, a number, or a set to be stored.
  *
- * Results to be stored are built as the work (member.ts) while the undo log is
+ * Results to be stored are built as the work (build.ts) while the undo log is
  * suspended, and so are complete before anything changes: a source may be the
  * destination.
  */
@@ -29,20 +29,17 @@ import {
   memberCount,
   OUT_OF_MEMORY,
   setBelongsIntset,
-  viewAdd,
+  setFreeSome,
   viewIsIn,
   viewIsInteger,
   viewLength,
   viewPtr,
-  viewRemove,
   workEncoding,
-  workFree,
-  workNew,
   workPtr,
-  setFreeSome,
 } from "./member";
 import { replyView } from "./random";
 import { ENCODING_INTSET, TYPE_SET } from "./tag";
+import { buildAdd, buildBegin, buildFree, buildKeep, buildRemove } from "./build";
 
 /** Operands: entries, u32 each; and how many they are. */
 let operands: u32 = 0;
@@ -174,13 +171,13 @@ export function setInterCount(limit: f64): f64 {
 function buildIntersection(): bool {
   beginIntersection();
   const isIntset = entryEncoding(operand(0)) == ENCODING_INTSET;
-  if (!workNew(isIntset ? ENCODING_INTSET : ENCODING_LISTPACK)) return false;
+  if (!buildBegin(isIntset ? ENCODING_INTSET : ENCODING_LISTPACK)) return false;
   let isNumeric = true;
   while (nextInAll()) {
     if (isNumeric && !viewIsInteger) {
       isNumeric = viewLength <= INTEGER_BYTES_MAX && parseI64(viewPtr, viewLength);
     }
-    if (viewAdd() == OUT_OF_MEMORY) return false;
+    if (buildAdd() == OUT_OF_MEMORY) return false;
   }
   return !isNumeric || integersToIntset();
 }
@@ -191,9 +188,10 @@ function integersToIntset(): bool {
   if (isOne || !setBelongsIntset(memberCount(workEncoding, workPtr))) return true;
   const encoding = workEncoding;
   const ptr = workPtr;
-  let ok = workNew(ENCODING_INTSET);
+  buildKeep();
+  let ok = buildBegin(ENCODING_INTSET);
   eachBegin(encoding, ptr);
-  while (ok && eachNext()) ok = viewAdd() != OUT_OF_MEMORY;
+  while (ok && eachNext()) ok = buildAdd() != OUT_OF_MEMORY;
   while (setFreeSome(encoding, ptr, 1 << 30));
   return ok;
 }
@@ -209,20 +207,21 @@ export function setInterStore(db: u32, key: u32, keyLength: u32): i32 {
 /** Stores what has been built, if it is not empty; `ok` is false if memory ran out. */
 function storeWork(db: u32, key: u32, keyLength: u32, ok: bool): i32 {
   if (!ok) {
-    workFree();
+    buildFree();
     return OUT_OF_MEMORY;
   }
   const size = memberCount(workEncoding, workPtr);
   if (size == 0) {
-    workFree();
+    buildFree();
     return 0;
   }
   const encoding = workEncoding;
   const ptr = workPtr;
   if (collectionStore(db, key, keyLength, TYPE_SET, encoding, ptr) != 0) {
+    buildKeep();
     return <i32>size;
   }
-  workFree();
+  buildFree();
   return OUT_OF_MEMORY;
 }
 
@@ -230,11 +229,11 @@ function storeWork(db: u32, key: u32, keyLength: u32, ok: bool): i32 {
 
 /** Makes the union the work; false when out of memory. */
 function buildUnion(): bool {
-  if (!workNew(ENCODING_INTSET)) return false;
+  if (!buildBegin(ENCODING_INTSET)) return false;
   for (let i: u32 = 0; i < count; i++) {
     if (operand(i) == 0) continue;
     begin(operand(i));
-    while (eachNext()) if (viewAdd() == OUT_OF_MEMORY) return false;
+    while (eachNext()) if (buildAdd() == OUT_OF_MEMORY) return false;
   }
   return true;
 }
@@ -255,7 +254,7 @@ export function setUnionReply(): bool {
   const wasOpen = undoSuspend();
   const ok = buildUnion();
   if (ok) replyWork();
-  workFree();
+  buildFree();
   undoResume(wasOpen);
   return ok;
 }
@@ -325,19 +324,19 @@ export function beginDifference(): void {
 
 /** Makes the difference the work; false when out of memory. */
 export function buildDifference(): bool {
-  if (!workNew(ENCODING_INTSET)) return false;
+  if (!buildBegin(ENCODING_INTSET)) return false;
   if (operand(0) == 0) return true;
   if (shouldLookUp()) {
     beginDifference();
-    while (nextInFirstOnly()) if (viewAdd() == OUT_OF_MEMORY) return false;
+    while (nextInFirstOnly()) if (buildAdd() == OUT_OF_MEMORY) return false;
     return true;
   }
   begin(operand(0));
-  while (eachNext()) if (viewAdd() == OUT_OF_MEMORY) return false;
+  while (eachNext()) if (buildAdd() == OUT_OF_MEMORY) return false;
   for (let i: u32 = 1; i < count; i++) {
     if (operand(i) == 0) continue;
     begin(operand(i));
-    while (eachNext()) viewRemove();
+    while (eachNext()) buildRemove();
     if (memberCount(workEncoding, workPtr) == 0) break;
   }
   return true;
@@ -363,7 +362,7 @@ export function setDiffReply(): bool {
   const wasOpen = undoSuspend();
   const ok = buildDifference();
   if (ok) replyWork();
-  workFree();
+  buildFree();
   undoResume(wasOpen);
   return ok;
 }

@@ -29,16 +29,14 @@ import { eachNext, liveCount } from "./each";
 import {
   memberCount,
   OUT_OF_MEMORY,
-  viewAdd,
   viewAsText,
   viewLength,
   viewPtr,
   workEncoding,
-  workFree,
-  workNew,
   workPtr,
 } from "./member";
 import { ENCODING_INTSET } from "./tag";
+import { buildAdd, buildBegin, buildFree } from "./build";
 
 const NO_MEMORY: f64 = -1;
 
@@ -53,7 +51,7 @@ export function setUnionCount(limit: f64): f64 {
   if (count <= LOOKED_UP_MAX) return countByLookUps(limit);
   const wasOpen = undoSuspend();
   const members = countByGathering(limit);
-  workFree();
+  buildFree();
   undoResume(wasOpen);
   return members;
 }
@@ -76,13 +74,13 @@ function countByLookUps(limit: f64): f64 {
 
 /** Members of a set to which all are added. */
 function countByGathering(limit: f64): f64 {
-  if (!workNew(ENCODING_INTSET)) return NO_MEMORY;
+  if (!buildBegin(ENCODING_INTSET)) return NO_MEMORY;
   let members: f64 = 0;
   for (let i: u32 = 0; i < count; i++) {
     if (operand(i) == 0) continue;
     begin(operand(i));
     while (eachNext()) {
-      const added = viewAdd();
+      const added = buildAdd();
       if (added == OUT_OF_MEMORY) return NO_MEMORY;
       members += <f64>added;
       if (members == limit) return members;
@@ -126,7 +124,7 @@ export function setDiffCount(limit: f64): f64 {
   const members = buildDifference()
     ? <f64>memberCount(workEncoding, workPtr)
     : NO_MEMORY;
-  workFree();
+  buildFree();
   undoResume(wasOpen);
   return within(members, limit);
 }

@@ -12,6 +12,7 @@ import {
 import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import {
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_TABLE,
   entryEncoding,
   valuePtr,
@@ -22,8 +23,10 @@ import { lpFirst, lpNext } from "../../structures/listpack";
 import { intsetAt, intsetLength } from "./intset";
 import {
   isPast,
+  isPastUnder,
   memberCount,
   viewAsText,
+  viewCursor,
   viewElement,
   viewField,
   viewIntegerOf,
@@ -32,6 +35,7 @@ import {
   viewPtr,
 } from "./member";
 import { ENCODING_INTSET } from "./tag";
+import { pagedWalkBegin, pagedWalkNext, walkCursor } from "../hash/paged_walk";
 
 let encoding: u32 = 0;
 let ptr: u32 = 0;
@@ -55,6 +59,7 @@ export function eachBegin(setEncoding: u32, setPtr: u32): void {
   table = setPtr;
   if (encoding == ENCODING_INTSET) end = intsetLength(ptr);
   else if (encoding == ENCODING_LISTPACK) at = lpFirst(ptr);
+  else if (encoding == ENCODING_PAGED) pagedWalkBegin(ptr);
   else end = walkEnd(ptr);
 }
 
@@ -71,7 +76,17 @@ export function eachNext(): bool {
     at = lpNext(ptr, at);
     return true;
   }
-  return nextElement();
+  return encoding == ENCODING_PAGED ? nextPaged() : nextElement();
+}
+
+/** `eachNext` of the walk over a paged set. */
+export function nextPaged(): bool {
+  while (pagedWalkNext()) {
+    if (isPastUnder(walkCursor)) continue;
+    viewCursor(walkCursor);
+    return true;
+  }
+  return false;
 }
 
 function nextElement(): bool {

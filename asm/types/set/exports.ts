@@ -22,4 +22,4 @@ export {
   setScanReply,
   setScanRun,
 } from "./commands/sets";
-export { setAllowExpiry } from "./timed";
+export { setAllowExpiry, setHasHadExpiry } from "./timed";

@@ -24,6 +24,8 @@ import {
   touchFound,
 } from "../../commands/lane_common";
 import { TYPE_SET } from "./tag";
+import { entryIsPaged } from "../../keyspace/entry";
+import { fieldExpiresWhen } from "../../keyspace/field_expires";
 
 /** `peekLive` of a set, which marks the access. */
 function findToChange(): u32 {
@@ -46,8 +48,11 @@ export function laneSadd(): bool {
 
 export function laneSrem(): bool {
   if (frameArgc < 3 || memoryNearLimit()) return false;
-  const entry = findToChange();
+  const entry = peekLive(TYPE_SET);
   if (entry == KEY_OTHER) return false;
+  // The page of a later member may be unreadable, so the handler's undo log is needed.
+  if (frameArgc != 3 && entry != KEY_ABSENT && entryIsPaged(entry)) return false;
+  touchFound(entry);
   // Memory cannot run out here.
   const removed = entry == KEY_ABSENT
     ? 0
@@ -80,12 +85,15 @@ export function laneSismember(): bool {
 /** SPOP of one member. */
 export function laneSpop(): bool {
   if (frameArgc != 2 || memoryNearLimit()) return false;
-  const entry = findToChange();
+  const entry = peekLive(TYPE_SET);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) {
     replyNull();
     return true;
   }
+  // The pages of the expiries would be read after the effect has been recorded.
+  if (entryIsPaged(entry) && fieldExpiresWhen(entry) != 0) return false;
+  touchFound(entry);
   setRandom(entry);
   replyBulk(viewPtr, viewLength);
   recordRemoval(laneDb, entry);

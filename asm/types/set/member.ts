@@ -2,7 +2,8 @@
  * The members of a set, whatever its encoding: an intset while all are integers
  * and few, a listpack while they are few and short, else a dict whose elements
  * are the members (KIND_MEMBER). One of which a member has had an expiry is a
- * table (timed.ts), and never the work.
+ * table (timed.ts), and never the work. Above an LSM store a large set is paged
+ * (hash/paged.ts); it is the work only while it is built (build.ts).
  *
  * Adding may change the encoding and removing may move the block. So a set is
  * changed as the work: `workOn` takes it up, `memberAdd` and `memberRemove`
@@ -35,6 +36,7 @@ import {
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_TABLE,
 } from "../../keyspace/entry";
 import {
@@ -78,6 +80,9 @@ import {
   intsetSearch,
 } from "./intset";
 import { ENCODING_INTSET, TYPE_SET } from "./tag";
+import { cursorName, cursorNameLength } from "../../paged/cursor";
+import { pagedFreeSome } from "../../paged/value";
+import { foundCursor, pagedAdd, pagedCount, pagedFind, pagedRemove, pagedWhen } from "../hash/paged";
 
 /** Longest text of an integer. */
 export const INTEGER_BYTES_MAX: u32 = 20;
@@ -172,6 +177,7 @@ export function workForget(): void {
 export function setFreeSome(encoding: u32, ptr: u32, limit: u32): bool {
   if (encoding == ENCODING_HASHTABLE) return walkFreeSome(ptr, limit);
   if (encoding == ENCODING_TABLE) return tableFreeSome(ptr, limit);
+  if (encoding == ENCODING_PAGED) return pagedFreeSome(ptr, limit);
   free(ptr);
   return false;
 }
@@ -188,6 +194,7 @@ export function workFree(): void {
 export function memberCount(encoding: u32, ptr: u32): u32 {
   if (encoding == ENCODING_INTSET) return intsetLength(ptr);
   if (encoding == ENCODING_TABLE) return tableLength(ptr);
+  if (encoding == ENCODING_PAGED) return pagedCount(ptr);
   return encoding == ENCODING_LISTPACK ? lpCount(ptr) : dictCount(ptr);
 }
 
@@ -208,6 +215,12 @@ export function isPast(table: u32, element: u32): bool {
   return whenMs != 0 && whenMs < expiryMs;
 }
 
+/** Whether the member under a cursor of a paged set is past its time. */
+export function isPastUnder(cursor: u32): bool {
+  const whenMs = pagedWhen(cursor);
+  return whenMs != 0 && whenMs < expiryMs;
+}
+
 /** Whether the set has the member, and it is not past its time. */
 export function memberFind(
   encoding: u32,
@@ -224,6 +237,7 @@ export function memberFind(
     const element = tableFind(ptr, member, length);
     return element != 0 && !isPast(ptr, element);
   }
+  if (encoding == ENCODING_PAGED) return pagedFind(ptr, member, length) && !isPastUnder(foundCursor);
   return dictFind(ptr, member, length, siphash(member, length)) != 0;
 }
 
@@ -367,6 +381,7 @@ function addText(member: u32, length: u32): i32 {
     }
     if (!convert(ENCODING_HASHTABLE)) return OUT_OF_MEMORY;
   }
+  if (workEncoding == ENCODING_PAGED) return <i32>pagedAdd(workPtr, member, length, 0, 0, 0);
   const hash = siphash(member, length);
   if (dictFind(workPtr, member, length, hash) != 0) return NOTHING;
   const element = undoAlloc(memberHeaderBytes(length) + length);
@@ -392,6 +407,11 @@ export function memberRemove(member: u32, length: u32): i32 {
     const shorter = lpDelete(workPtr, foundAt);
     if (shorter == 0) return OUT_OF_MEMORY;
     workPtr = shorter;
+    return 1;
+  }
+  if (workEncoding == ENCODING_PAGED) {
+    if (!pagedFind(workPtr, member, length)) return NOTHING;
+    pagedRemove(workPtr);
     return 1;
   }
   const element = dictFind(workPtr, member, length, siphash(member, length));
@@ -441,6 +461,13 @@ export function viewField(element: u32): void {
   viewIsInteger = false;
   viewPtr = fieldKey(element);
   viewLength = fieldKeyLength(element);
+}
+
+/** The member under a cursor of a paged set. */
+export function viewCursor(cursor: u32): void {
+  viewIsInteger = false;
+  viewPtr = cursorName(cursor);
+  viewLength = cursorNameLength(cursor);
 }
 
 export function viewListpackAt(at: u32): void {

@@ -13,7 +13,7 @@ import {
   memberHeaderBytes,
   memberWrite,
 } from "../../structures/dict/element";
-import { ENCODING_HASHTABLE, ENCODING_TABLE } from "../../keyspace/entry";
+import { ENCODING_HASHTABLE, ENCODING_PAGED, ENCODING_TABLE } from "../../keyspace/entry";
 import { tableCopy, tableUsage } from "../../structures/field_table/table";
 import { lpBytes } from "../../structures/listpack";
 import { eachBegin, eachNext } from "./each";
@@ -21,6 +21,7 @@ import { intsetBytes } from "./intset";
 import { memberCount, viewLength, viewPtr } from "./member";
 import { valueDrop } from "../value";
 import { ENCODING_INTSET, TYPE_SET } from "./tag";
+import { pagedCopy, pagedUsage } from "../../paged/value";
 
 /** Members of a large set whose bytes stand for all. */
 const SAMPLE: u32 = 1000;
@@ -33,6 +34,7 @@ export function setLength(encoding: u32, ptr: u32): u32 {
 /** Bytes of all blocks; of a large set, as far as its first members tell. */
 export function setUsage(encoding: u32, ptr: u32): f64 {
   if (encoding == ENCODING_TABLE) return tableUsage(ptr);
+  if (encoding == ENCODING_PAGED) return pagedUsage(ptr);
   if (encoding != ENCODING_HASHTABLE) return <f64>usableSize(ptr);
   const count = dictCount(ptr);
   let bytes: f64 = 0;
@@ -57,6 +59,7 @@ function blockCopy(block: u32, bytes: u32): u32 {
 export function setCopy(encoding: u32, ptr: u32): u32 {
   if (encoding == ENCODING_INTSET) return blockCopy(ptr, intsetBytes(ptr));
   if (encoding == ENCODING_TABLE) return tableCopy(ptr);
+  if (encoding == ENCODING_PAGED) return pagedCopy(ptr);
   if (encoding != ENCODING_HASHTABLE) return blockCopy(ptr, lpBytes(ptr));
   const dict = dictNew(KIND_MEMBER);
   if (dict == 0) return 0;

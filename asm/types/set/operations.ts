@@ -2,7 +2,9 @@
 import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_HASHTABLE,
+  ENCODING_TABLE,
   entryEncoding,
+  entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
 import {
@@ -23,6 +25,11 @@ import { decodeSet, setEncoding } from "./rdb_decode";
 import { encodeSet, savedSetFits, setRdbType } from "./rdb_encode";
 import { writeSet } from "./rewrite";
 import { TYPE_SET } from "./tag";
+import { pagedOperations } from "../../paged/operations";
+import { pagedAdd, pagedFieldsNew } from "../hash/paged";
+import { dictWeight, hashAbsorb } from "../hash/paged_convert";
+import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "../hash/paged_save";
+import { tableDict } from "../../structures/field_table/table";
 
 @unmanaged
 export class SetOperations {
@@ -46,8 +53,9 @@ export class SetOperations {
     return setRdbType(entryEncoding(entry), valuePtr(entry));
   }
 
-  save(entry: u32, _rdbType: u32): void {
-    encodeSet(entryEncoding(entry), valuePtr(entry));
+  save(entry: u32, rdbType: u32): void {
+    if (entryIsPaged(entry)) pagedFieldsSave(valuePtr(entry), rdbType);
+    else encodeSet(entryEncoding(entry), valuePtr(entry));
   }
 
   load(rdbType: u32, _version: u32): u64 {
@@ -56,6 +64,7 @@ export class SetOperations {
   }
 
   rewrite(entry: u32): bool {
+    if (entryIsPaged(entry)) return pagedFieldsRewrite(entry);
     return writeSet(entryEncoding(entry), valuePtr(entry));
   }
 
@@ -83,12 +92,33 @@ function memberDict(encoding: u32, value: u32): u32 {
   return encoding == ENCODING_HASHTABLE ? value : 0;
 }
 
+function weight(entry: u32): f64 {
+  const encoding = entryEncoding(entry);
+  if (encoding == ENCODING_TABLE) return dictWeight(tableDict(valuePtr(entry)), true);
+  return encoding == ENCODING_HASHTABLE ? dictWeight(valuePtr(entry), false) : 0;
+}
+
+function absorb(paged: u32, entry: u32): bool {
+  if (entryEncoding(entry) == ENCODING_TABLE) return hashAbsorb(paged, entry);
+  eachBegin(entryEncoding(entry), valuePtr(entry));
+  while (eachNext()) {
+    viewAsText();
+    if (!pagedAdd(paged, viewPtr, viewLength, 0, 0, 0)) return false;
+  }
+  return true;
+}
+
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
   type.hasSizeClasses = true;
   type.savedFits = savedSetFits;
   type.sortLoad = sortElements;
   type.memberDict = memberDict;
+  const paged = pagedOperations(TYPE_SET);
+  paged.weight = weight;
+  paged.create = (): u32 => pagedFieldsNew(TYPE_SET);
+  paged.absorb = absorb;
+  paged.savePiece = pagedFieldsSavePiece;
   registerRdbType(TYPE_SET, RDB_SET);
   registerRdbType(TYPE_SET, RDB_SET_INTSET);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK);

@@ -13,13 +13,14 @@ import { KIND_MEMBER } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_TABLE,
   entryEncoding,
+  entryIsPaged,
   entryKey,
   entryKeyLength,
   valuePtr,
 } from "../../keyspace/entry";
-import { random32 } from "../../keyspace/random";
 import { touched } from "../../keyspace/touched";
 import { undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
 import { siphash } from "../../base/siphash";
@@ -32,8 +33,8 @@ import { intsetAt, intsetLength } from "./intset";
 import {
   memberCount,
   OUT_OF_MEMORY,
-  viewAdd,
   viewAsText,
+  viewCursor,
   viewElement,
   viewField,
   viewInteger,
@@ -44,22 +45,18 @@ import {
   viewListpackAt,
   viewPtr,
   workEncoding,
-  workFree,
-  workNew,
   workPtr,
 } from "./member";
 import { removeOne } from "./set";
 import { ENCODING_INTSET } from "./tag";
+import { buildAdd, buildBegin, buildFree, buildKeep } from "./build";
+import { below, pagedRandom, sampleBegin, sampleIsDense, sampleNext } from "../hash/paged_walk";
+import { fieldIsDue } from "../../keyspace/field_expires";
+import { setHasHadExpiry } from "./timed";
+import { pagedPlaced } from "../../paged/value";
 
 /** Records of one change. */
 const RECORDS: u32 = 64;
-
-/** A number below `limit`. */
-// @ts-ignore: decorator
-@inline
-function below(limit: u32): u32 {
-  return <u32>(<u64>random32() * <u64>limit >> 32);
-}
 
 /**
  * Has a random member of a set that is not empty in view: one past its time, too,
@@ -71,6 +68,7 @@ function viewRandom(encoding: u32, ptr: u32): void {
   } else if (encoding == ENCODING_LISTPACK) {
     viewListpackAt(lpSeek(ptr, <i32>below(memberCount(encoding, ptr))));
   } else if (encoding == ENCODING_TABLE) viewField(dictRandom(tableDict(ptr)));
+  else if (encoding == ENCODING_PAGED) viewCursor(pagedRandom(ptr));
   else viewElement(dictRandom(ptr));
 }
 
@@ -118,6 +116,7 @@ const DRAW_FROM_TIMES: u64 = 3;
 export function setRandomDistinctReply(entry: u32, count: u32): bool {
   const encoding = entryEncoding(entry);
   const ptr = valuePtr(entry);
+  if (encoding == ENCODING_PAGED && !fieldIsDue(entry)) return replySample(ptr, count);
   const size = liveCount(entry);
   if (
     encoding == ENCODING_HASHTABLE && <u64>count * DRAW_FROM_TIMES < <u64>size
@@ -130,6 +129,16 @@ export function setRandomDistinctReply(entry: u32, count: u32): bool {
   while (wanted != 0 && eachNext()) {
     if (below(left--) >= wanted) continue;
     wanted--;
+    replyView();
+  }
+  return true;
+}
+
+function replySample(paged: u32, count: u32): bool {
+  sampleBegin(paged, count);
+  replyArray(count);
+  for (; count != 0; count--) {
+    viewCursor(sampleNext(paged));
     replyView();
   }
   return true;
@@ -191,12 +200,15 @@ export function setPopReply(db: u32, entry: u32, count: u32): bool {
   const size = memberCount(entryEncoding(entry), valuePtr(entry));
   const stay = size - count;
   replySet(count);
-  const isTimed = entryEncoding(entry) == ENCODING_TABLE;
-  if (!isTimed && <u64>stay * STAY_TIMES <= <u64>count) {
+  if (!setHasHadExpiry(entry) && <u64>stay * STAY_TIMES <= <u64>count) {
     return popAllBut(db, entry, stay);
   }
+  // Many members of a paged set go in the order of its pages, each of which is read once.
+  const isSampled = entryIsPaged(entry) && sampleIsDense(valuePtr(entry), count);
+  if (isSampled) sampleBegin(valuePtr(entry), count);
   for (let i: u32 = 0; i < count; i++) {
-    viewRandom(entryEncoding(entry), valuePtr(entry));
+    if (isSampled) viewCursor(sampleNext(valuePtr(entry)));
+    else viewRandom(entryEncoding(entry), valuePtr(entry));
     replyView();
     recordRemoval(db, entry);
     viewAsText();
@@ -213,7 +225,7 @@ function popAllBut(db: u32, entry: u32, stay: u32): bool {
   const ptr = valuePtr(entry);
   const wasOpen = undoSuspend();
   const isDrawn = draw(encoding, ptr, stay);
-  if (!isDrawn) workFree();
+  if (!isDrawn) buildFree();
   undoResume(wasOpen);
   if (!isDrawn) return false;
   eachBegin(encoding, ptr);
@@ -223,19 +235,28 @@ function popAllBut(db: u32, entry: u32, stay: u32): bool {
     recordRemoval(db, entry);
   }
   touched(db, entry, memberCount(encoding, ptr) - stay);
+  buildKeep();
   replaceValue(entry, workEncoding, workPtr);
+  if (workEncoding == ENCODING_PAGED) pagedPlaced(workPtr);
   return true;
 }
 
 /** Makes a set of `stay` random members the work. */
 function draw(encoding: u32, ptr: u32, stay: u32): bool {
-  if (!workNew(encoding == ENCODING_INTSET ? encoding : ENCODING_LISTPACK)) {
+  if (!buildBegin(encoding == ENCODING_INTSET ? encoding : ENCODING_LISTPACK)) {
     return false;
+  }
+  if (encoding == ENCODING_PAGED) {
+    for (sampleBegin(ptr, stay); stay != 0; stay--) {
+      viewCursor(sampleNext(ptr));
+      if (buildAdd() == OUT_OF_MEMORY) return false;
+    }
+    return true;
   }
   viewRandom(encoding, ptr);
   let have: u32 = 0;
   while (true) {
-    const added = viewAdd();
+    const added = buildAdd();
     if (added == OUT_OF_MEMORY) return false;
     have += <u32>added;
     if (have == stay) return true;

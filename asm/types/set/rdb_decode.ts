@@ -3,6 +3,7 @@ import { free } from "../../base/memory";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_TABLE,
 } from "../../keyspace/entry";
 import { lpCount, lpFirst, lpLength, lpNext, lpPtr, lpView } from "../../structures/listpack";
@@ -45,7 +46,9 @@ import {
   PROBLEM_SET_LISTPACK,
   problemNote,
 } from "../../rdb/problem";
-import { ENCODING_INTSET } from "./tag";
+import { ENCODING_INTSET, TYPE_SET } from "./tag";
+import { buildAddText, buildBegin, buildKeep } from "./build";
+import { loadBegin, loadedPaged } from "../hash/paged_convert";
 
 /** Encoding of the set that `decodeSet` made last. */
 export let setEncoding: u32 = 0;
@@ -75,14 +78,15 @@ function readMembers(): u32 {
       const encoding = setBelongsIntset(count)
         ? ENCODING_INTSET
         : ENCODING_HASHTABLE;
-      if (!workNew(encoding)) {
+      if (!buildBegin(encoding)) {
         problemNote(PROBLEM_MEMORY);
         return 0;
       }
     }
-    added(memberAdd(textPtr, textLength));
+    added(buildAddText(textPtr, textLength));
     if (problem != 0) break;
   }
+  if (workPtr != 0) buildKeep();
   return finish();
 }
 
@@ -129,13 +133,11 @@ function readPack(): u32 {
 /** A set; 0 if there is a problem. No undo log may be open. */
 export function decodeSet(type: u32): u32 {
   workForget();
-  if (type == RDB_SET_METADATA) {
-    setEncoding = ENCODING_TABLE;
-    return decodeHash(type);
-  }
-  if (type == RDB_SET_LISTPACK_EX || type == RDB_SET_TABLE_EX) {
-    setEncoding = ENCODING_TABLE;
-    return decodeTimedSet(type);
+  if (type == RDB_SET_METADATA || type == RDB_SET_LISTPACK_EX || type == RDB_SET_TABLE_EX) {
+    loadBegin(TYPE_SET);
+    const set = type == RDB_SET_METADATA ? decodeHash(type) : decodeTimedSet(type);
+    setEncoding = loadedPaged != 0 ? ENCODING_PAGED : ENCODING_TABLE;
+    return set;
   }
   if (type == RDB_SET_INTSET) return readIntset();
   return type == RDB_SET ? readMembers() : readPack();

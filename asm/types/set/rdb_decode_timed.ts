@@ -7,13 +7,7 @@
  *                         earliest plus 1, as a length; the member
  */
 import { free } from "../../base/memory";
-import {
-  tableFill,
-  tableFind,
-  tableFree,
-  tableLength,
-  tableNew,
-} from "../../structures/field_table/table";
+import { tableLength, tableNew } from "../../structures/field_table/table";
 import {
   lpFirst,
   lpGet,
@@ -43,14 +37,11 @@ import {
   PROBLEM_SET_LISTPACK,
   problemNote,
 } from "../../rdb/problem";
+import { loadEnd, loadField } from "../hash/paged_convert";
 
 function addMember(table: u32, member: u32, length: u32, whenMs: u64): void {
   if (whenMs > WHEN_MAX) problemNote(PROBLEM_MEMBER_EXPIRY);
-  else if (tableFind(table, member, length) != 0) {
-    problemNote(PROBLEM_SET_DUPLICATE);
-  } else if (!tableFill(table, member, length, member, 0, <i64>whenMs)) {
-    problemNote(PROBLEM_MEMORY);
-  }
+  else loadField(table, member, length, member, 0, <i64>whenMs, PROBLEM_SET_DUPLICATE);
 }
 
 function readPackedMembers(table: u32): void {
@@ -82,7 +73,7 @@ function readMembers(table: u32, firstMs: u64): void {
   }
 }
 
-/** The table of such a set; 0 if there is a problem. No undo log may be open. */
+/** Such a set, after `loadBegin`; 0 if there is a problem. No undo log may be open. */
 export function decodeTimedSet(type: u32): u32 {
   const firstMs = read64();
   const table = tableNew();
@@ -90,7 +81,5 @@ export function decodeTimedSet(type: u32): u32 {
   if (type == RDB_SET_LISTPACK_EX) readPackedMembers(table);
   else readMembers(table, firstMs);
   if (tableLength(table) == 0) problemNote(PROBLEM_EMPTY);
-  if (problem == 0) return table;
-  tableFree(table);
-  return 0;
+  return loadEnd(table);
 }

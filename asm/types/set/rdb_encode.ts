@@ -3,7 +3,7 @@
  *
  * Uses no walk, view or look-up that others share (see rdb/out.ts).
  */
-import { ENCODING_LISTPACK, ENCODING_TABLE } from "../../keyspace/entry";
+import { ENCODING_LISTPACK, ENCODING_PAGED, ENCODING_TABLE } from "../../keyspace/entry";
 import { putElement } from "../../rdb/encode";
 import { RDB_SET, RDB_SET_INTSET, RDB_SET_METADATA } from "../../rdb/layout";
 import { putLength, putString } from "../../rdb/out";
@@ -27,10 +27,12 @@ import {
 import { encodeTable } from "../hash/rdb_encode";
 import { intsetBytes } from "./intset";
 import { ENCODING_INTSET } from "./tag";
+import { pagedNextExpiry } from "../hash/paged";
 
 /** The type that a set is written as. */
 export function setRdbType(encoding: u32, ptr: u32): u32 {
   if (encoding == ENCODING_TABLE && heapCount(ptr) != 0) return RDB_SET_METADATA;
+  if (encoding == ENCODING_PAGED && pagedNextExpiry(ptr) != 0) return RDB_SET_METADATA;
   return encoding == ENCODING_INTSET ? RDB_SET_INTSET : RDB_SET;
 }
 

@@ -5,7 +5,7 @@
 import { alloc, free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
 import { setEncoding, setValue } from "../../keyspace/entry_value";
-import { ENCODING_TABLE, entryEncoding, valuePtr } from "../../keyspace/entry";
+import { entryEncoding, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import {
   undoOpen,
@@ -29,7 +29,7 @@ import {
   workPtr,
 } from "./member";
 import { timedAdd } from "./timed";
-import { TYPE_SET } from "./tag";
+import { entryIsTimedSet, TYPE_SET } from "./tag";
 
 /** Records of adding or removing one member. */
 const RECORDS: u32 = 64;
@@ -58,7 +58,7 @@ export function setAdd(db: u32, entry: u32, member: u32, length: u32): i32 {
 }
 
 function addOne(db: u32, entry: u32, member: u32, length: u32): i32 {
-  if (entryEncoding(entry) == ENCODING_TABLE) {
+  if (entryIsTimedSet(entry)) {
     return timedAdd(db, entry, member, length);
   }
   if (!undoReserve(RECORDS)) return OUT_OF_MEMORY;
@@ -77,7 +77,7 @@ export function setRemove(db: u32, entry: u32, member: u32, length: u32): i32 {
 
 /** `setRemove` that is not counted as a change. */
 export function removeOne(db: u32, entry: u32, member: u32, length: u32): i32 {
-  if (entryEncoding(entry) == ENCODING_TABLE) {
+  if (entryIsTimedSet(entry)) {
     return hashTake(db, entry, member, length);
   }
   if (!undoReserve(RECORDS)) return OUT_OF_MEMORY;
@@ -116,7 +116,7 @@ export function setAddSome(
     return setAdd(db, entry, argPtr(first), argLength(first));
   }
   if (!undoReserve(RECORDS)) return OUT_OF_MEMORY;
-  if (entryEncoding(entry) != ENCODING_TABLE) {
+  if (!entryIsTimedSet(entry)) {
     workOn(entryEncoding(entry), valuePtr(entry));
     if (!workExpect(end - first)) return OUT_OF_MEMORY;
     writeBack(entry);

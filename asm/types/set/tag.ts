@@ -1,5 +1,5 @@
 /** The tag of sets, and the encoding that only they have (keyspace/entry.ts). */
-import { ENCODING_TABLE, entryIs } from "../../keyspace/entry";
+import { ENCODING_PAGED, ENCODING_TABLE, entryIs } from "../../keyspace/entry";
 
 export const TYPE_SET: u32 = 2;
 
@@ -16,7 +16,7 @@ export function entryIsSet(entry: u32): bool {
 // @ts-ignore: decorator
 @inline
 export function isTimedSetShape(shape: u32): bool {
-  return shape == (TYPE_SET | ENCODING_TABLE << 4);
+  return shape == (TYPE_SET | ENCODING_TABLE << 4) || shape == (TYPE_SET | ENCODING_PAGED << 4);
 }
 
 /** Whether an entry holds a set whose members may expire. */

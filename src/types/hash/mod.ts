@@ -4,6 +4,7 @@ import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
   ENCODING_LISTPACK_EX,
+  ENCODING_PAGED,
   TYPE_HASH,
 } from "../../core/mod.ts";
 import type { DataType } from "../data_type.ts";
@@ -21,6 +22,7 @@ export const HASH: DataType = {
     [ENCODING_LISTPACK]: "listpack",
     [ENCODING_LISTPACK_EX]: "listpackex",
     [ENCODING_HASHTABLE]: "hashtable",
+    [ENCODING_PAGED]: "hashtable",
   },
   eventClass: "hash",
   module: undefined,

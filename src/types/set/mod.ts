@@ -4,6 +4,7 @@ import {
   ENCODING_HASHTABLE,
   ENCODING_INTSET,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   ENCODING_TABLE,
   TYPE_SET,
 } from "../../core/mod.ts";
@@ -21,6 +22,7 @@ export const SET: DataType = {
     [ENCODING_LISTPACK]: "listpack",
     [ENCODING_HASHTABLE]: "hashtable",
     [ENCODING_TABLE]: "hashtable",
+    [ENCODING_PAGED]: "hashtable",
   },
   eventClass: "set",
   module: undefined,

@@ -6,7 +6,9 @@ import { dictScanSome, emittedReset } from "../../../structures/dict/dict_scan";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
+  ENCODING_PAGED,
   entryEncoding,
+  entryIsPaged,
   valuePtr,
 } from "../../../keyspace/entry";
 import { random32 } from "../../../keyspace/random";
@@ -54,6 +56,8 @@ import {
   hashEachBegin,
   hashEachValue,
 } from "../each";
+import { isLargeEncoding } from "../limits";
+import { pagedRandom, pagedScanRun, sampleBegin, sampleNext } from "../paged_walk";
 
 /** Parts of a hash that are replied, as bits. */
 export const REPLY_FIELDS: u32 = 1;
@@ -117,7 +121,7 @@ const SAFE_BYTES_MAX: u64 = 1 << 24;
 export function hashSetMayFail(entry: u32): bool {
   if (undoOpen || memoryNearLimit()) return true;
   let bytes: u64 = 0;
-  if (entry != 0 && entryEncoding(entry) != ENCODING_HASHTABLE) {
+  if (entry != 0 && !isLargeEncoding(entryEncoding(entry))) {
     bytes = <u64>lpBytes(valuePtr(entry));
   }
   for (let i: u32 = 2; i < frameArgc; i++) bytes += <u64>argLength(i);
@@ -216,11 +220,12 @@ export function hashAllReply(entry: u32, what: u32): void {
 
 // -------------------------------------------------------------------- random
 
-/** A random field: an element, or a place in the listpack. */
+/** A random field: an element, a place in the listpack, or a cursor. */
 function randomField(entry: u32): u32 {
   const encoding = entryEncoding(entry);
   const value = valuePtr(entry);
   if (encoding == ENCODING_HASHTABLE) return dictRandom(tableDict(value));
+  if (encoding == ENCODING_PAGED) return pagedRandom(value);
   const step = encoding == ENCODING_LISTPACK ? PLAIN_STEP : EXPIRY_STEP;
   return lpSeek(value, <i32>(random32() % hashCount(entry) * step));
 }
@@ -261,6 +266,11 @@ export function hashRandomDistinct(
   count: u32,
   withValues: bool,
 ): bool {
+  if (entryIsPaged(entry)) {
+    sampleBegin(valuePtr(entry), count);
+    for (; count > 0; count--) replyPair(entry, sampleNext(valuePtr(entry)), withValues);
+    return true;
+  }
   const total = hashCount(entry);
   if (
     entryEncoding(entry) == ENCODING_HASHTABLE &&
@@ -311,11 +321,12 @@ function replyFew(entry: u32, count: u32, withValues: bool): bool {
  * times as many buckets read; returns the next cursor, 0 at the end. A small
  * hash is replied as a whole, and emits nothing.
  */
-export function hashScanRun(entry: u32, cursor: u32, count: f64): u32 {
+export function hashScanRun(entry: u32, cursor: f64, count: f64): f64 {
   emittedReset();
+  if (entryIsPaged(entry)) return <f64>pagedScanRun(valuePtr(entry), <u64>cursor, count);
   if (entryEncoding(entry) != ENCODING_HASHTABLE) return 0;
   const dict = tableDict(valuePtr(entry));
-  return dictScanSome(dict, cursor, count);
+  return <f64>dictScanSome(dict, <u32><u64>cursor, count);
 }
 
 /**
@@ -331,7 +342,7 @@ export function hashScanReply(
   const handle = replyDeferred();
   const what = withValues ? REPLY_FIELDS | REPLY_VALUES : REPLY_FIELDS;
   let replied: u32 = 0;
-  if (entryEncoding(entry) == ENCODING_HASHTABLE) eachEmitted(entry);
+  if (isLargeEncoding(entryEncoding(entry))) eachEmitted(entry);
   else hashEachBegin(entry);
   while (hashEachNext()) {
     if (eachIsExpired()) continue;

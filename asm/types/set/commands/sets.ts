@@ -10,12 +10,13 @@ import {
   ENCODING_HASHTABLE,
   ENCODING_TABLE,
   entryEncoding,
+  entryIsPaged,
   valuePtr,
 } from "../../../keyspace/entry";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
 import { replyArray, replyInteger, replySet } from "../../../resp/reply";
 import { tableDict } from "../../../structures/field_table/table";
-import { eachBegin, eachNext, liveCount } from "../each";
+import { eachBegin, eachNext, liveCount, nextPaged } from "../each";
 import {
   isPast,
   memberFind,
@@ -26,6 +27,7 @@ import {
   viewPtr,
 } from "../member";
 import { replyView } from "../random";
+import { pagedScanRun, pagedWalkScanned } from "../../hash/paged_walk";
 
 /** Replies with all members of an entry's set, as a set or as an array. */
 export function setMembersReply(entry: u32, asArray: bool): void {
@@ -56,14 +58,15 @@ function dictOf(entry: u32): u32 {
 /**
  * Walks over a set from `cursor` on until at least `count` members have been
  * emitted, or ten times as many buckets read; fewer where memory does not suffice
- * for their list. Returns the next cursor; 0 at the end. A set that is no dict is
+ * for their list. Returns the next cursor; 0 at the end. A small set is
  * walked at once, and nothing emitted.
  */
-export function setScanRun(entry: u32, cursor: u32, count: f64): u32 {
+export function setScanRun(entry: u32, cursor: f64, count: f64): f64 {
   emittedReset();
+  if (entryIsPaged(entry)) return <f64>pagedScanRun(valuePtr(entry), <u64>cursor, count);
   const dict = dictOf(entry);
   if (dict == 0) return 0;
-  return dictScanSome(dict, cursor, count);
+  return <f64>dictScanSome(dict, <u32><u64>cursor, count);
 }
 
 /**
@@ -72,6 +75,11 @@ export function setScanRun(entry: u32, cursor: u32, count: f64): u32 {
  */
 export function setScanReply(entry: u32, pattern: u32, length: i32): u32 {
   let found: u32 = 0;
+  if (entryIsPaged(entry)) {
+    pagedWalkScanned(valuePtr(entry));
+    while (nextPaged()) if (replyIfMatching(pattern, length)) found++;
+    return found;
+  }
   const isTimed = entryEncoding(entry) == ENCODING_TABLE;
   if (dictOf(entry) != 0) {
     for (let i: u32 = 0; i < emittedCount; i++) {

@@ -1,14 +1,12 @@
 /** Sets of which no member has ever had an expiry: they have no place for one. */
 
-import { ENCODING_TABLE } from "../../../core/mod.ts";
 import type { Call } from "../../../commands/call.ts";
 import { type FieldList, indexesOf } from "./_field_list.ts";
 import { isSet } from "../../set/tag.ts";
 
 /** Whether the entry is such a set. */
 export function isLasting({ x }: Call, entry: number): boolean {
-  return isSet(x, entry) &&
-    x.entryEncoding(entry) !== ENCODING_TABLE;
+  return isSet(x, entry) && x.setHasHadExpiry(entry) === 0;
 }
 
 /** Replies for each member that it does not expire, or is not there. */

@@ -2,6 +2,7 @@
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import {
+  ELEMENT_CURSOR_BITS,
   readScanCursor,
   readScanOptions,
   SCAN_NOVALUES,
@@ -43,7 +44,7 @@ export const hscan: CommandSpec = {
 
 function hscanHandler(call: Call): void {
   const { x } = call;
-  const cursor = readScanCursor(call, 2);
+  const cursor = readScanCursor(call, 2, ELEMENT_CURSOR_BITS);
   if (cursor === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_HASH);
   if (entry === WRONG) return;
@@ -55,7 +56,7 @@ function hscanHandler(call: Call): void {
   }
   const options = readScanOptions(call, 3, SCAN_NOVALUES);
   if (options === undefined) return;
-  const next = x.hashScanRun(entry, cursor, options.count) >>> 0;
+  const next = x.hashScanRun(entry, cursor, options.count);
   // A field left out would break the promise of a complete scan.
   if (x.emittedWasLost() !== 0) throw new OutOfMemory();
   call.reply.array(2);

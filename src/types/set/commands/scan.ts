@@ -2,6 +2,7 @@
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import {
+  ELEMENT_CURSOR_BITS,
   readScanCursor,
   readScanOptions,
 } from "../../../commands/_scan_options.ts";
@@ -39,7 +40,7 @@ export const sscan: CommandSpec = {
 
 function sscanHandler(call: Call): void {
   const { reply, x } = call;
-  const cursor = readScanCursor(call, 2);
+  const cursor = readScanCursor(call, 2, ELEMENT_CURSOR_BITS);
   if (cursor === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_SET);
   if (entry === WRONG) return;
@@ -53,7 +54,7 @@ function sscanHandler(call: Call): void {
   const options = readScanOptions(call, 3, 0);
   if (options === undefined) return;
   const { pattern, count } = options;
-  const next = x.setScanRun(entry, cursor, count) >>> 0;
+  const next = x.setScanRun(entry, cursor, count);
   // A member left out would break the promise of a complete scan.
   if (x.emittedWasLost() !== 0) throw new OutOfMemory();
   reply.array(2);
