@@ -67,9 +67,10 @@ export {
   SPACE_OF_TIMES,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
+  VALUE_PAGED,
   VALUE_START_BYTES,
 } from "./keyspace/cold_value";
-export { PAGE_KEY_BYTES } from "./paged/checkpoint";
+export { PAGE_KEY_BYTES, SPACE_OF_PAGES } from "./paged/checkpoint";
 export { PAGE_CORRUPT, PAGE_NO_MEMORY } from "./paged/host";
 export { NODE_BYTES as EXPIRY_NODE_BYTES } from "./keyspace/expires";
 export {

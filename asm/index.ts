@@ -333,6 +333,7 @@ export {
   coldEvictAll,
   coldKey,
   coldRoom,
+  coldTakeUnread,
   coldWants,
 } from "./keyspace/cold_fetch";
 export { pagingRun } from "./keyspace/paging";
@@ -346,7 +347,7 @@ export { coldSeed, storedType } from "./keyspace/cold_value";
 export { coldReload } from "./keyspace/cold_reload";
 export { coldAccessResize } from "./keyspace/cold_access";
 export {
-  storedEvictionScore, storedIsCold, storedMatches, storedNameMatches,
+  entryPagedBytes, storedEvictionScore, storedIsCold, storedMatches, storedNameMatches,
 } from "./commands/stored_keys";
 export {
   storedRecord, storedRecordsBegin, storedRecordsData, storedRecordsEnd,

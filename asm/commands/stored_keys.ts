@@ -14,12 +14,13 @@ import {
 } from "../keyspace/cold_value";
 import { databaseCold, databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
-import { entryExpires, entryLru, entryType, entryWhen } from "../keyspace/entry";
+import { entryExpires, entryIsPaged, entryLru, entryType, entryWhen, valuePtr } from "../keyspace/entry";
 import { EVICT_LFU, EVICT_LRU, EVICT_TTL } from "../keyspace/evict";
 import { isExpired } from "../keyspace/expiry";
 import { keyHash, slotOfHash } from "../keyspace/key_hash";
 import { random32 } from "../keyspace/random";
 import { hiddenOn, SLOT_HIDDEN, SLOT_OPEN, slotState, stillOn } from "../keyspace/slot_states";
+import { pagedUsage } from "../paged/value";
 
 /** Whether the key is in the store only; neither fetches it nor counts. */
 export function storedIsCold(db: u32, key: u32, length: u32): bool {
@@ -96,4 +97,9 @@ export function storedEvictionScore(
   if (how == EVICT_TTL) return 1 / <f64>max<i64>(whenMs - expiryMs, 1);
   if (how == EVICT_LFU) return <f64>(255 - lfuDecayed(access));
   return <f64>(how == EVICT_LRU ? idleOf(access) : random32());
+}
+
+/** Bytes of the pages of an entry's value, about; 0 if it is not paged. */
+export function entryPagedBytes(entry: u32): f64 {
+  return entryIsPaged(entry) ? pagedUsage(valuePtr(entry)) : 0;
 }

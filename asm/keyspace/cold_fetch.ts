@@ -325,6 +325,15 @@ function document(db: u32, key: u32, length: u32, bytes: u32): u32 {
   return entry;
 }
 
+let hasUnreadDeletion: bool = false;
+
+/** Whether `coldDelete` has run since the last call: the key may have left pages behind. */
+export function coldTakeUnread(): bool {
+  const had = hasUnreadDeletion;
+  hasUnreadDeletion = false;
+  return had;
+}
+
 /**
  * Deletes a key that is in the store only, without reading its value; `expires` says
  * whether it does. It adds no record of its own to the undo log.
@@ -342,6 +351,7 @@ export function coldDelete(
   }
   const cold = databaseCold(db);
   buryKey(cold, key, length);
+  hasUnreadDeletion = true;
   coldCount(cold, key, length, -1, expires);
   unbless(db, key, length);
   touchedKey(db, key, length);

@@ -1,6 +1,7 @@
 /** What `aikv-check --skip-damage` makes of a corrupt LSM store, and what it reports. */
 
 import { strict as assert } from "node:assert";
+import { Buffer } from "node:buffer";
 import { LsmCore } from "../../src/core/mod.ts";
 import {
   checkStore,
@@ -123,3 +124,96 @@ Deno.test("a repair loses only keys that could not be read, and reports each tha
       server.kill();
     }
   }));
+
+const PAGED = `${LSM}lsm-paging-threshold 1\nlist-max-listpack-size 2\n`;
+
+Deno.test("a repair deletes the paged values of which a page or the head is lost or outdated, and no others", () =>
+  simulate(async (world) => {
+    const server = await world.start("a", PAGED);
+    const longName = filler(world);
+    const names = ["lost", "outdated", "between", "replaced", longName];
+    const lists = names.map(() =>
+      Array.from({ length: 60 }, () => filler(world))
+    );
+    for (const [i, name] of names.entries()) {
+      await server.call("RPUSH", name, ...lists[i]);
+    }
+    await checkpoint(world, server);
+    const newer = filler(world);
+    const replaced = lists[3][30];
+    lists[3][30] = filler(world);
+    await server.call("LSET", "outdated", 30, newer);
+    await server.call("LSET", "replaced", 30, lists[3][30]);
+    await server.call("LPOP", longName);
+    await checkpoint(world, server);
+    server.kill();
+    for (const text of [lists[0][30], newer, replaced]) {
+      damageValue(server, text);
+    }
+    const newest = tablePaths(server).at(-1)!;
+    const file = Buffer.from(server.files.readFile(newest));
+    flipBit(server, newest, file.indexOf(longName.slice(-32)));
+    const report = await repair(world, server);
+    assert.deepEqual(
+      report.match(/^(Lost|Outdated).*/gm)?.sort(),
+      ["lost", "outdated", longName].map((name) =>
+        `Lost: database 0, key "${name}" is deleted, because a page of its value is lost or outdated`
+      ).sort(),
+    );
+    assert.doesNotMatch(report, /expiry index/);
+    await server.start();
+    assert.equal(await server.call("DBSIZE"), 2);
+    assert.equal(await server.call("EXISTS", ...names), 2);
+    for (const i of [2, 3]) {
+      assert.deepEqual(await server.call("LRANGE", names[i], 0, -1), lists[i]);
+    }
+    await world.run(120_000);
+    const bytes = Number(await server.info("lsm_file_bytes"));
+    assert.ok(bytes < 2.3 * lists[2].join("").length, `${bytes} bytes`);
+  }));
+
+Deno.test("after a repair, each paged value is intact or reported", async () => {
+  for (let round = 0; round < 12; round++) {
+    await simulate(async (world) => {
+      const random = world.random.fork();
+      for (let i = 0; i < round; i++) random.nextUint32();
+      const server = await world.start("a", PAGED);
+      const model = new Map<string, string[]>();
+      for (let batch = 0; batch < 3; batch++) {
+        for (let i = 0; i < 12; i++) {
+          const name = `key:${random.integer(0, 9)}`;
+          const list = model.get(name) ?? [];
+          const more = Array.from(
+            { length: list.length === 0 ? 20 : 2 },
+            () => filler(world).slice(0, random.integer(10, 2000)),
+          );
+          model.set(name, [...list, ...more].slice(1));
+          await server.call("RPUSH", name, ...more);
+          await server.call("LPOP", name);
+        }
+        await checkpoint(world, server);
+      }
+      server.kill();
+      const path = random.pick(tablePaths(server));
+      server.files.damage(path, (bytes) => {
+        const at = random.integer(0, bytes.length - 1);
+        if (round % 3 === 0) bytes[at] ^= 1;
+        else if (round % 3 === 1) bytes.fill(0, at, at + 5000);
+        else return bytes.subarray(0, at);
+      });
+      const report = await repair(world, server);
+      await server.start();
+      await world.run(120_000);
+      let kept = 0;
+      for (const [name, list] of model) {
+        const actual = await server.call("LRANGE", name, 0, -1) as string[];
+        if (actual.length > 0) kept++;
+        const isUnnamed = actual.length === 0 &&
+          /keys in its SSTables/.test(report);
+        const isReported = report.includes(`key "${name}"`);
+        assert.deepEqual(actual, isReported || isUnnamed ? [] : list, report);
+      }
+      assert.equal(await server.call("DBSIZE"), kept);
+    });
+  }
+});

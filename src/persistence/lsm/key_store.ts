@@ -26,6 +26,7 @@ import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
+import { PageCollector } from "./page_collector.ts";
 import { PageStore } from "./page_store.ts";
 import { problemText } from "../rdb/problems.ts";
 import type { Entry } from "./scan.ts";
@@ -85,6 +86,7 @@ export class KeyStore implements ColdStore {
   readonly pages: PageStore;
   readonly observerState: StoredObserverState;
   readonly victims: Victims;
+  readonly collector: PageCollector;
   readonly #parts: KeyStoreParts;
   readonly #core: Core;
   readonly #seed: string;
@@ -167,6 +169,13 @@ export class KeyStore implements ColdStore {
     core.x.coldSeed(BigInt(`0x${this.#seed}`));
     const nextSpace = mark?.nextSpace ?? 1;
     if (core.x.coldBegin(nextSpace) === 0) throw new OutOfMemory();
+    this.collector = new PageCollector({
+      store,
+      freed: this.#freed,
+      takeHints: () => this.pages.takeFreed(),
+      takeUnread: () => core.x.coldTakeUnread() !== 0,
+      onDamage: (error) => this.#unreadable(error),
+    }, mark?.nextPagedId ?? 1);
     if (core.x.pagesBegin(mark?.nextPagedId ?? 1) === 0) {
       throw new OutOfMemory();
     }
@@ -349,6 +358,7 @@ export class KeyStore implements ColdStore {
         return this.#onStored(mark);
       },
       onFailed: () => {
+        this.collector.failed();
         for (const waiter of waiters) waiter.failed();
       },
     });
@@ -380,9 +390,10 @@ export class KeyStore implements ColdStore {
     return this.#waiters.length > 0;
   }
 
-  /** Whether a checkpoint would drop ranges of the store, even if no key has changed. */
-  get hasRangesToDrop(): boolean {
-    return this.#abandoned.size > 0 || this.#due.isWorthDropping;
+  /** Whether a checkpoint would delete something, even if no key has changed. */
+  get hasGarbageToDelete(): boolean {
+    return this.#abandoned.size > 0 || this.#due.isWorthDropping ||
+      this.collector.wantsCheckpoint;
   }
 
   /** Databases that the next checkpoint has. An estimate of 0 keys may be wrong. */
@@ -421,6 +432,7 @@ export class KeyStore implements ColdStore {
 
   #addServer(batch: Batch): void {
     this.#freed.seal(this.store.epoch + 1);
+    this.collector.addTo(batch);
     // These come first, so a key that is set again with the same time keeps its entry.
     for (const key of this.#staleTimes.splice(0)) batch.delete(key);
     batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
@@ -460,6 +472,7 @@ export class KeyStore implements ColdStore {
 
   /** Drops what nobody can see any more, and times that are over. */
   async #onStored({ abandoned }: Mark): Promise<void> {
+    this.collector.stored();
     for (const space of abandoned) {
       // Unless that is so only if the server ends now.
       if (!this.#abandoned.has(space)) continue;
@@ -468,8 +481,10 @@ export class KeyStore implements ColdStore {
       const times = allTimesRange(space);
       await this.store.dropRange(times.from, times.to);
       this.#abandoned.delete(space);
+      this.collector.sweep();
     }
     await this.#due.dropHandled();
+    await this.collector.dropRanges();
   }
 
   // --------------------------------------------------------------- disk space
@@ -479,15 +494,21 @@ export class KeyStore implements ColdStore {
     const live = this.store.liveBytes;
     const isFlushed = this.#abandoned.size > 0 ||
       this.#spaces.some((space, db) => space !== this.spaceOf(db));
-    if (live === undefined || isFlushed) return undefined;
+    if (live === undefined || isFlushed || this.collector.isBehind) {
+      return undefined;
+    }
     const freedBytes = this.#freed.after(live.epoch) * live.compression;
     const fileBytes = Math.max(0, Math.round(live.fileBytes - freedBytes));
     return { ...live, fileBytes };
   }
 
   /** To be called when a stored key has been evicted; returns its uncompressed bytes. */
-  noteEvicted(space: number, { key, value, valueBytes }: Entry): number {
-    let bytes = key.length + valueBytes;
+  noteEvicted(
+    space: number,
+    { key, value, valueBytes }: Entry,
+    pagedBytes: number,
+  ): number {
+    let bytes = key.length + valueBytes + pagedBytes;
     if ((value[1] & VALUE_EXPIRES) !== 0) {
       // With long TTLs, the entries of evicted keys would fill the disk.
       const whenMs = new DataView(value.buffer, value.byteOffset)

@@ -1,6 +1,7 @@
 /**
  * Repairs a store that nobody has open: each corrupt table is replaced by one with
- * the entries that can still be read, and the keys are counted again.
+ * the entries that can still be read, paged values that have lost a part are deleted, and
+ * the keys are counted again.
  */
 
 import type { Files } from "../../base/interfaces.ts";
@@ -20,7 +21,7 @@ import { decodeMark, encodeMark } from "./mark.ts";
 import { ASIDE, LOCK, manifestName, parseName, tableName } from "./names.ts";
 import { DEFAULT_OPTIONS } from "./options.ts";
 import { readState } from "./recovery.ts";
-import { Salvage } from "./salvage.ts";
+import { type LostRange, Salvage } from "./salvage.ts";
 import type { TableInfo } from "./table_info.ts";
 
 /** Outcome of a repair. */
@@ -107,9 +108,15 @@ class Repair {
       tables,
     });
     const keys = tables.flatMap((table) => losses.keysOf(table));
+    const deletions = await this.#build(epoch, state.lastDrop, (entries) => {
+      for (const { brokenKey } of keys) {
+        if (brokenKey !== undefined) entries.add(brokenKey, null);
+      }
+    });
+    const levels = state.levels.with(0, [...deletions, ...state.levels[0]]);
     const counted = mark.databases.map((database) => losses.count(database));
     const newMark = encodeMark({ ...mark, databases: counted });
-    await this.#commit({ ...state, mark: newMark }, tables);
+    await this.#commit({ ...state, levels, mark: newMark }, tables);
     const databases = counted.map(({ database, keys }, index) => ({
       database,
       keysBefore: mark.databases[index].keys,
@@ -126,20 +133,42 @@ class Repair {
       ? new Uint8Array()
       : files.readFile(path);
     const salvage = new Salvage(this.#core, table, bytes);
+    let ranges: LostRange[] = [];
+    const replacement = await this.#build(
+      table.epochTo,
+      table.dropsApplied,
+      (entries) =>
+        ranges = salvage.run(([key, value]) => entries.add(key, value)),
+    );
+    return { table, replacement, ranges, filter: salvage.filter };
+  }
+
+  /** Writes the entries that `fill` adds as one table, or none. */
+  async #build(
+    epoch: number,
+    dropsApplied: number,
+    fill: (entries: Chunks) => void,
+  ): Promise<readonly TableInfo[]> {
     const chunks: Uint8Array<ArrayBuffer>[] = [];
     const entries = new Chunks(Infinity, (full) => chunks.push(...full));
-    const ranges = salvage.run(([key, value]) => entries.add(key, value));
+    fill(entries);
     entries.giveAway();
+    if (chunks.length === 0) return [];
     const pause = () => Promise.resolve();
-    const worker = new LocalTables(files, this.#directory, this.#core, pause);
-    const { tables: replacement } = await worker.build({
+    const worker = new LocalTables(
+      this.#files,
+      this.#directory,
+      this.#core,
+      pause,
+    );
+    const { tables } = await worker.build({
       chunks,
       numbers: [this.#nextNumber++],
-      epoch: table.epochTo,
-      dropsApplied: table.dropsApplied,
+      epoch,
+      dropsApplied,
       options: DEFAULT_OPTIONS,
     });
-    return { table, replacement, ranges, filter: salvage.filter };
+    return tables;
   }
 
   async #commit(state: State, tables: readonly DamagedTable[]): Promise<void> {

@@ -4,15 +4,18 @@ import { quoteArgument } from "../../config/mod.ts";
 import { compareBytes } from "./byte_codec.ts";
 import type { DamagedTable } from "./losses.ts";
 import { ASIDE, tableName } from "./names.ts";
+import { PAGES } from "./page_keys.ts";
 import type { RepairResult } from "./repair.ts";
-import { allTimesRange, SERVER_SPACE, spaceRange } from "./spaces.ts";
+import { SERVER_SPACE, spaceRange } from "./spaces.ts";
 
 /** Says what was dropped, and which keys that affects. */
 export function* repairReport(result: RepairResult): Generator<string> {
   for (const table of result.tables) yield* tableLines(table);
-  for (const { database, name, hasOlderValue } of result.keys) {
+  for (const { database, name, hasOlderValue, brokenKey } of result.keys) {
     const key = `database ${database}, key ${quoteArgument(name)}`;
-    yield hasOlderValue
+    yield brokenKey !== undefined
+      ? `Lost: ${key} is deleted, because a page of its value is lost or outdated`
+      : hasOlderValue
       ? `Outdated: ${key} may have an older value, or may have been deleted`
       : `Lost: ${key}`;
   }
@@ -39,8 +42,8 @@ function* tableLines(
   if (compareBytes(first, spaceRange(SERVER_SPACE).to) < 0) {
     yield `${name}: functions and the list of blessed keys may be lost or outdated`;
   }
-  const times = allTimesRange(SERVER_SPACE).from;
-  if (compareBytes(ranges.at(-1)!.last, times) >= 0) {
+  // The expiry index comes last.
+  if (compareBytes(ranges.at(-1)!.last, PAGES.to) >= 0) {
     yield `${name}: entries of the expiry index may be lost: their keys expire when they are accessed`;
   }
 }

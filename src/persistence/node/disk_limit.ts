@@ -240,12 +240,13 @@ export class DiskLimit {
     }
     // The key may have been blessed or persisted since it was sampled.
     if (entry === 0 || keys.victims.scoreOf(db, stored, policy) < 0) return 0;
+    const pagedBytes = x.entryPagedBytes(entry);
     if (x.isExpired(entry) !== 0) keyspace.expireEntry(db, entry);
     else {
       keyspace.evictEntry(db, entry, config.values.lazyfreeLazyEviction);
       this.#evictedKeys++;
     }
-    return keys.noteEvicted(space, stored);
+    return keys.noteEvicted(space, stored, pagedBytes);
   }
 
   /** Slows, stops or refuses writers, by the share of the limit that the files take. */

@@ -297,13 +297,14 @@ export class LsmEngine implements StorageEngine {
     this.#configurePages();
     this.maintenance.cron();
     this.#reclaimer.cron();
+    const isCollecting = this.keys.collector.run(isTimeUp);
     const isEvicting = this.diskLimit.cron(isTimeUp);
     this.throttle.cron();
     // A checkpoint that was only scheduled, or was aborted, reports no end.
     if (!parts.appendOnly.isRewriting) this.#stalled.resumeAll();
     const { maxmemory, lsmChurn } = parts.config.values;
     if (
-      lsmChurn ||
+      lsmChurn || this.keys.collector.needsCheckpoint ||
       parts.appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
       x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
       x.coldGravesBytes() > maxmemory * GRAVES_SHARE
@@ -312,7 +313,7 @@ export class LsmEngine implements StorageEngine {
     const isExpiring = parts.debug.activeExpire &&
       !parts.keyspace.isExpiryPaused &&
       this.keys.fetchDue(parts.turns.nowMs, isTimeUp);
-    return isEvicting || isExpiring;
+    return isCollecting || isEvicting || isExpiring;
   }
 
   // ----------------------------------------------------------------- eviction

@@ -134,7 +134,8 @@ export class Reclaimer {
   /** Whether a checkpoint would change the store. */
   get hasChanges(): boolean {
     const { log, keys } = this.#parts;
-    return log.loggedOffset !== this.#checkpointOffset || keys.hasRangesToDrop;
+    return log.loggedOffset !== this.#checkpointOffset ||
+      keys.hasGarbageToDelete;
   }
 
   /** Samples the load if that is due, and returns whether it was. */
