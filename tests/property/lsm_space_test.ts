@@ -4,6 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
+import { Buffer } from "node:buffer";
 import { FileError } from "../../src/base/file_error.ts";
 import {
   simulate,
@@ -217,12 +218,13 @@ for (const [name, command] of Object.entries(TRICKLES)) {
     }));
 }
 
-Deno.test("a trickle of changes to a large value is checkpointed at a bounded rate", () =>
+Deno.test("a trickle of changes to a value that is stored whole is checkpointed at a bounded rate", () =>
   simulate(async (world) => {
     const server = await world.start("a", LSM);
-    await server.call("SET", "big", noise(world, 8 * 1024 * 1024));
+    const text = Buffer.from(noise(world, 6 * 1024 * 1024)).toString("base64");
+    await server.call("JSON.SET", "big", "$", JSON.stringify([text]));
     for (let i = 0; i < 60; i++) {
-      await server.call("APPEND", "big", "x");
+      await server.call("JSON.ARRAPPEND", "big", "$", 1);
       await world.run(10_000);
     }
     // At 64 KiB per second, one takes 128 of these 600 seconds.
