@@ -1,12 +1,14 @@
 /** `lsm-max-disk` in a simulated world, with many times as much data as it allows. */
 
 import { strict as assert } from "node:assert";
+import { SLOT_COUNT, SLOT_STILL } from "../../src/core/mod.ts";
 import { ReplyError } from "../_support/mod.ts";
 import {
   simulate,
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
+import { takeAllSlots } from "./_damaged_store.ts";
 import {
   type Command,
   metric,
@@ -227,6 +229,25 @@ Deno.test("writers that wait for a compaction that fails get an error, and recov
     await world.run(120_000);
     assert.equal(await writer.call("SET", "a", "b"), "OK");
     await assertFilled(server);
+  }));
+
+Deno.test("the keys of a slot that is migrating are not evicted", () =>
+  simulate(async (world) => {
+    const server = await start(
+      world,
+      "allkeys-lru",
+      "a",
+      "cluster-enabled yes",
+    );
+    await takeAllSlots(world, server);
+    await stream(world, server, 100, set(world, "{still}"));
+    const states = new Uint8Array(SLOT_COUNT);
+    states[Number(await server.call("CLUSTER", "KEYSLOT", "still"))] =
+      SLOT_STILL;
+    server.server!.keyspace.slots!.setStates(states);
+    assert.equal(await stream(world, server, 3 * CAPACITY, set(world, "k")), 0);
+    await assertFilled(server);
+    assert.equal(await existing(server, "{still}", 100), 100);
   }));
 
 /** The hit ratio of a look-aside cache under a Zipf load over ten times its capacity. */
