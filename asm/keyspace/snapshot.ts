@@ -421,6 +421,8 @@ export function snapshotLose(dict: u32): void {
 /** Ends the snapshot, whole or not. */
 export function snapshotEnd(): void {
   snapshotOn = false;
+  // An unreadable page may have ended a record.
+  spillAllow(false);
   if (format == FORMAT_STORE) pagesStopWriting();
   documentsDrop();
   release();

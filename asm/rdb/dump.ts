@@ -1,5 +1,10 @@
 /** Writing payloads of DUMP (payload.ts has their form). */
 import { crc64 } from "../base/crc64";
+import { memoryBufferMax } from "../base/memory";
+import { entryIsPaged, entryType, valuePtr } from "../keyspace/entry";
+import { pagedOperations } from "../paged/operations";
+import { pagedUsage } from "../paged/value";
+import { goOnAt } from "../rewrite/progress";
 import { encodeAs, rdbTypeOf } from "./encode";
 import { RDB_HASH_VALKEY, RDB_VERSION, RDB_VERSION_VALKEY } from "./layout";
 import {
@@ -9,6 +14,7 @@ import {
   putByte,
   rdbOutData,
   rdbOutLength,
+  rdbOutReset,
 } from "./out";
 import { documentType, FORM_AIKV, putDocument, typeFor } from "./record";
 
@@ -17,7 +23,7 @@ let dumpStart: u32 = 0;
 
 /**
  * Writes the payload of an entry for a reader, FORM_* of record.ts; its bytes, or 0 when
- * out of memory. `dumpDone` must follow.
+ * out of memory. `dumpDone` must follow, also after a page has thrown.
  */
 export function dump(entry: u32, form: u32): u32 {
   dumpStart = rdbOutLength();
@@ -26,6 +32,29 @@ export function dump(entry: u32, form: u32): u32 {
   encodeAs(entry, type);
   putFooter(dumpStart, type == RDB_HASH_VALKEY ? RDB_VERSION_VALKEY : RDB_VERSION);
   return dumpEnd();
+}
+
+/** The bytes of a paged value's records, about, without reading them; 0 for any other value. */
+export function dumpPagedUsage(entry: u32): f64 {
+  return entryIsPaged(entry) ? pagedUsage(valuePtr(entry)) : 0;
+}
+
+/**
+ * The bytes of a paged value in a payload, counted piece by piece; 0 when out of memory.
+ * `dumpDone` must follow.
+ */
+export function dumpPagedBytes(entry: u32): f64 {
+  dumpStart = rdbOutLength();
+  const type = rdbTypeOf(entry);
+  let bytes: f64 = 0;
+  goOnAt(0, 0);
+  for (let hasMore = true; hasMore;) {
+    hasMore = pagedOperations(entryType(entry)).savePiece(entry, type);
+    if (outFailed()) return 0;
+    bytes += <f64>(rdbOutLength() - dumpStart);
+    outTruncate(dumpStart);
+  }
+  return bytes;
 }
 
 /** Writes the payload of an entry behind what is there. */
@@ -63,6 +92,8 @@ export function dumpData(): u32 {
   return rdbOutData() + dumpStart;
 }
 
+/** Forgets the payload, and gives a large buffer back unless a snapshot has bytes in it. */
 export function dumpDone(): void {
-  outTruncate(dumpStart);
+  if (dumpStart == 0 && rdbOutLength() > memoryBufferMax()) rdbOutReset();
+  else outTruncate(dumpStart);
 }

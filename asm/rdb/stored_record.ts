@@ -4,6 +4,7 @@ import {
   storedType,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
+  VALUE_PAGED,
   VALUE_TIMES,
 } from "../keyspace/cold_value";
 import { entryOfStored } from "../keyspace/cold_fetch";
@@ -41,7 +42,7 @@ export function storedRecordsBegin(): void {
 }
 
 /** Whether a reader can hold a value that is saved as this type. */
-function fits(operations: TypeOperations, type: u32, saved: u32, form: u32): bool {
+export function fits(operations: TypeOperations, type: u32, saved: u32, form: u32): bool {
   if (form == FORM_AIKV) return true;
   if (operations.refusedForms >> form & 1) return false;
   const savedFits = operations.savedFits;
@@ -49,7 +50,7 @@ function fits(operations: TypeOperations, type: u32, saved: u32, form: u32): boo
 }
 
 /**
- * Adds the record of a key whose value the store has so; `access` and `form` as in
+ * Adds the record of a key whose value the store has whole; `access` and `form` as in
  * record.ts. False, and nothing is added, if that form has no place for it.
  */
 export function storedRecord(
@@ -62,6 +63,7 @@ export function storedRecord(
 ): bool {
   const type = <u32>load<u8>(value);
   const flags = <u32>load<u8>(value, 1);
+  if (flags & VALUE_PAGED) unreachable();
   const bits = load<u32>(value, 1) >> 8;
   const expires = (flags & VALUE_EXPIRES) != 0;
   const whenMs = expires ? load<i64>(value, VALUE_HEAD_BYTES) : 0;

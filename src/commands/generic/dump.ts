@@ -22,6 +22,9 @@ import { isHash } from "../../types/hash/tag.ts";
 /** Bytes of a key that the log shows when its payload is refused. */
 const LOGGED_KEY_BYTES_MAX = 128;
 
+/** The largest paged value that is serialized for a replica: the default limit of a bulk string. */
+const PAGED_BYTES_MAX = 512 * 1024 * 1024;
+
 /** `DUMP` */
 export const dump: CommandSpec = {
   name: "dump",
@@ -88,6 +91,8 @@ function dumpHandler(call: Call): void {
   const { x, reply } = call;
   const entry = call.lookupRead(1);
   if (entry === 0) return reply.null();
+  const refusal = dumpRefusal(call.services, entry);
+  if (refusal !== undefined) return reply.error(refusal);
   const length = serialize(call.services, entry, formFor(call, entry));
   reply.bulk(x.dumpData(), length);
   x.dumpDone();
@@ -101,18 +106,37 @@ function formFor({ client, db, services, x }: Call, entry: number): number {
   return isUnfit ? FORM_AIKV : form;
 }
 
+/** The error for a paged value that is too large for a bulk string; undefined if it is not. */
+export function dumpRefusal(
+  { core, config }: Pick<Services, "core" | "config">,
+  entry: number,
+): string | undefined {
+  return core.x.dumpPagedUsage(entry) > config.values.protoMaxBulkLen
+    ? "ERR the value is too large to serialize: it exceeds proto-max-bulk-len"
+    : undefined;
+}
+
 /**
  * Writes the payload of a value for a reader to where `dumpData` says, and returns its
- * length; `dumpDone` must follow. Throws `OutOfMemory`.
+ * length; `dumpDone` must follow. Throws `OutOfMemory` and `StoreUnreadable`.
  */
 export function serialize(
-  { core, json, keyspace }: Pick<Services, "core" | "json" | "keyspace">,
+  services: Pick<Services, "core" | "config" | "json" | "keyspace">,
   entry: number,
   form = FORM_AIKV,
 ): number {
+  const { core, config, json, keyspace } = services;
   const { x } = core;
   if (!json.holds(entry)) {
-    return keyspace.need(x.dump(entry, form));
+    const bytesMax = Math.max(PAGED_BYTES_MAX, config.values.protoMaxBulkLen);
+    if (x.dumpPagedUsage(entry) > bytesMax) throw new OutOfMemory();
+    try {
+      return keyspace.need(x.dump(entry, form));
+    } catch (error) {
+      // A running checkpoint would take the partial payload for its own records.
+      x.dumpDone();
+      throw error;
+    }
   }
   const text = json.text(entry);
   const ptr = keyspace.need(core.putBytes(text));

@@ -2,6 +2,7 @@
 
 import { ENCODING_INT, ENCODING_PAGED, FORM_AIKV } from "../../core/mod.ts";
 import { parseMemory } from "../../config/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { encodingName, referenceCount } from "../generic/object.ts";
@@ -78,9 +79,16 @@ const PAYLOAD_FRAME_BYTES = 11;
 
 /** Bytes of the value in a payload of DUMP. */
 function payloadBytes({ keyspace, x }: Call, entry: number): number {
-  const length = keyspace.need(x.dump(entry, FORM_AIKV));
-  x.dumpDone();
-  return length - PAYLOAD_FRAME_BYTES;
+  try {
+    if (x.dumpPagedUsage(entry) === 0) {
+      return keyspace.need(x.dump(entry, FORM_AIKV)) - PAYLOAD_FRAME_BYTES;
+    }
+    const bytes = x.dumpPagedBytes(entry);
+    if (bytes === 0) throw new OutOfMemory();
+    return bytes;
+  } finally {
+    x.dumpDone();
+  }
 }
 
 /**

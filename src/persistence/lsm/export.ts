@@ -3,37 +3,24 @@
  * turns, of a checkpoint made for it; or at once, of what is in memory and what is not.
  */
 
-import { toText } from "../../base/byte_string.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
-import { OutOfMemory, type TypeTable } from "../../keyspace/mod.ts";
+import type { TypeTable } from "../../keyspace/mod.ts";
 import { selectBytes } from "../rdb/bytes.ts";
 import type { RdbFile } from "../rdb/file.ts";
 import type { RecordOutput } from "../rdb/frame.ts";
-import { problemText } from "../rdb/problems.ts";
 import type { SnapshotFile } from "../rdb/save.ts";
 import {
   countKeys,
-  FORMS,
-  type RdbForm,
   type Snapshot,
   SnapshotAborted,
   type SnapshotAccess,
 } from "../snapshots/snapshot.ts";
+import { BATCH_BYTES, EntryWriter } from "./entry_writer.ts";
 import type { CheckpointWaiter, KeyStore } from "./key_store.ts";
 import type { Mark } from "./mark.ts";
 import type { Entry, Scan } from "./scan.ts";
-import { NAME_AT, slotRange, spaceRange } from "./spaces.ts";
-import { UnfitKey } from "../snapshots/unfit_keys.ts";
-
-/** Bytes of entries that are made records of at once. */
-const BATCH_BYTES = 64 * 1024;
-
-const ACCESS: Readonly<Record<SnapshotAccess, number>> = {
-  none: 0,
-  idle: 1,
-  frequency: 2,
-};
+import { slotRange, spaceRange } from "./spaces.ts";
 
 /** Destination of keys as the commands that make them again. */
 export interface CommandOutput
@@ -57,72 +44,6 @@ export interface ExportParts {
   keyDelayMicroseconds(): number;
 }
 
-/**
- * Makes records of entries of a database for a reader; `write` is given where they
- * stand in the core. Throws `UnfitKey` and `OutOfMemory`.
- */
-function withRecords<T>(
-  { core, types, access }: Pick<ExportParts, "core" | "types" | "access">,
-  { form, db }: { readonly form: RdbForm; readonly db: number },
-  entries: readonly Entry[],
-  write: (ptr: number, length: number) => T,
-): T {
-  const add = (...place: Place) => {
-    const isFit = core.x.storedRecord(ACCESS[access], FORMS[form], ...place);
-    if (isFit !== 0) return;
-    const type = types.ofTag(core.x.storedType(place[2]));
-    throw new UnfitKey(db, core.text(place[0], place[1]), type);
-  };
-  return withEach(core, entries, add, write);
-}
-
-/** The same with commands. Throws `OutOfMemory`, and if a value is not sound. */
-function withCommands<T>(
-  core: Core,
-  db: number,
-  entries: readonly Entry[],
-  write: (ptr: number, length: number) => T,
-): T {
-  const { x } = core;
-  x.snapshotUnselect();
-  const add = (...place: Place) => {
-    if (x.storedCommands(db, ...place) !== 0) return;
-    const problem = x.rdbProblem();
-    if (problem === 0) throw new OutOfMemory();
-    const name = toText(core.text(place[0], place[1]));
-    throw new Error(`the key '${name}' is corrupt: ${problemText(problem)}`);
-  };
-  return withEach(core, entries, add, write);
-}
-
-/** A name and its value as they stand in the core, each with its length. */
-type Place = [name: number, length: number, value: number, bytes: number];
-
-function withEach<T>(
-  core: Core,
-  entries: readonly Entry[],
-  add: (...place: Place) => void,
-  write: (ptr: number, length: number) => T,
-): T {
-  const { x } = core;
-  x.storedRecordsBegin();
-  try {
-    for (const { key, value } of entries) {
-      const ptr = core.scratch(key.length + value.length) >>> 0;
-      if (ptr === 0) throw new OutOfMemory();
-      core.u8.set(key, ptr);
-      core.u8.set(value, ptr + key.length);
-      const name = ptr + NAME_AT;
-      add(name, key.length - NAME_AT, ptr + key.length, value.length);
-    }
-    const length = x.storedRecordsLength();
-    if (length < 0) throw new OutOfMemory();
-    return write(x.storedRecordsData(), length);
-  } finally {
-    x.storedRecordsEnd();
-  }
-}
-
 /** Dependencies of a file of what is in memory and what is not. */
 interface WholeFileParts
   extends Pick<ExportParts, "core" | "types" | "keys" | "access"> {
@@ -141,6 +62,10 @@ export class BackgroundExport {
   #settle!: { resolve: () => void; reject: (error: unknown) => void };
   readonly #checkpoint: CheckpointWaiter;
   #scan: Scan | undefined = undefined;
+  /** The number of the page reader for the version that the scan sees; 0 before it. */
+  #reader = 0;
+  /** The writes of the entries at hand. */
+  #writes: Generator<Promise<void>, void> | undefined = undefined;
   #isOver = false;
 
   constructor(parts: ExportParts) {
@@ -167,7 +92,9 @@ export class BackgroundExport {
 
   #begin(mark: Mark): void {
     if (this.#isOver) return;
-    this.#scan = this.#parts.keys.store.scan();
+    const { keys } = this.#parts;
+    this.#scan = keys.store.scan();
+    this.#reader = keys.pages.addReader(keys.pageReader(this.#scan.version));
     this.#run(this.#scan, mark).then(
       () => this.#end(this.#settle.resolve),
       (error) => this.fail(error),
@@ -209,7 +136,7 @@ export class BackgroundExport {
 
   /** False at the end of the range, or when it was given up. */
   async #writeSome(scan: Scan, db: number): Promise<boolean> {
-    const { core, file, keyDelayMicroseconds } = this.#parts;
+    const { file, keyDelayMicroseconds } = this.#parts;
     const delay = keyDelayMicroseconds();
     const entries: Entry[] = [];
     let hasMore = true;
@@ -221,12 +148,19 @@ export class BackgroundExport {
       entries.push(entry);
       bytes += entry.key.length + entry.value.length;
     }
-    const write = (ptr: number, length: number) => file.addLater(ptr, length);
-    await ("form" in file
-      ? withRecords(this.#parts, { form: file.form, db }, entries, write)
-      : withCommands(core, db, entries, write));
+    this.#writes = new EntryWriter({
+      ...this.#parts,
+      form: "form" in file ? file.form : undefined,
+      reader: this.#reader,
+      write: (ptr, length) => file.addLater(ptr, length),
+    }).writes(db, entries);
+    for (const written of this.#writes) {
+      await written;
+      await this.#giveWay(0);
+      if (this.#isOver) return false;
+    }
     this.keysDone += entries.length;
-    await this.#giveWay(delay * entries.length / 1000);
+    if (delay > 0) await this.#giveWay(delay * entries.length / 1000);
     return hasMore && !this.#isOver;
   }
 
@@ -248,6 +182,9 @@ export class BackgroundExport {
   #end(settle: () => void): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    // The output may have ended the export from within a write.
+    queueMicrotask(() => this.#writes?.return());
+    if (this.#reader !== 0) this.#parts.keys.pages.removeReader(this.#reader);
     this.#scan?.close();
     settle();
   }
@@ -274,17 +211,23 @@ export class WholeFile implements SnapshotFile {
     return this.#parts.file.takePendingLater(snapshot, all);
   }
 
+  add(ptr: number, length: number): void {
+    this.#parts.file.add(ptr, length);
+  }
+
   writeEnd(): void {
     const { core, keys, file } = this.#parts;
     let entries: Entry[] = [];
     let bytes = 0;
+    const writer = new EntryWriter({
+      ...this.#parts,
+      form: file.form,
+      reader: 0,
+      write: (ptr, length) => file.add(ptr, length),
+    });
     const write = (db: number) => {
-      withRecords(
-        this.#parts,
-        { form: file.form, db },
-        entries,
-        (ptr, length) => file.add(ptr, length),
-      );
+      const writes = writer.writes(db, entries);
+      while (!writes.next().done);
       entries = [];
       bytes = 0;
     };

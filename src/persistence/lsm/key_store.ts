@@ -27,7 +27,7 @@ import type { LiveBytes } from "./live_bytes.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
-import { PageStore } from "./page_store.ts";
+import { type PageReader, PageStore } from "./page_store.ts";
 import { problemText } from "../rdb/problems.ts";
 import type { Entry } from "./scan.ts";
 import { SlotCounts } from "./slot_counts.ts";
@@ -42,6 +42,7 @@ import type { Batch, LsmStore } from "./store.ts";
 import { StoredKeys } from "./stored_keys.ts";
 import type { SwapFile } from "./swap_file.ts";
 import { Victims } from "./victims.ts";
+import type { Version } from "./versions.ts";
 
 const LIBRARIES = serverKey("libraries");
 const BLESSED = serverKey("blessed");
@@ -140,18 +141,7 @@ export class KeyStore implements ColdStore {
     this.pages = new PageStore({
       core,
       swap: parts.swap,
-      read: (key, visit, isOptional) => {
-        try {
-          return store.visitNow(
-            key,
-            visit,
-            undefined,
-            isOptional ? undefined : this.#onMiss,
-          );
-        } catch (error) {
-          throw this.#unreadable(error);
-        }
-      },
+      read: this.pageReader(),
       whenSettled: parts.whenSettled,
     });
     this.observerState = new StoredObserverState(store);
@@ -184,6 +174,20 @@ export class KeyStore implements ColdStore {
     } else this.#place(mark?.databases ?? []);
     for (const space of mark?.abandoned ?? []) this.#abandoned.add(space);
     this.#spaces = this.#currentSpaces();
+  }
+
+  /** Reads pages from a version of the store that is held, or else from the current one. */
+  pageReader(version?: Version): PageReader {
+    return (key, visit, isOptional) => {
+      const onMiss = isOptional || version !== undefined
+        ? undefined
+        : this.#onMiss;
+      try {
+        return this.store.visitNow(key, visit, version, onMiss);
+      } catch (error) {
+        throw this.#unreadable(error);
+      }
+    };
   }
 
   /** Makes the databases what the last checkpoint has, whatever they are. */

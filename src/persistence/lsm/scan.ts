@@ -77,6 +77,11 @@ export class Scan {
     this.seek(NOTHING);
   }
 
+  /** The version of the store that it sees, until it is closed. */
+  get version(): Version {
+    return this.#version;
+  }
+
   /** Goes before the first key at or above `from`, to end before `end`; without it, at the last key. */
   seek(from: Uint8Array, end: Uint8Array = NOTHING): void {
     const keys = this.#core.put(from, end);

@@ -35,6 +35,8 @@ export interface SnapshotOutput {
 export interface SnapshotFile extends SnapshotOutput {
   /** `takePendingLater` at once. */
   takePending(snapshot: Snapshot, all: boolean): void;
+  /** Writes bytes that stand in the core. A format whose records are spilled has it. */
+  add?(ptr: number, length: number): void;
   /** Returns when the file is on the disk and where it is to be. */
   finish(): void;
 }
@@ -52,8 +54,8 @@ export interface SaveParts {
 }
 
 /**
- * Saves all data, and returns when they are on the disk. Throws `FileError` and
- * `OutOfMemory`; what was at the path is there still then.
+ * Saves all data, and returns when they are on the disk. Throws `FileError`,
+ * `OutOfMemory` and `StoreUnreadable`; what was at the path is there still then.
  */
 export function writeNow(
   { snapshots }: SaveParts,
@@ -63,6 +65,7 @@ export function writeNow(
   let snapshot: Snapshot | undefined;
   try {
     snapshot = snapshots.begin(file.format, access);
+    if (file.add !== undefined) snapshot.spillTo(file.add.bind(file));
     file.writeHeader(snapshot);
     while (snapshot.step(() => true)) file.takePending(snapshot, false);
     file.takePending(snapshot, true);

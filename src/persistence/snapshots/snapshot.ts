@@ -39,7 +39,9 @@ const FORMATS: Readonly<Record<SnapshotFormat, number>> = {
   commands: FORMAT_COMMANDS,
   store: FORMAT_STORE,
 };
-const ACCESS: Readonly<Record<SnapshotAccess, number>> = {
+
+/** Kinds of access as the core numbers them. */
+export const ACCESS: Readonly<Record<SnapshotAccess, number>> = {
   none: ACCESS_NONE,
   idle: ACCESS_IDLE,
   frequency: ACCESS_FREQUENCY,
@@ -125,6 +127,9 @@ export class Snapshot {
   #spilledBytes = 0;
   /** Bytes at the start of the core's output that `takePiece` has handed out. */
   #takenBytes = 0;
+  /** See {@linkcode spillTo}, and the error that it has thrown. */
+  #spillTarget: ((ptr: number, length: number) => void) | undefined = undefined;
+  #spillError: unknown = undefined;
 
   /** @ignore */
   constructor(
@@ -164,7 +169,24 @@ export class Snapshot {
     };
   }
 
+  /**
+   * Has the bytes of a long record written as they are made, so that they do not gather
+   * in memory. `step` throws the errors of `write`.
+   */
+  spillTo(write: (ptr: number, length: number) => void): void {
+    this.#spillTarget = write;
+  }
+
   #spill(ptr: number, length: number): void {
+    if (this.#spillTarget !== undefined) {
+      try {
+        if (this.#spillError === undefined) this.#spillTarget(ptr, length);
+      } catch (error) {
+        // A throw through the core would leak its temporary blocks.
+        this.#spillError = error;
+      }
+      return;
+    }
     const bytes = this.#core.bytes(ptr, length);
     const pieceBytes = Math.min(PIECE_BYTES, this.#core.x.memoryBufferMax());
     for (let at = 0; at < bytes.length; at += pieceBytes) {
@@ -193,6 +215,7 @@ export class Snapshot {
     for (;;) {
       const result = x.snapshotStep(positions);
       this.#documents.settle();
+      if (this.#spillError !== undefined) throw this.#spillError;
       if (result < 0) throw new OutOfMemory();
       if (result === 0) return false;
       if (isTimeUp() || this.pendingBytes > x.memoryBufferMax()) return true;

@@ -19,7 +19,7 @@ import type { Call } from "../../commands/call.ts";
 import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
-import { serialize } from "../../commands/generic/dump.ts";
+import { dumpRefusal, serialize } from "../../commands/generic/dump.ts";
 import type {
   Delivery,
   MigrationControl,
@@ -329,6 +329,8 @@ export class Migrations implements MigrationControl {
       const entry = x.lookup(db, ptr, key.length, 0);
       // The cron removes what is past its time.
       if (entry === 0 || entry === EXPIRED) return undefined;
+      const refusal = dumpRefusal(this.#parts, entry);
+      if (refusal !== undefined) return refusal;
       const whenMs = x.expiryOf(entry);
       const leftMs = whenMs - BigInt(turns.nowMs);
       const length = serialize(this.#parts, entry);
