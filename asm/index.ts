@@ -440,6 +440,7 @@ export { rdbExportModuleDocuments } from "./rdb/record";
 export { documentRefuse, rdbProblem, rdbProblemSubject } from "./rdb/problem";
 export { rdbOutData, rdbOutLength, rdbOutReset } from "./rdb/out";
 export {
+  loadAbandon,
   loadBegin,
   loadConsumed,
   loadDatabase,
@@ -447,6 +448,7 @@ export {
   loadedExpired,
   loadedKeys,
   loadEnd,
+  loadIsWithinValue,
   loadModuleType,
   loadName,
   loadNameLength,

@@ -138,8 +138,12 @@ export function lzfDecompress(
   target: u32,
   room: u32,
 ): u32 {
+  return lzfContinue(ptr, length, target, room, 0);
+}
+
+/** `lzfDecompress` behind `written` bytes of earlier output, which the result includes. */
+export function lzfContinue(ptr: u32, length: u32, target: u32, room: u32, written: u32): u32 {
   let at: u32 = 0;
-  let written: u32 = 0;
   while (at < length) {
     const control = <u32>load<u8>(ptr + at);
     at++;

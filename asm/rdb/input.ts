@@ -40,6 +40,8 @@ let tailLength: u32 = 0;
 export let wantedEnd: u64 = 0;
 /** Address behind the string that was last passed over. */
 export let passedEnd: u32 = 0;
+/** The sum of the stated lengths of all compressed strings that were passed over. */
+export let expandedBytes: u64 = 0;
 
 /** Where reading has come to. */
 export let at: u32 = 0;
@@ -307,7 +309,7 @@ export function passString(): void {
   if (!isEncoding) readRaw(value);
   else if (value == STRING_LZF) {
     const packed = readLength();
-    readLength();
+    expandedBytes += <u64><u32>readLength();
     readRaw(packed);
   } else if (value <= STRING_I32) readRaw(1 << value);
   else problemNote(PROBLEM_STRING_ENCODING);

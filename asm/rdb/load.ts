@@ -1,7 +1,8 @@
 /**
  * Loading RDB files: keys are put into the databases as they are read, from a
  * window of the file that the host moves on. A key is read whole or, where the
- * window ends in it, not at all.
+ * window ends in it, not at all. Above the LSM store, a long value is read in
+ * pieces, each of which counts as a record (load_pieces.ts).
  */
 import {
   effectArgument,
@@ -23,6 +24,7 @@ import { databaseKeys, databasesCount } from "../keyspace/database";
 import { find } from "../keyspace/keyspace";
 import { observedRemoval } from "../keyspace/observed";
 import { setExpiry } from "../keyspace/expiry";
+import { touched } from "../keyspace/touched";
 import { isBlessedField } from "./blessed";
 import {
   forgetConsumerTimes,
@@ -55,7 +57,8 @@ import {
   textLength,
   textPtr,
 } from "./input";
-import { measureReset } from "./measure";
+import { piecesAbandon, piecesClose, piecesOpen, piecesRead, piecesStore, piecesUnread } from "./load_pieces";
+import { isDivisible, measureReset } from "./measure";
 import {
   OPCODE_AUX,
   OPCODE_EOF,
@@ -132,6 +135,9 @@ let dropsExpired: bool = true;
 let loadedCount: f64 = 0;
 let expiredCount: f64 = 0;
 let consumed: u32 = 0;
+/** Whether the host has segments of the record, and whether the value in pieces has expired. */
+let isSegmented: bool = false;
+let isSkipped: bool = false;
 let parts: u32 = 0;
 let partsLength: u32 = 0;
 let moduleType: u64 = 0;
@@ -216,6 +222,16 @@ export function loadModuleType(): u64 {
   return moduleType;
 }
 
+/** Whether a value is partly loaded. */
+export function loadIsWithinValue(): bool {
+  return piecesUnread != 0;
+}
+
+/** Removes a value that is partly loaded, before `loadEnd`. Throws if the store cannot be read. */
+export function loadAbandon(): void {
+  piecesAbandon(db, name, nameLength);
+}
+
 /** Gives back what loading took. */
 export function loadEnd(): void {
   inputEnd();
@@ -268,7 +284,7 @@ function finishKey(entry: u32): bool {
   return !isBlessed || bless(db, name, nameLength) >= 0;
 }
 
-/** The host has stored the document of LOAD_DOCUMENT; false when out of memory. */
+/** The host has stored the document of LOAD_DOCUMENT, or a value has its last piece; false when out of memory. */
 export function loadedDocument(entry: u32): bool {
   const expiry = expiryMs();
   const expiring = expiry == 0 ? entry : setExpiry(db, entry, expiry);
@@ -284,6 +300,18 @@ function tellExpired(): void {
   effectArgument(<u32>DEL, 3);
   effectArgument(name, nameLength);
   effectEnd();
+}
+
+/** Whether the key has expired, and is left out. */
+function isDropped(): bool {
+  return whenMs >= 0 && dropsExpired && whenMs < nowMs;
+}
+
+function noteExpired(): void {
+  tellExpired();
+  // The state that observers have saved in this file has the key.
+  observedRemoval(db, name, nameLength);
+  expiredCount++;
 }
 
 /** Refuses an unknown type or opcode, with the name of the key if one follows. */
@@ -305,19 +333,22 @@ function readKey(type: u32): u32 {
   if (coldOn) {
     // Whatever the key holds is fetched now, as that reads, too.
     const place = inputPause();
-    find(db, name, nameLength);
+    const isTaken = find(db, name, nameLength) != 0 && !mayReplace;
     inputResume(place);
+    if (!isSegmented && isDivisible(type) && piecesOpen(type)) {
+      isSkipped = isDropped();
+      if (isTaken && !isSkipped) problemNote(PROBLEM_KEY_DUPLICATE);
+      return LOAD_MORE;
+    }
+    if (problem != 0) return LOAD_BAD;
   }
   if (!decodeValue(type)) {
     return problem == PROBLEM_EMPTY ? LOAD_EMPTY : LOAD_BAD;
   }
   decodedTakeAux();
-  if (whenMs >= 0 && dropsExpired && whenMs < nowMs) {
+  if (isDropped()) {
     decodedDrop();
-    tellExpired();
-    // The state that observers have saved in this file has the key.
-    observedRemoval(db, name, nameLength);
-    expiredCount++;
+    noteExpired();
     return LOAD_MORE;
   }
   if (decodedIsDocument()) {
@@ -336,6 +367,25 @@ function readKey(type: u32): u32 {
   return takeRecounted() ? LOAD_RECOUNTED : LOAD_MORE;
 }
 
+/** Adds the next piece to the value of the key. The host has its turn after each. */
+function readPiece(): u32 {
+  if (!piecesRead()) return LOAD_BAD;
+  const entry = isSkipped ? 0 : piecesStore(db, name, nameLength);
+  if (problem != 0) return LOAD_BAD;
+  if (piecesUnread != 0) return LOAD_BUSY;
+  if (isSkipped) noteExpired();
+  else if (entry != 0) {
+    touched(db, entry, 0);
+    if (!loadedDocument(entry)) {
+      problemNote(PROBLEM_MEMORY);
+      return LOAD_BAD;
+    }
+  }
+  piecesClose();
+  if (takeRecounted()) return LOAD_RECOUNTED;
+  return isSkipped || entry != 0 ? LOAD_BUSY : LOAD_EMPTY;
+}
+
 /** Has the key stay blessed, unless it has not been loaded. */
 function readBlessed(): u32 {
   if (!readName()) return LOAD_BAD;
@@ -349,6 +399,7 @@ function readBlessed(): u32 {
 
 /** Reads one record and applies it; LOAD_MORE if nobody needs to hear of it. */
 function loadRecord(): u32 {
+  if (piecesUnread != 0) return readPiece();
   const result = readRecord(databasesCount());
   if (result == RECORD_KEY) return readKey(keyType);
   return result == RECORD_BLESSED ? readBlessed() : result;
@@ -460,6 +511,7 @@ function passSlotImport(): u32 {
  */
 export function loadStep(ptr: u32, length: u32, limit: u32, segments: u32): u32 {
   consumed = 0;
+  isSegmented = segments != 0;
   measureReset();
   problemReset();
   if (segments == 0) inputBegin(ptr, length);

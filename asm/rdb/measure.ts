@@ -13,6 +13,10 @@
  *   T the ID of a hash template, whose number of fields says how often […]
  *   N the inline field names of a hash, whose number says how often […]
  */
+import { coldOn } from "../keyspace/cold";
+import { undoOpen } from "../keyspace/undo";
+import { isPageable } from "../paged/operations";
+import { NO_TYPE, typeOfRdbType } from "../types/table";
 import { SCORE_NAN } from "../types/zset/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
 import { passInlineNames, templateFieldCount } from "../types/hash/rdb_templates";
@@ -95,6 +99,9 @@ let wanted: f64 = 0;
 const loops: u32 = <u32>memory.data(64);
 const LOOP_BYTES: u32 = 16;
 let depth: u32 = 0;
+/** Whether the record's value may be loaded in pieces, and whether it is the last of those. */
+let mayDivide: bool = false;
+let isLastPiece: bool = false;
 
 /** Another record is measured next. */
 export function measureReset(): void {
@@ -104,6 +111,8 @@ export function measureReset(): void {
   measuredStrings = 0;
   wanted = 0;
   depth = 0;
+  mayDivide = false;
+  isLastPiece = false;
 }
 
 /** The pattern behind a first byte; empty for what is short, or unknown: reading it says more. */
@@ -243,10 +252,19 @@ function passOptional(): void {
   if (readLength() != 0) readLength();
 }
 
-function passElement(): void {
+function passArrayElement(): void {
   const kind = readLength();
   if (kind == ELEMENT_INTEGER || kind == ELEMENT_DOUBLE) readRaw(8);
   else passString();
+}
+
+/** Passes over a symbol that can be part of an element. */
+function passSymbol(symbol: i32): void {
+  if (symbol == 0x53) passString();
+  else if (symbol == 0x4c) readLength();
+  else if (symbol == 0x44) passScoreText();
+  else if (symbol == 0x45) passArrayElement();
+  else readRaw(symbol - 0x30);
 }
 
 /** Passes over what the pattern says next; leaves it there if there is a problem. */
@@ -259,21 +277,18 @@ function step(): void {
     const opcode = numberFrom(isValkeyFile, readByte());
     if (problem != 0) return;
     pattern = patternOf(opcode);
+    mayDivide = isDivisible(opcode);
     next = 0;
     return;
   }
-  if (symbol == 0x53) passString();
-  else if (symbol == 0x4c) readLength();
-  else if (symbol == 0x44) passScoreText();
-  else if (symbol == 0x23) repetitions = readLength();
+  if (symbol == 0x23) repetitions = readLength();
   else if (symbol == 0x54) repetitions = templateFieldCount(readLength());
   else if (symbol == 0x4e) repetitions = passInlineNames();
   else if (symbol == 0x4f) passOptional();
-  else if (symbol == 0x45) passElement();
   else if (symbol == 0x4d) {
     if (skipModulePart()) return;
   }
-  else readRaw(symbol - 0x30);
+  else passSymbol(symbol);
   if (problem == 0) next++;
 }
 
@@ -293,14 +308,15 @@ export function measure(ptr: u32, length: u32): u32 {
 /**
  * Whether the record that `loadStep` has found incomplete is whole, now that the
  * window has so much from its beginning on. Also true if something is wrong with
- * it, or if its length cannot be told: reading it says so.
+ * it, or if its length cannot be told: reading it says so. And true within a value that
+ * may be loaded in pieces.
  */
 export function loadIsWhole(ptr: u32, length: u32): bool {
   measure(ptr, length);
   const isShort = problem == PROBLEM_SHORT;
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
-  return !isShort;
+  return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern));
 }
 
 /** Bytes that the window must hold of the incomplete record for measuring to go on. */
@@ -314,9 +330,66 @@ export function loadWanted(): f64 {
  */
 export function loadCutSegment(bytesMin: u32): u32 {
   const length = measuredStrings;
-  if (length < bytesMin) return 0;
+  if (length < bytesMin || isLastPiece) return 0;
   measured -= length;
   measuredStrings = 0;
   wanted -= <f64>length;
   return length;
+}
+
+// ------------------------------------------- values in pieces (load_pieces.ts)
+
+/** The place of an element's first symbol in the pattern of a collection. */
+function elementStart(shape: string): i32 {
+  let index = 0;
+  while (shape.charCodeAt(index) != 0x28 && shape.charCodeAt(index) != 0x5b) index++;
+  return index + 1;
+}
+
+/** The place of the bracket behind its last. */
+function elementEnd(shape: string): i32 {
+  let index = 0;
+  while (shape.charCodeAt(index) != 0x29 && shape.charCodeAt(index) != 0x5d) index++;
+  return index;
+}
+
+/** Whether a long value of an RDB type is loaded in pieces: a string, or a count and elements. */
+export function isDivisible(type: u32): bool {
+  if (!coldOn || undoOpen) return false;
+  const tag = typeOfRdbType(type);
+  if (tag == NO_TYPE || !isPageable(<u32>tag)) return false;
+  const shape = patternOf(type);
+  return type == RDB_STRING || type == RDB_ARRAY || shape.charCodeAt(1) == 0x28 || shape.charCodeAt(2) == 0x28;
+}
+
+/** Whether more follows the elements, as it does in a stream. */
+export function hasTrailer(type: u32): bool {
+  return type != RDB_STRING && elementEnd(patternOf(type)) + 1 < patternOf(type).length;
+}
+
+/** Passes over what stands between a collection's key and its count. */
+export function passPrefix(type: u32): void {
+  if (patternOf(type).charCodeAt(1) == 0x38) readRaw(8);
+}
+
+/** Passes over one element of a collection. */
+export function passElement(type: u32): void {
+  const shape = patternOf(type);
+  const end = elementEnd(shape);
+  for (let index = elementStart(shape); index < end; index++) passSymbol(shape.charCodeAt(index));
+}
+
+/** The trailer of a collection is measured next, and stays in the window. */
+export function measureTrailer(type: u32): void {
+  measureReset();
+  isLastPiece = true;
+  pattern = patternOf(type);
+  next = elementEnd(pattern) + 1;
+}
+
+/** Reading is tried again whenever the window has more; it is known to need so many bytes. */
+export function measureNothing(bytes: f64): void {
+  measureReset();
+  pattern = "";
+  wanted = bytes;
 }

@@ -56,6 +56,8 @@ export const PROBLEM_BITMAP_LENGTH: u32 = 47;
 export const PROBLEM_MEMBER_EXPIRY: u32 = 48;
 /** A value of a module type that is built in is corrupt. */
 export const PROBLEM_MODULE_CORRUPT: u32 = 49;
+/** The pieces of a long value contradict each other (load_pieces.ts). */
+export const PROBLEM_PIECES: u32 = 50;
 
 export let problem: u32 = 0;
 let subject: u64 = 0;

@@ -286,7 +286,7 @@ export class RdbLoading {
     const isTimeUp = () => {
       const sliceBytes = load.loadedBytes - bytes;
       return sliceBytes >= loadingProcessEventsIntervalBytes ||
-        (sliceBytes >= sliceBytesMin &&
+        ((sliceBytes >= sliceBytesMin || load.isWithinValue) &&
           clock.monotonicMs() - sliceMs >= sliceMsMax);
     };
     while (this.#step(load, isTimeUp)) {
@@ -319,7 +319,10 @@ export class RdbLoading {
     let load: RdbLoad | undefined;
     try {
       load = this.#open(replaces);
-      while (load?.step(() => false));
+      const { core, engine } = this.#parts;
+      while (load?.step(() => false)) {
+        if (core.x.undoIsOpen() === 0) engine?.keys.pages.convert();
+      }
       if (load !== undefined) this.#noteLoaded(load);
     } catch (error) {
       this.logFailed(error);

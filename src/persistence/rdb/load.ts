@@ -23,7 +23,7 @@ import {
   RDB_VERSION_VALKEY,
   RDB_VERSION_VALKEY_MAX,
 } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import type { Documents } from "../snapshots/snapshot.ts";
 import { OBSERVER_STATE_AUX, type ReplicationPosition } from "./bytes.ts";
 import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
@@ -191,6 +191,11 @@ export class RdbLoad {
     return this.#isWaiting;
   }
 
+  /** Whether a long value is partly loaded. Few bytes of it may take long. */
+  get isWithinValue(): boolean {
+    return this.#core.x.loadIsWithinValue() !== 0;
+  }
+
   /** After the last step: bytes behind the end that the source had given already. */
   get rest(): Uint8Array<ArrayBuffer> {
     const { start, length } = this.#unread;
@@ -225,11 +230,30 @@ export class RdbLoad {
   #loadRecords(limit: number): void {
     const { x } = this.#core;
     const { start, length } = this.#unread;
-    const result = x.loadStep(start, length, limit, this.#segments.count);
+    const result = this.#stepCore(start, length, limit);
     this.#consume(x.loadConsumed() >>> 0);
     if (result === LOAD_END) this.#isBehindRecords = true;
     else if (result === LOAD_MORE) this.#isPartial = true;
     else this.#hear(result);
+  }
+
+  /** Above the LSM store, the core throws if it cannot have a key or a page. */
+  #stepCore(start: number, length: number, limit: number): number {
+    const core = this.#core;
+    const { x } = core;
+    x.pagedWorkBegin();
+    try {
+      return x.loadStep(start, length, limit, this.#segments.count);
+    } catch (error) {
+      const isFull = error instanceof OutOfMemory;
+      if (!isFull && !(error instanceof StoreUnreadable)) throw error;
+      x.pagedAbort();
+      throw new RdbError(
+        isFull ? problemText(PROBLEM_MEMORY) : error.message,
+        this.#offset,
+        core.text(x.loadName(), x.loadNameLength()),
+      );
+    }
   }
 
   /** Reads until the record at hand is there whole; false if the source has no more yet. */
@@ -255,6 +279,12 @@ export class RdbLoad {
   /** Closes the source and gives the memory back; to be called whatever happened. */
   close(): void {
     const { x } = this.#core;
+    try {
+      x.loadAbandon();
+    } catch (error) {
+      // The key has left memory, so this is an import or a full sync: all data is discarded.
+      if (!this.#core.cold?.isFetchFailure(error)) throw error;
+    }
     x.loadEnd();
     x.free(this.#window);
     this.#window = 0;

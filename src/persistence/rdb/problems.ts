@@ -64,6 +64,7 @@ const TEXTS: readonly string[] = [
   "A bitmap of more than 512 MiB, which AiKv cannot hold as a string",
   "Invalid expiry of a set member",
   "Module value integrity check failed.",
+  "A large value has duplicate or misordered elements",
 ];
 
 /** The core's problem that is none of the bytes'. */

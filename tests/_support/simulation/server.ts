@@ -14,6 +14,7 @@ import { openCluster } from "../../../src/cluster/node/open_cluster.ts";
 import { LsmEngine } from "../../../src/persistence/node/lsm_engine.ts";
 import { ServerLifecycle } from "../../../src/server/lifecycle.ts";
 import { Server, type ServerParts } from "../../../src/server/server.ts";
+import { importAtStart } from "../../../src/persistence/node/lsm_import.ts";
 import { loadData } from "../../../src/server/start_data.ts";
 import { startService } from "../../../src/server/start_service.ts";
 import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
@@ -240,6 +241,10 @@ export class SimulatedServer implements Clock {
     });
     if (!await listeners.open()) this.#exit(actor, EXIT_ENVIRONMENT);
     listeners.follow();
+    const { engine } = server;
+    if (engine !== undefined && !await importAtStart(server, engine)) {
+      this.#exit(actor, EXIT_ENVIRONMENT);
+    }
     if (!await loadData(server)) this.#exit(actor, EXIT_ENVIRONMENT);
     startService(server, lifecycle, listeners);
     await this.onServing(server);

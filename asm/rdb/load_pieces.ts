@@ -1,0 +1,345 @@
+/**
+ * Loading a long value above the LSM store, piece by piece, so that neither its record nor
+ * the value has to fit in memory. A piece is a run of elements. It is framed as a short
+ * value of the same RDB type, validated by that type's decoder, and added to a paged value.
+ * A stream's nodes are read straight into it, and its trailer is the last piece.
+ *
+ * The key exists from the first piece on, because a checkpoint keeps only pages that a key
+ * owns. It gets its expiry with the last piece (load.ts).
+ */
+import { lzfContinue } from "../base/lzf";
+import { alloc, free, memoryBufferMax } from "../base/memory";
+import { collectionStore } from "../keyspace/collection";
+import {
+  ENCODING_PAGED,
+  ENCODING_RAW,
+  entryBody,
+  entryIsPaged,
+  entryNew,
+  STRING_TAG,
+  valuePtr,
+} from "../keyspace/entry";
+import { entryFreeValue } from "../keyspace/entry_value";
+import { fieldExpiresArrive, fieldExpiresRoom } from "../keyspace/field_expires";
+import { dropEntry, find } from "../keyspace/keyspace";
+import { changed } from "../keyspace/touched";
+import { pagedRest, RECORDS_MAX } from "../paged/layout";
+import { pagedOperations } from "../paged/operations";
+import { pagingBytes, pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
+import { readNodes, readTrailer, takeRecounted } from "../types/stream/rdb_decode";
+import { forgetConsumerTimes, takeConsumerTimes } from "../types/stream/rdb_consumer_times";
+import { UNEDITED_BYTES_MIN } from "../types/string/paged";
+import { typeOfRdbType } from "../types/table";
+import { valueFree } from "../types/value";
+import { decodedEntry, decodeValue } from "./decode";
+import {
+  at,
+  expandedBytes,
+  inputBegin,
+  inputLeft,
+  inputPause,
+  inputResume,
+  readByte,
+  readLength,
+  readRaw,
+  wantedEnd,
+} from "./input";
+import { RDB_ARRAY, RDB_STRING, STRING_LZF } from "./layout";
+import { hasTrailer, measure, measureNothing, measureTrailer, passElement, passPrefix } from "./measure";
+import {
+  problem,
+  PROBLEM_EMPTY,
+  PROBLEM_LENGTH,
+  PROBLEM_LZF,
+  PROBLEM_MEMORY,
+  PROBLEM_PIECES,
+  PROBLEM_SHORT,
+  problemNote,
+  problemReset,
+} from "./problem";
+
+/** Values up to this size are decoded in one go; with `lsm-churn`, an eighth of it. */
+const WHOLE_BYTES: u32 = 128 * 1024;
+/** A piece ends with the element that takes it to one of these limits. */
+const PIECE_BYTES: u32 = 64 * 1024;
+const PIECE_ELEMENTS: u32 = 64;
+/** The longest string, as in input.ts. */
+const STRING_BYTES_MAX: u64 = 0xffe00000;
+/** How far back LZF refers, and the most that one of its instructions writes. */
+const LZF_HISTORY_BYTES: u32 = 8192;
+const LZF_RUN_MAX: u32 = 264;
+/** A count as a length of 32 bits. */
+const COUNT_BYTES: u32 = 5;
+
+/** Unread elements and trailers, or bytes of a string; 0 unless a value is being loaded. */
+export let piecesUnread: u64 = 0;
+let rdbType: u32 = 0;
+/** Whether the key holds the pieces so far. */
+let isStored: bool = false;
+/** What stands before the elements, and the place of the count in it. */
+const header: u32 = <u32>memory.data(32, 8);
+let headerBytes: u32 = 0;
+let countOffset: u32 = 0;
+/** Of a compressed string: its unread bytes, and a block that ends with the latest output. */
+let packedUnread: u64 = 0;
+let history: u32 = 0;
+let historyBytes: u32 = 0;
+/** The piece that was read last, as an entry in no database; 0 if it is empty, or a stream's. */
+let piece: u32 = 0;
+/** A collection's piece in the input, and its elements; a trailer has none. */
+let spanStart: u32 = 0;
+let spanBytes: u32 = 0;
+let spanCount: u32 = 0;
+/** Bytes of the elements that `passElements` has passed over, decompressed. */
+let passedBytes: u64 = 0;
+
+function wholeBytesMax(): u64 {
+  const bytes = pagingIsEager() ? <f64>(WHOLE_BYTES >> 3) : max<f64>(pagingBytes, WHOLE_BYTES);
+  return <u64>min<f64>(bytes, memoryBufferMax() >> 1);
+}
+
+/** Passes over complete elements, until one of the limits is reached; how many. */
+function passElements(countMax: u64, bytesMax: u64): u64 {
+  const start = at;
+  const expandedBefore = expandedBytes;
+  let count: u64 = 0;
+  for (passedBytes = 0; count < countMax && passedBytes < bytesMax; count++) {
+    const place = inputPause();
+    passElement(rdbType);
+    if (problem != 0) {
+      inputResume(place);
+      break;
+    }
+    passedBytes = <u64>(at - start) + expandedBytes - expandedBefore;
+  }
+  return count;
+}
+
+/** Reads what stands before the elements; their number if they are long, else 0. */
+function beginCollection(): u64 {
+  const start = at;
+  passPrefix(rdbType);
+  const countStart = at;
+  const count = readLength();
+  const countEnd = at;
+  // An array's cursor follows its count.
+  if (rdbType == RDB_ARRAY && readLength() != 0) readLength();
+  if (problem != 0) return 0;
+  countOffset = countStart - start;
+  headerBytes = countOffset + COUNT_BYTES + at - countEnd;
+  memory.copy(header, start, countOffset);
+  memory.copy(header + countOffset + COUNT_BYTES, countEnd, at - countEnd);
+  const place = inputPause();
+  const passed = passElements(count, wholeBytesMax());
+  inputResume(place);
+  return passed < count && count <= <u64>RECORDS_MAX ? count + <u64>hasTrailer(rdbType) : 0;
+}
+
+/** Reads the lengths of a string; its bytes if it is long, else 0. */
+function beginString(): u64 {
+  const place = inputPause();
+  const first = readByte();
+  const isCompressed = first == (0xc0 | STRING_LZF);
+  if (first >= 0xc0 && !isCompressed) return 0;
+  if (!isCompressed) inputResume(place);
+  packedUnread = isCompressed ? readLength() : 0;
+  historyBytes = 0;
+  const length = readLength();
+  if (isCompressed && packedUnread == 0) return 0;
+  const gains = length >= <u64>UNEDITED_BYTES_MIN || pagingIsEager();
+  return gains && length > wholeBytesMax() && length <= STRING_BYTES_MAX ? length : 0;
+}
+
+/**
+ * Begins to read a value of a type that `isDivisible` in pieces, if it is long. If not,
+ * the input stays where it is. PROBLEM_SHORT if the window ends before that is known.
+ */
+export function piecesOpen(type: u32): bool {
+  const place = inputPause();
+  rdbType = type;
+  isStored = false;
+  takeRecounted();
+  const unread = type == RDB_STRING ? beginString() : beginCollection();
+  piecesUnread = problem == 0 ? unread : 0;
+  if (piecesUnread != 0) return true;
+  // The decoder reports what is corrupt.
+  if (problem != PROBLEM_SHORT) problemReset();
+  inputResume(place);
+  return false;
+}
+
+// --------------------------------------------------------------------- reading
+
+/** Makes the piece a string whose bytes belong to somebody else. */
+function textPiece(ptr: u32, length: u32): void {
+  piecesUnread -= <u64>length;
+  piece = entryNew(0, 0, STRING_TAG | ENCODING_RAW << 4, 0, 8);
+  if (piece == 0) return problemNote(PROBLEM_MEMORY);
+  store<u32>(entryBody(piece), ptr);
+  store<u32>(entryBody(piece), length, 4);
+}
+
+function readText(): void {
+  const length = <u32>min<u64>(piecesUnread, min<u32>(PIECE_BYTES, max<u32>(inputLeft(), 1)));
+  const ptr = readRaw(length);
+  if (problem == 0) textPiece(ptr, length);
+}
+
+/** Decompresses the next complete instructions of LZF. */
+function readCompressedText(): void {
+  const room = LZF_HISTORY_BYTES + PIECE_BYTES + LZF_RUN_MAX;
+  if (history == 0) history = alloc(room);
+  if (history == 0) return problemNote(PROBLEM_MEMORY);
+  const start = at;
+  let packed: u32 = 0;
+  for (let bytes: u32 = 0; bytes < PIECE_BYTES && <u64>packed < packedUnread;) {
+    const control = readByte();
+    const kind = control >> 5;
+    const operands = readRaw(kind == 0 ? control + 1 : kind == 7 ? 2 : 1);
+    if (problem != 0) break;
+    bytes += kind == 0 ? control + 1 : kind + 2 + (kind == 7 ? <u32>load<u8>(operands) : 0);
+    packed = at - start;
+  }
+  if (packed == 0) return;
+  problemReset();
+  inputBegin(start + packed, at + inputLeft() - start - packed);
+  const kept = min<u32>(historyBytes, LZF_HISTORY_BYTES);
+  memory.copy(history, history + historyBytes - kept, kept);
+  historyBytes = lzfContinue(start, packed, history, room, kept);
+  const length = <u64>historyBytes - <u64>kept;
+  if (
+    historyBytes == 0 || <u64>packed > packedUnread || length > piecesUnread ||
+    (<u64>packed == packedUnread) != (length == piecesUnread)
+  ) return problemNote(PROBLEM_LZF);
+  packedUnread -= <u64>packed;
+  textPiece(history + kept, <u32>length);
+}
+
+/** Decodes `count` elements as a value that is not paged. */
+function decodePiece(start: u32, length: u32, count: u32): void {
+  const bytes = headerBytes + length;
+  const framed = alloc(bytes);
+  if (framed == 0) return problemNote(PROBLEM_MEMORY);
+  memory.copy(framed, header, headerBytes);
+  store<u8>(framed + countOffset, 0x80);
+  store<u32>(framed + countOffset, bswap<u32>(count), 1);
+  memory.copy(framed + headerBytes, start, length);
+  const place = inputPause();
+  const threshold = pagingSuspend();
+  inputBegin(framed, bytes);
+  const isDecoded = decodeValue(rdbType);
+  pagingResume(threshold);
+  inputResume(place);
+  free(framed);
+  if (isDecoded) {
+    piece = decodedEntry(0, 0, false);
+    if (piece == 0) problemNote(PROBLEM_MEMORY);
+  } else if (problem == PROBLEM_EMPTY) problemReset();
+}
+
+function readElements(): void {
+  spanStart = at;
+  const most = min<u64>(piecesUnread - <u64>hasTrailer(rdbType), PIECE_ELEMENTS);
+  spanCount = <u32>passElements(most, pagingIsEager() ? PIECE_BYTES >> 6 : PIECE_BYTES);
+  if (spanCount == 0) return;
+  problemReset();
+  spanBytes = at - spanStart;
+  piecesUnread -= <u64>spanCount;
+  if (!hasTrailer(rdbType)) decodePiece(spanStart, spanBytes, spanCount);
+  refuseShort();
+}
+
+function passTrailer(): void {
+  spanStart = at;
+  spanCount = 0;
+  measureTrailer(rdbType);
+  spanBytes = measure(spanStart, inputLeft());
+  if (problem == 0) piecesUnread = 0;
+}
+
+/** A piece is complete, so more input would not help a decoder that wants some. */
+function refuseShort(): void {
+  if (problem != PROBLEM_SHORT) return;
+  problemReset();
+  problemNote(PROBLEM_LENGTH);
+}
+
+/** Reads the next piece; false if there is a problem. After PROBLEM_SHORT nothing has changed. */
+export function piecesRead(): bool {
+  if (piecesUnread == 0) unreachable();
+  pieceFree();
+  const start = at;
+  if (piecesUnread == 1 && hasTrailer(rdbType)) {
+    passTrailer();
+    return problem == 0;
+  }
+  if (rdbType != RDB_STRING) readElements();
+  else if (packedUnread != 0) readCompressedText();
+  else readText();
+  if (problem == PROBLEM_SHORT) measureNothing(<f64>(wantedEnd - <u64>start));
+  return problem == 0;
+}
+
+function pieceFree(): void {
+  if (piece != 0 && rdbType != RDB_STRING) entryFreeValue(piece);
+  free(piece);
+  piece = 0;
+}
+
+// --------------------------------------------------------------------- storing
+
+function addToStream(stream: u32): void {
+  inputBegin(spanStart, spanBytes);
+  if (spanCount != 0) readNodes(stream, spanCount);
+  else {
+    readTrailer(stream, rdbType);
+    if (problem == 0) takeConsumerTimes(stream);
+  }
+  refuseShort();
+}
+
+/**
+ * Adds the piece to the value of a key, and returns the key's entry; 0 if there is a
+ * problem, or if all pieces so far were empty. After a throw, `piecesAbandon` must follow.
+ */
+export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
+  const tag = <u32>typeOfRdbType(rdbType);
+  const operations = pagedOperations(tag);
+  const place = inputPause();
+  let entry = isStored ? find(db, key, keyLength) : 0;
+  if (isStored && (entry == 0 || !entryIsPaged(entry))) problemNote(PROBLEM_PIECES);
+  const isStream = hasTrailer(rdbType);
+  if ((piece != 0 || isStream) && problem == 0) {
+    if (isStored) changed(db, entry);
+    const paged = isStored ? valuePtr(entry) : operations.create();
+    if (isStream) addToStream(pagedRest(paged));
+    else if (!operations.absorb(paged, piece)) problemNote(PROBLEM_PIECES);
+    if (!isStored) {
+      entry = collectionStore(db, key, keyLength, tag, ENCODING_PAGED, paged);
+      isStored = entry != 0;
+      if (!isStored) valueFree(tag, ENCODING_PAGED, paged);
+    }
+    if (isStored && fieldExpiresRoom(db, entry)) fieldExpiresArrive(db, entry);
+    else problemNote(PROBLEM_MEMORY);
+  }
+  inputResume(place);
+  return problem == 0 ? entry : 0;
+}
+
+/** The value is complete, or is given up. */
+export function piecesClose(): void {
+  pieceFree();
+  forgetConsumerTimes();
+  free(history);
+  history = 0;
+  piecesUnread = 0;
+  isStored = false;
+}
+
+/** Removes the key of a value that is incomplete, if there is one. Looking it up can throw. */
+export function piecesAbandon(db: u32, key: u32, keyLength: u32): void {
+  const wasStored = isStored;
+  piecesClose();
+  const entry = wasStored ? find(db, key, keyLength) : 0;
+  if (entry != 0) dropEntry(db, entry);
+}
