@@ -23,6 +23,11 @@ export class Chunks {
     this.#take = take;
   }
 
+  /** Whether the next chunk makes it give the others away. */
+  get isFull(): boolean {
+    return this.#fullBytes >= this.#limitBytes;
+  }
+
   /** Adds an entry, `null` for one that is deleted. Throws `RangeError` when it is too large. */
   add(key: Uint8Array, value: Uint8Array | null): void {
     const valueBytes = value?.length ?? 0;
@@ -49,14 +54,14 @@ export class Chunks {
   /** Adds entries that are laid out already; the chunk is given away. */
   addLaidOut(chunk: Uint8Array<ArrayBuffer>): void {
     this.#endChunk();
-    if (this.#fullBytes >= this.#limitBytes) this.giveAway();
+    if (this.isFull) this.giveAway();
     this.#full.push(chunk);
     this.#fullBytes += chunk.length;
   }
 
   #begin(bytes: number): void {
     this.#endChunk();
-    if (this.#fullBytes >= this.#limitBytes) this.giveAway();
+    if (this.isFull) this.giveAway();
     const room = Math.max(bytes, Math.min(CHUNK_BYTES, this.#limitBytes));
     this.#chunk = new Uint8Array(room);
     this.#view = new DataView(this.#chunk.buffer);

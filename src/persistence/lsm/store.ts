@@ -62,9 +62,6 @@ export interface Batch {
   abandon(): Promise<void>;
 }
 
-/** Parts of a batch that may wait for the worker. */
-const JOBS_WAITING_MAX = 1;
-
 export class LsmStore {
   readonly report: RecoveryReport;
   /** Called once for each table that is found to be corrupt. */
@@ -363,7 +360,8 @@ export class LsmStore {
         chunks.addLaidOut(chunk);
       },
       ready: async () => {
-        if (waiting > JOBS_WAITING_MAX) await jobs.at(-2)?.catch(() => {});
+        // One part gathers here while the worker has another.
+        if (waiting > 1 || chunks.isFull) await jobs.at(-1)?.catch(() => {});
       },
       commit: async (mark) => {
         end();

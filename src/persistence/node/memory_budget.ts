@@ -15,7 +15,7 @@ const BATCH_BYTES_MIN = 8 * MIB;
 const BATCH_BYTES_MAX = 32 * MIB;
 /** The automatic block cache is the small share, or the large one up to so many bytes. */
 const CACHE_SMALL_SHARE = 1 / 16;
-const CACHE_LARGE_SHARE = 1 / 4;
+const CACHE_LARGE_SHARE = 1 / 6;
 const CACHE_LARGE_BYTES_MAX = 128 * MIB;
 const CACHE_BYTES_MIN = 8 * MIB;
 const CACHE_BYTES_MAX = 3072 * MIB;

@@ -10,7 +10,7 @@ import {
 const MIB = 1024 * 1024;
 
 Deno.test("the block cache follows maxmemory unless its size is set", () => {
-  const sizesMib = [1, 256, 512, 2048, 8192, 100_000].map((mib) =>
+  const sizesMib = [1, 384, 768, 2048, 8192, 100_000].map((mib) =>
     cacheLimits({ maxmemory: mib * MIB, lsmBlockCacheSize: 0 }).cacheBytes / MIB
   );
   assert.deepEqual(sizesMib, [8, 64, 128, 128, 512, 3072]);
