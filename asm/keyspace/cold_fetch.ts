@@ -54,9 +54,10 @@ import {
 } from "./entry";
 import { fieldExpiresWhen } from "./field_expires";
 import { entryFree } from "./entry_value";
-import { evictDb, evictPickAny } from "./evict";
+import { EVICT_LRU, evictDb, evictPickAny } from "./evict";
 import { setExpiry } from "./expiry";
 import { keyHash } from "./key_hash";
+import { probationAdd, probationDb, probationTake } from "./probation";
 import { dirtyAdd, touchedKey, touchedResume, touchedSuspend } from "./touched";
 import {
   UNDO_DISCARDED,
@@ -160,6 +161,8 @@ export function fetch(db: u32, key: u32, length: u32): bool {
   if (entry == 0) fail();
   isFetching = false;
   coldCount(cold, key, length, -1, entryExpires(entry));
+  // A paged value would take its cached pages with it.
+  if (!entryIsPaged(entry)) probationAdd(db, entry, keyHash(key, length));
   if (usableSize(room) > KEEP_BYTES) {
     free(room);
     room = 0;
@@ -392,7 +395,7 @@ function evictPage(): bool {
 }
 
 /**
- * Takes a clean page out of memory, or a key that the store has, chosen as `evictPickAny` does: 1,
+ * Takes a clean page out of memory, or a key that the store has, from probation or as `evictPickAny` chooses: 1,
  * -1 if the chosen one must stay for now, 0 if there is none. Keys that expire
  * before `horizonMs` stay: only from memory do they go in time.
  */
@@ -403,14 +406,17 @@ export function coldEvict(
   horizonMs: f64,
 ): i32 {
   if (pageDebt > 0 && evictPage()) return COLD_EVICT_DONE;
-  const entry = evictPickAny(how, volatileOnly, samples);
+  let entry = how == EVICT_LRU ? probationTake() : 0;
+  while (entry != 0 && !mayLeave(entry, horizonMs)) entry = probationTake();
+  const isOnProbation = entry != 0;
+  if (!isOnProbation) entry = evictPickAny(how, volatileOnly, samples);
   if (entry == 0 || !mayLeave(entry, horizonMs)) {
     pageDebt = PAGE_DEBT_STEP;
     if (evictPage()) return COLD_EVICT_DONE;
     return entry == 0 && pagesBytes() == 0 ? COLD_EVICT_NONE : COLD_EVICT_DIRTY;
   }
   const before = memoryUsed();
-  coldDrop(evictDb(), entry);
+  coldDrop(isOnProbation ? probationDb : evictDb(), entry);
   pageDebt += (before - memoryUsed()) * pagesBytes() / (before - pagesBytes());
   return COLD_EVICT_DONE;
 }
