@@ -85,7 +85,6 @@ import {
   laneDbSet,
   laneHashForget,
   laneMemoryMax,
-  laneReplyAbort,
 } from "./lane_common";
 import { areOfOneSlot, isKeyServed } from "./lane_slots";
 import {
@@ -455,7 +454,6 @@ export function laneNext(): i32 {
  */
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
-  laneReplyAbort();
   outputTruncate(outputSelected(), kernelReplyStart);
   lookupsSet(kernelHits, kernelMisses);
   laneHashForget();

@@ -19,7 +19,6 @@ import {
   effectsRecording,
 } from "../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
-import { outputSelected, outputTruncate, outputWritten } from "../resp/output";
 
 /** Longest argument a kernel takes: longer ones may take a noticeable time. */
 export const VALUE_BYTES_MAX: u32 = 65536;
@@ -57,29 +56,6 @@ export function laneCommandLength(): u32 {
 /** `maxmemory` in bytes, 0 for none. */
 export function laneMemoryMax(bytes: u64): void {
   memoryMax = bytes;
-}
-
-const NO_REPLY: u32 = u32.MAX_VALUE;
-/** The length of the output before a reply during which a fetch may throw. */
-let replyStart: u32 = NO_REPLY;
-
-/** Begins a reply during which a key or a page may be fetched. `laneReplyEnd` follows. */
-// @ts-ignore: decorator
-@inline
-export function laneReplyBegin(): void {
-  replyStart = outputWritten();
-}
-
-// @ts-ignore: decorator
-@inline
-export function laneReplyEnd(): void {
-  replyStart = NO_REPLY;
-}
-
-/** Drops the partial reply of a kernel that has thrown. */
-export function laneReplyAbort(): void {
-  outputTruncate(outputSelected(), replyStart);
-  laneReplyEnd();
 }
 
 /** Results of `findOf`. */

@@ -42,8 +42,6 @@ import {
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
-  laneReplyBegin,
-  laneReplyEnd,
   peekOf,
   propagate,
   touchFound,
@@ -59,7 +57,7 @@ export function laneGet(): bool {
   const entry = findToRead(TYPE_STRING);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) replyNull();
-  else if (entryIsPaged(entry)) replyPaged(entry);
+  else if (entryIsPaged(entry)) stringReply(entry);
   else {
     stringView(entry);
     replyBulk(viewPtr, viewLength);
@@ -75,15 +73,8 @@ export function laneStrlen(): bool {
   return true;
 }
 
-function replyPaged(entry: u32): void {
-  laneReplyBegin();
-  stringReply(entry);
-  laneReplyEnd();
-}
-
 export function laneMget(): bool {
   if (frameArgc < 2 || !areLive(1, 1)) return false;
-  laneReplyBegin();
   replyArray(frameArgc - 1);
   for (let i: u32 = 1; i < frameArgc; i++) {
     const entry = find(i);
@@ -96,7 +87,6 @@ export function laneMget(): bool {
       replyBulk(viewPtr, viewLength);
     }
   }
-  laneReplyEnd();
   return true;
 }
 

@@ -17,8 +17,6 @@ import {
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
-  laneReplyBegin,
-  laneReplyEnd,
   peekOf,
   propagate,
   rangeStart,
@@ -106,10 +104,8 @@ function replyMembers(entry: u32, start: u32, count: i64): bool {
   if (count > <i64>ELEMENTS_MAX) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
-  laneReplyBegin();
   if (count <= 0) replyArray(0);
   else zrangeReply(entry, start, <u32>count, 0);
-  laneReplyEnd();
   return true;
 }
 
@@ -163,10 +159,8 @@ export function laneZpop(isMax: bool): bool {
   }
   const last = zsetCount(entry) - 1;
   const end = isMax ? RANGE_REVERSE : 0;
-  laneReplyBegin();
   zrangeReply(entry, 0, 1, RANGE_SCORES | RANGE_FLAT | end);
   zsetRemoveRange(laneDb, entry, isMax ? last : 0, 1);
-  laneReplyEnd();
   if (last == 0) deleteEntry(laneDb, entry);
   propagate();
   return true;
