@@ -6,7 +6,7 @@ import {
   type SimulatedServer,
   type World,
 } from "../_support/simulation/mod.ts";
-import { maintain, metric, pipeline } from "./_lsm_world.ts";
+import { maintain, pipeline } from "./_lsm_world.ts";
 
 const LSM = 'storage-engine lsm\nsave ""\nmaxmemory 256mb\n';
 const KEYS = 12_000;
