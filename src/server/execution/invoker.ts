@@ -86,12 +86,14 @@ export class Invoker {
    * Runs the handler and records what it propagates.
    *
    * @param mayWait the command comes straight from its client, and can be postponed
+   * @param hasFreed the command runs again because retired values were freed
    */
   invoke(
     call: Call,
     entry: CommandEntry,
     handler: Handler,
     mayWait: boolean,
+    hasFreed: boolean = false,
   ): void {
     const x = this.#services.core.x;
     const dirty = x.dirtyCount();
@@ -146,14 +148,13 @@ export class Invoker {
       : isWrite && failure instanceof OutOfMemory;
     if (isShort && !hasChanged) {
       const undoReply = () => output !== 0 && x.outputTruncate(output, mark);
-      const again = () => {
+      const again = (hasFreed: boolean) => {
         undoReply();
         this.resourceFailures = resourceFailures;
-        this.invoke(call, entry, handler, mayWait);
+        this.invoke(call, entry, handler, mayWait, hasFreed);
       };
-      if (this.#retry(call, entry, again, mayWait ? undoReply : undefined)) {
-        return;
-      }
+      const beforeWaiting = mayWait ? undoReply : undefined;
+      if (this.#retry(call, entry, again, hasFreed, beforeWaiting)) return;
     }
     if (failure !== undefined) {
       this.resourceFailures++;
@@ -189,20 +190,23 @@ export class Invoker {
   #retry(
     call: Call,
     entry: CommandEntry,
-    again: () => void,
+    again: (hasFreed: boolean) => void,
+    hasFreed: boolean,
     beforeWaiting: (() => void) | undefined,
   ): boolean {
     const { heapPressure } = this.#parts;
     // Within a script, deleted keys are kept for its rollback.
     if (call.x.undoIsOpen() !== 0) return false;
-    if (heapPressure.freeRetired()) {
-      again();
+    // A rollback retires what the command has built, and freeing that gains nothing.
+    if (heapPressure.freeRetired() && !hasFreed) {
+      again(true);
       return true;
     }
     const stepBytes = heapPressure.stepBytes();
     if (stepBytes === 0) return false;
-    if (beforeWaiting === undefined) heapPressure.evictNow(stepBytes, again);
-    else {
+    if (beforeWaiting === undefined) {
+      heapPressure.evictNow(stepBytes, () => again(false));
+    } else {
       beforeWaiting();
       this.#parts.dispatcher.postpone(call.client, entry, {
         add: (client) => heapPressure.evictFor(client, stepBytes),
