@@ -216,3 +216,29 @@ Deno.test("a long paged string is dumped and restored with its holes", () =>
     assert.equal(Number(isEqual), 1);
     assert(isPaged(server, "copy"));
   }));
+
+Deno.test("a write that makes the first paged value leaves no trace if the heap fills up halfway", async () => {
+  // Each field is the last byte of a chunk, so together they take 32 MB.
+  const fields = Array.from(
+    { length: 8000 },
+    (_, i) => ["SET", "u8", `#${i * 4032 + 4031}`, "1"],
+  );
+  const writes: readonly Command[] = [
+    ["BITFIELD", "key", ...fields.flat()],
+    ["BITOP", "NOT", "key", "sparse"],
+  ];
+  for (const write of writes) {
+    await simulate(async (world) => {
+      const server = await start(world);
+      const node = nodeOf(server);
+      const { x } = server.server!.core;
+      node.run("SET", "key", "old");
+      if (write[0] === "BITOP") node.run("SETBIT", "sparse", "300000000", "0");
+      x.memoryLimitPages(400);
+      assert.match(String(await pipeline(server, [write])), /OOM/, write[0]);
+      assert.equal(node.run("GETRANGE", "key", "0", "9"), "old", write[0]);
+      assert.equal(x.pagesCount(), 0, write[0]);
+      node.check(write[0]);
+    });
+  }
+});

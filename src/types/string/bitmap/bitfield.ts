@@ -7,6 +7,7 @@ import {
   TYPE_STRING,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -264,11 +265,30 @@ function bytesWritten(operations: readonly Operation[]): number {
 }
 
 function runWriting(call: Call, operations: readonly Operation[]): void {
-  const { db, keyspace, reply, x } = call;
+  const { services: { config, lsm }, x } = call;
   const bytes = bytesWritten(operations);
   const old = call.lookupWriteOf(1, TYPE_STRING);
   if (old === WRONG) return;
   if (bytes > STRING_BYTES_MAX) throw new OutOfMemory();
+  // Writes to pages can fail halfway, and the first paged value has no savepoint.
+  const needsLog = lsm !== undefined && x.undoIsOpen() === 0 &&
+    bytes - (old === 0 ? 0 : x.stringLength(old) >>> 0) >
+      config.values.lsmPagingThreshold;
+  if (!needsLog) return writeAll(call, operations, old, bytes);
+  allOrNone(call, () => {
+    writeAll(call, operations, old, bytes);
+    return 0;
+  });
+}
+
+/** Runs the operations on the string `old` (0: none), which is first padded to `bytes`. */
+function writeAll(
+  call: Call,
+  operations: readonly Operation[],
+  old: number,
+  bytes: number,
+): void {
+  const { db, keyspace, reply, x } = call;
   const isLonger = old === 0 || bytes > x.stringLength(old) >>> 0;
   const dirty = x.dirtyCount();
   const entry = keyspace.need(
