@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate, type SimulatedServer } from "../_support/simulation/mod.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
-import { ENGINES, pipeline } from "../unit/types/suite/_simulated.ts";
+import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import {
   CHURN,
   compareEngines,
+  evictAll,
   isPaged,
   pagesReadBy,
   type Workload,
@@ -234,6 +235,73 @@ Deno.test("ZSCAN returns every member that stays, also if the set is paged meanw
     } while (cursor !== "0");
     assert(isPaged(server, "z"));
     for (let i = 0; i < 200; i++) assert.equal(seen.get(`m${i}`), `${i}`);
+  }));
+
+Deno.test("GEOSEARCH with COUNT returns the first of all results in order, ties included", () =>
+  simulate(async (world) => {
+    const { random } = world;
+    const server = await world.start("a", ENGINES.lsm);
+    const places = Array.from({ length: 6000 }, (_, i) => [
+      `${random.integer(0, 30) / 10}`,
+      `${random.integer(0, 30) / 10}`,
+      `m${i}`,
+    ]);
+    await pipeline(server, [["GEOADD", "geo", ...places.flat()]]);
+    assert(isPaged(server, "geo"));
+    for (const order of ["ASC", "DESC"]) {
+      const search = ["geo", ...place(random), 900, "km", order] as const;
+      const all = await server.call("GEORADIUS", ...search) as string[];
+      assert.equal(all.length, places.length);
+      for (const count of [1, 10, 1500]) {
+        assert.deepEqual(
+          await server.call("GEORADIUS", ...search, "COUNT", count),
+          all.slice(0, count),
+        );
+      }
+    }
+  }));
+
+Deno.test("a command that meets an unreadable page replies one error and changes nothing", () =>
+  simulate(async (world) => {
+    world.build = "aikv_invariants";
+    const server = await world.start("a", ENGINES.lsm);
+    await fill(server, "z", 3000);
+    const { pages } = server.server!.engine!.keys;
+    const fetchPage = pages.fetchPage.bind(pages);
+    let left = Infinity;
+    pages.fetchPage = (key, reader, isOptional) =>
+      left-- > 0 ? fetchPage(key, reader, isOptional) : -1;
+    for (
+      const command of [
+        "ZADD z 1500.5 new",
+        "ZADD z 2900.5 m100",
+        "ZADD z 1 m2000 2 m2500",
+        "ZREM z m700",
+        "ZREM z m800 m1800",
+        "ZPOPMAX z",
+        "ZRANGE z 100 250",
+        "ZREMRANGEBYRANK z 300 305",
+        "ZRANGESTORE part z 500 600",
+      ]
+    ) {
+      const digest = await server.digest();
+      for (let readable = 0;; readable++) {
+        await evictAll(world, server);
+        left = readable;
+        const [reply, pong] = await pipeline(server, [command.split(" "), [
+          "PING",
+        ]]);
+        left = Infinity;
+        assert.equal(pong, "PONG", command);
+        nodeOf(server).check(command);
+        if (!(reply instanceof Error)) {
+          assert(readable > 1, command);
+          break;
+        }
+        assert.match(reply.message, /cannot be read from disk/);
+        assert.equal(await server.digest(), digest, command);
+      }
+    }
   }));
 
 Deno.test("RESTORE builds a paged sorted set, and refuses a member that occurs twice", () =>

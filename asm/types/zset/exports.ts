@@ -73,8 +73,11 @@ export {
 export {
   geoResultCount,
   geoResultDistance,
-  geoResultReply,
   geoResultScore,
+  geoResultsReset,
+} from "./geo/results";
+export {
+  geoResultReply,
   geoSearch,
   geoSearchPolygon,
   geoStoreAdd,

@@ -3,18 +3,7 @@
  * of its centre and that one's neighbours, at the finest step at which they do,
  * and the members of each cell, which are a range of scores, are looked at. The
  * order of cells is the order of what is found.
- *
- *   result, 24 bytes: f64 distance in metres, f64 score,
- *   u32 element (tree), address (listpack) or rank (pages), u32 unused
  */
-import {
-  bufferData,
-  bufferLength,
-  bufferNew,
-  bufferReserve,
-  bufferReset,
-  bufferTake,
-} from "../../../base/buffer";
 import { ENCODING_PAGED, entryEncoding, valuePtr } from "../../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../../keyspace/undo";
 import { pagingBytes } from "../../../paged/value";
@@ -52,14 +41,12 @@ import {
   polygonSouth,
   polygonWest,
 } from "./polygon";
+import { geoResultCount, resultAdd, resultPlace } from "./results";
 
-const RESULT_BYTES: u32 = 24;
 const MERCATOR_MAX: f64 = 20037726.37;
 const CELLS: u32 = 9;
 const EVEN: u64 = 0x5555555555555555;
 const ODD: u64 = 0xaaaaaaaaaaaaaaaa;
-
-let results: u32 = 0;
 
 // The shape that is searched.
 let centreX: f64 = 0;
@@ -214,16 +201,6 @@ function distanceWithin(): f64 {
   return shape == CIRCLE && distance > widthM ? -1 : distance;
 }
 
-/** Adds a result; false when out of memory. */
-function addResult(distance: f64): bool {
-  if (!bufferReserve(results, RESULT_BYTES)) return false;
-  const at = bufferTake(results, RESULT_BYTES);
-  store<f64>(at, distance);
-  store<f64>(at, walkScore, 8);
-  store<u32>(at, walkAt, 16);
-  return true;
-}
-
 /** Looks at the members of a cell, until there are `limit` results (0: no limit). */
 function searchCell(entry: u32, hash: u64, step: u32, limit: f64): bool {
   const shift = <u64>(STEP_MAX - step << 1);
@@ -236,7 +213,7 @@ function searchCell(entry: u32, hash: u64, step: u32, limit: f64): bool {
     geoDecode(walkScore);
     const distance = distanceWithin();
     if (distance < 0) continue;
-    if (!addResult(distance)) return false;
+    if (!resultAdd(distance, walkScore, walkAt)) return false;
     if (limit != 0 && <f64>geoResultCount() >= limit) return true;
   }
   return true;
@@ -245,7 +222,7 @@ function searchCell(entry: u32, hash: u64, step: u32, limit: f64): bool {
 /**
  * Finds the members of a set within a circle (`height` negative, `width` its
  * radius) or a box, metres; with `limit` (0: none), any so many of them. False
- * when out of memory.
+ * when out of memory. `geoResultsReset` comes first.
  */
 export function geoSearch(
   entry: u32,
@@ -280,9 +257,6 @@ export function geoSearchPolygon(
 }
 
 function searchShape(entry: u32, limit: f64): bool {
-  if (results == 0) results = bufferNew();
-  if (results == 0) return false;
-  bufferReset(results);
   const step = coverShape();
   let last: u32 = 0;
   for (let i: u32 = 0; i < CELLS; i++) {
@@ -296,31 +270,11 @@ function searchShape(entry: u32, limit: f64): bool {
   return true;
 }
 
-/** How many the last search has found. */
-export function geoResultCount(): u32 {
-  return bufferLength(results) / RESULT_BYTES;
-}
-
-// @ts-ignore: decorator
-@inline
-function resultAt(index: u32): u32 {
-  return bufferData(results) + index * RESULT_BYTES;
-}
-
-/** Metres from the centre to a result. */
-export function geoResultDistance(index: u32): f64 {
-  return load<f64>(resultAt(index));
-}
-
-export function geoResultScore(index: u32): f64 {
-  return load<f64>(resultAt(index), 8);
-}
-
 let memberPtr: u32 = 0;
 let memberLength: u32 = 0;
 
 function findMember(entry: u32, index: u32): void {
-  const at = load<u32>(resultAt(index), 16);
+  const at = resultPlace(index);
   if (isSmall(entry)) {
     lpView(at);
     memberPtr = lpPtr;

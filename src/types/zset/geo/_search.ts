@@ -67,9 +67,13 @@ export function search(call: Call, form: SearchForm): void {
     else call.reply.array(0);
     return;
   }
-  const found = find(call, entry, options);
-  if (options.destination !== 0) store(call, form, entry, options, found);
-  else replyFound(call, entry, options, found);
+  try {
+    const found = find(call, entry, options);
+    if (options.destination !== 0) store(call, form, entry, options, found);
+    else replyFound(call, entry, options, found);
+  } finally {
+    call.x.geoResultsReset(0, 0);
+  }
 }
 
 // ----------------------------------------------------------------- arguments
@@ -314,15 +318,6 @@ function checkOptions(
 
 // ------------------------------------------------------------------- results
 
-/** One of those found. */
-interface Found {
-  /** Its number in the core's list. */
-  readonly index: number;
-  /** In the unit that was asked for. */
-  readonly distance: number;
-  readonly score: number;
-}
-
 /** Has the core find what is in the shape; false when out of memory. */
 function searchShape(
   call: Call,
@@ -351,43 +346,38 @@ function searchShape(
   ) !== 0;
 }
 
-/** Places found, in the order and of the number asked for. */
-function find(call: Call, entry: number, options: SearchOptions): Found[] {
+/** The indexes of the core's results, in the order and of the number asked for. */
+function find(call: Call, entry: number, options: SearchOptions): number[] {
   const { x } = call;
-  const { metres, count, isAny } = options;
+  const { count, isAny, order } = options;
+  x.geoResultsReset(isAny ? 0 : count, order === "desc" ? 1 : 0);
   if (!searchShape(call, entry, options)) throw new OutOfMemory();
   const total = x.geoResultCount() >>> 0;
-  const found = Array.from({ length: total }, (_, index): Found => ({
-    index,
-    distance: x.geoResultDistance(index),
-    score: x.geoResultScore(index),
-  }));
+  const found = Array.from({ length: total }, (_, index) => index);
   // The nearest so many: that takes an order.
-  const isSorted = options.order !== "none" || (count !== 0 && !isAny);
-  if (isSorted) {
-    const sign = options.order === "desc" ? -1 : 1;
-    found.sort((a, b) => sign * (a.distance - b.distance));
+  if (order !== "none" || (count !== 0 && !isAny)) {
+    const sign = order === "desc" ? -1 : 1;
+    const distances = found.map((index) => x.geoResultDistance(index));
+    found.sort((a, b) => sign * (distances[a] - distances[b]));
   }
-  return (count === 0 ? found : found.slice(0, count)).map((one) => ({
-    ...one,
-    distance: one.distance / metres,
-  }));
+  return count === 0 ? found : found.slice(0, count);
 }
 
 function replyFound(
   call: Call,
   entry: number,
   options: SearchOptions,
-  found: readonly Found[],
+  found: readonly number[],
 ): void {
   const { reply, x } = call;
-  const { withDistance, withHash, withPlace } = options;
+  const { withDistance, withHash, withPlace, metres } = options;
   const more = Number(withDistance) + Number(withHash) + Number(withPlace);
   reply.array(found.length);
-  for (const { index, distance, score } of found) {
+  for (const index of found) {
+    const score = x.geoResultScore(index);
     if (more > 0) reply.array(more + 1);
     x.geoResultReply(entry, index);
-    if (withDistance) replyDistance(call, distance);
+    if (withDistance) replyDistance(call, x.geoResultDistance(index) / metres);
     if (withHash) reply.integer(score);
     if (withPlace) replyPlace(call, placeOfScore(call, score));
   }
@@ -408,10 +398,10 @@ function store(
   form: SearchForm,
   entry: number,
   options: SearchOptions,
-  found: readonly Found[],
+  found: readonly number[],
 ): void {
   const { keyspace, x } = call;
-  const { destination, storesDistance } = options;
+  const { destination, storesDistance, metres } = options;
   if (found.length === 0) {
     storeNothing(call, destination);
     return;
@@ -420,10 +410,11 @@ function store(
   const keyLength = x.argLength(destination);
   const old = keyspace.typeOf(keyspace.peek(call.db, key, keyLength));
   keyspace.need(x.geoStoreBegin());
-  for (const { index, distance, score } of found) {
-    keyspace.need(
-      x.geoStoreAdd(entry, index, storesDistance ? distance : score),
-    );
+  for (const index of found) {
+    const score = storesDistance
+      ? x.geoResultDistance(index) / metres
+      : x.geoResultScore(index);
+    keyspace.need(x.geoStoreAdd(entry, index, score));
   }
   keyspace.need(x.geoStoreEnd(call.db, key, keyLength));
   // Storing counts as one change.
