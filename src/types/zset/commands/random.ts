@@ -4,6 +4,7 @@ import { RANGE_BARE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
 import {
+  ELEMENT_CURSOR_BITS,
   readScanCursor,
   readScanOptions,
   SCAN_NOSCORES,
@@ -29,9 +30,6 @@ const COUNT_MAX = 2n ** 62n - 1n;
 
 /** Draws that hit a member drawn before are rare while so many times as many are left. */
 const SPARSE = 3;
-
-/** The highest bit marks the cursor of a paged set. */
-const CURSOR_BITS = 33;
 
 /** `ZRANDMEMBER` */
 export const zrandmember: CommandSpec = {
@@ -173,7 +171,7 @@ function replyDistinct(
 
 function zscanHandler(call: Call): void {
   const { reply, x } = call;
-  const cursor = readScanCursor(call, 2, CURSOR_BITS);
+  const cursor = readScanCursor(call, 2, ELEMENT_CURSOR_BITS);
   if (cursor === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_ZSET);
   if (entry === WRONG) return;
