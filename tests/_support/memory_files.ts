@@ -307,6 +307,7 @@ export class MemoryFiles implements Files {
    */
   afterCrash(below: (limit: number) => number): MemoryFiles {
     const after = new MemoryFiles();
+    after.isCached = this.isCached;
     const names = new Map(this.#durable);
     const kept = below(this.#pending.length + 1);
     for (const { apply } of this.#pending.slice(0, kept)) apply(names);

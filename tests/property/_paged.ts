@@ -86,7 +86,14 @@ export async function compareEngines(
   const { keys, settings = "", normalize = (_, reply) => reply } = workload;
   world.build = "aikv_invariants";
   const memory = await world.start("memory", ENGINES.memory + settings);
-  const paged = await world.start("paged", CHURN + settings);
+  const paged = await world.start(
+    "paged",
+    `${CHURN}lsm-block-cache-size 1\n${settings}`,
+  );
+  // While the workload runs, some reads miss the page cache and abandon their commands.
+  let missInterval = Infinity;
+  let reads = 0;
+  paged.files.isCached = () => ++reads % missInterval !== 0;
   const comparable = (commands: readonly Command[], replies: PlainValue[]) =>
     replies.map((reply, i) =>
       reply instanceof Error ? reply.message : normalize(commands[i], reply)
@@ -108,7 +115,9 @@ export async function compareEngines(
       commands.map(describe).join("\n")
     }`;
     const expected = comparable(commands, await send(memory, way, commands));
+    missInterval = 3 + round % 17;
     const actual = comparable(commands, await send(paged, way, commands));
+    missInterval = Infinity;
     for (const [i, reply] of expected.entries()) {
       assert.deepEqual(
         actual[i],
@@ -122,6 +131,7 @@ export async function compareEngines(
     if (random.chance(0.03)) await restart(paged);
     assert.equal(await paged.digest(), await memory.digest(), what);
   }
+  assert(reads > 0, "no read could miss the page cache");
   assert(
     pagedRounds > rounds / 2,
     `values were paged in ${pagedRounds} rounds`,
