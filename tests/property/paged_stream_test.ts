@@ -37,12 +37,22 @@ function withoutTimes(reply: unknown): unknown {
   );
 }
 
+function fields(random: SeededRandom): string[] {
+  return random.chance(0.8)
+    ? ["f", `${random.integer(0, 100_000)}`]
+    : ["g", "x".repeat(random.integer(0, 200)), "h", "y"];
+}
+
+function counted(ids: string[]): Words {
+  return ["IDS", ids.length, ...ids];
+}
+
+function references(random: SeededRandom): string {
+  return random.pick(["KEEPREF", "DELREF", "ACKED"]);
+}
+
 function workload(nodeEntries: number): Workload {
   let clock = 0;
-  const fields = (random: SeededRandom) =>
-    random.chance(0.8)
-      ? ["f", `${random.integer(0, 100_000)}`]
-      : ["g", "x".repeat(random.integer(0, 200)), "h", "y"];
   const newId = (random: SeededRandom) =>
     random.chance(0.5) ? `${BASE_MS + ++clock}-*` : "*";
   const id = (random: SeededRandom) => {
@@ -51,9 +61,6 @@ function workload(nodeEntries: number): Workload {
   };
   const ids = (random: SeededRandom) =>
     Array.from({ length: random.integer(1, 8) }, () => id(random));
-  const counted = (list: string[]) => ["IDS", list.length, ...list];
-  const references = (random: SeededRandom) =>
-    random.pick(["KEEPREF", "DELREF", "ACKED"]);
   const trimming = (random: SeededRandom) => {
     const sign = random.pick(["=", "~"]);
     return [

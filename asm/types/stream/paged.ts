@@ -59,9 +59,8 @@ export function pagedStreamAround(stream: u32): void {
  * Copies a whole stream into an empty paged one.
  *
  * A long RDB record is not absorbed piece after piece, because its trailer describes all
- * of its nodes. It is read straight into `pagedRest(pagedStreamNew())` (rdb_decode.ts):
- * the count of nodes, `readNodes` for each piece of whole nodes (two strings each), and
- * then `readTrailer` once, with the remainder of the record as its input.
+ * of its nodes. rdb/load_pieces.ts reads it straight into the rest of an empty paged stream:
+ * `readNodes` for each run of nodes, and then `readTrailer` (rdb_decode.ts).
  */
 export function pagedStreamAbsorb(paged: u32, entry: u32): bool {
   const from = valuePtr(entry);
