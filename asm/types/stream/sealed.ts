@@ -192,7 +192,8 @@ export function sealedCountDeleted(stream: u32, view: u32, entries: i64): i32 {
 export function sealedTrim(stream: u32, most: u64, ms: u64, seq: u64): u64 {
   let entries: u64 = 0;
   let nodes: u32 = 0;
-  for (let view = sealedFirstId(stream); view != 0 && entries < most; nodes++) {
+  const view = sealedFirstId(stream);
+  for (; view != 0 && entries < most; nodes++) {
     const count = <u64>load<u32>(nodeListpack(view));
     if (count > most - entries) break;
     if (sealedNext(view) == 0 || idCompare(view, ms, seq) > 0) break;
