@@ -20,10 +20,12 @@ import { TYPE_ZSET } from "./tag";
 import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
 
 /** A tree of more bytes is not derived by random insertions alone. */
-const DIRECT_BYTES_MAX: u64 = 4 << 20;
-/** The bytes of the records whose leaves become the buckets, normally and with `lsm-churn`. */
-const SAMPLE_BYTES: u64 = 512 << 10;
-const TEST_SAMPLE_BYTES: u64 = 512;
+const DIRECT_BYTES_MAX: f64 = 4 * 1024 * 1024;
+/**
+ * The leaves of a sample become the buckets. Its bytes are this times the square root of
+ * the tree's, so that the last pages of all buckets take about as much memory as one bucket.
+ */
+const SAMPLE_FACTOR: f64 = 12;
 const BUCKET_PAGE_SHIFT: u32 = 11;
 
 const source: u32 = <u32>memory.data(CURSOR_BYTES, 8);
@@ -54,8 +56,8 @@ export function pagedAbsorb(paged: u32, encoding: u32, value: u32): bool {
   return true;
 }
 
-function bytesOf(tree: u32): u64 {
-  return load<u64>(tree, TREE_SIZE);
+function bytesOf(tree: u32): f64 {
+  return <f64>load<u64>(tree, TREE_SIZE);
 }
 
 /**
@@ -90,11 +92,8 @@ function distribute(paged: u32, index: u32): bool {
  */
 export function pagedDerive(paged: u32, index: u32): bool {
   const from = pagedTree(paged, index ^ 1);
-  const directBytes = pagingIsEager()
-    ? TEST_SAMPLE_BYTES
-    : bytesOf(from) > DIRECT_BYTES_MAX
-    ? SAMPLE_BYTES
-    : u64.MAX_VALUE;
+  const isSorted = bytesOf(from) > DIRECT_BYTES_MAX || pagingIsEager();
+  const directBytes = isSorted ? SAMPLE_FACTOR * sqrt<f64>(bytesOf(from)) : Infinity;
   for (let more = treeEdge(source, from, false); more; more = cursorNext(source)) {
     if (bytesOf(pagedTree(paged, index)) > directBytes) return distribute(paged, index);
     const score = scoreUnder(source, index ^ 1);
