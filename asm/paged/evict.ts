@@ -139,7 +139,8 @@ function swapOne(): bool {
 export function pagesMakeRoom(): void {
   while (usedBytes() > commandBytesMax && blockBytes > keptBytes) {
     // Clean pages that the command needs again and again stay while many are dirty.
-    const isMostlyDirty = changedBytes > <i64>(blockBytes - (blockBytes >> 2));
+    // `changedBytes` includes the frames, also those of pages that are swapped out.
+    const isMostlyDirty = changedBytes - <i64>frameCount * FRAME_BYTES > <i64>(blockBytes - (blockBytes >> 2));
     if (!(isMostlyDirty && swapOne() || pagesEvictOne(true) || swapOne())) return;
   }
 }
