@@ -3,8 +3,11 @@ import { parsedI64, parseI64 } from "../../base/number";
 import { touch } from "../../keyspace/clock";
 import {
   ENCODING_INT,
+  ENTRY_INLINE,
+  entryBody,
   entryEncoding,
-  entryIsPaged,
+  entryFlags,
+  entryInlineLength,
   entryIsString,
 } from "../../keyspace/entry";
 import { countLookup } from "../../keyspace/keyspace";
@@ -29,9 +32,6 @@ import {
   stringPut,
   stringPutExpiring,
   stringSum,
-  stringView,
-  viewLength,
-  viewPtr,
 } from "./string";
 import {
   areShort,
@@ -52,16 +52,20 @@ import { argWord, WORD_EX, WORD_NX, WORD_PX } from "../../commands/lane_words";
 import { stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
 
+/** `stringReply`, without a call for a string in the entry's own block. */
+// @ts-ignore: decorator
+@inline
+function replyString(entry: u32): void {
+  if (entryFlags(entry) & ENTRY_INLINE) replyBulk(entryBody(entry), entryInlineLength(entry));
+  else stringReply(entry);
+}
+
 export function laneGet(): bool {
   if (frameArgc != 2) return false;
   const entry = findToRead(TYPE_STRING);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) replyNull();
-  else if (entryIsPaged(entry)) stringReply(entry);
-  else {
-    stringView(entry);
-    replyBulk(viewPtr, viewLength);
-  }
+  else replyString(entry);
   return true;
 }
 
@@ -81,11 +85,7 @@ export function laneMget(): bool {
     touchFound(entry);
     countLookup(entry != 0);
     if (entry == 0 || !entryIsString(entry)) replyNull();
-    else if (entryIsPaged(entry)) stringReply(entry);
-    else {
-      stringView(entry);
-      replyBulk(viewPtr, viewLength);
-    }
+    else replyString(entry);
   }
   return true;
 }
