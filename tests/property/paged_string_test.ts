@@ -3,7 +3,11 @@
 import assert from "node:assert/strict";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate, type World } from "../_support/simulation/mod.ts";
-import { restart } from "../_support/simulation/small_heap.ts";
+import {
+  restart,
+  saveInBackground,
+} from "../_support/simulation/small_heap.ts";
+import { startCluster } from "../unit/cluster/node/_nodes.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
@@ -242,3 +246,43 @@ Deno.test("a write that makes the first paged value leaves no trace if the heap 
     });
   }
 });
+
+/** Strings of several pieces, with holes, that end with a zero and with another byte. */
+const WITH_HOLES: readonly Command[] = [
+  ["SETRANGE", "{t}a", "700000", "end\0"],
+  ["SETRANGE", "{t}a", "100", "0123456789".repeat(40_000)],
+  ["SETBIT", "{t}b", "9000007", "1"],
+];
+
+Deno.test("paged strings with holes are saved in the background", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    await pipeline(server, WITH_HOLES);
+    await evictAll(world, server);
+    assert.equal(await saveInBackground(world, server, "BGSAVE"), "ok");
+    const reader = await world.start("reader", ENGINES.memory);
+    reader.kill();
+    reader.files.put("dump.rdb", server.files.readFile("dump.rdb"));
+    await reader.start();
+    assert.equal(await reader.digest(), await server.digest());
+  }));
+
+Deno.test("paged strings with holes move with their slot", () =>
+  simulate(async (world) => {
+    world.build = "aikv_invariants";
+    const servers = await startCluster(world, 2, ENGINES.lsm);
+    const [reply] = await pipeline(servers[0], [["GET", "{t}"]]);
+    const [from, to] = reply instanceof Error ? servers.toReversed() : servers;
+    await pipeline(from, WITH_HOLES);
+    assert(isPaged(from, "{t}a") && isPaged(from, "{t}b"));
+    const digest = await from.digest();
+    await evictAll(world, from);
+    const slot = await from.call("CLUSTER", "KEYSLOT", "{t}") as number;
+    await to.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+    await world.until(
+      "the slot has moved",
+      async () => await from.call("DBSIZE") === 0,
+    );
+    assert.equal(await to.digest(), digest);
+    assert(Number(await to.call("MEMORY", "USAGE", "{t}b")) < 8192);
+  }));
