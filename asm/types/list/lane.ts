@@ -1,4 +1,4 @@
-/** Kernels of the fast lane for lists. They fetch the pages of a paged list before they reply or change it. */
+/** Kernels of the fast lane for lists. They fetch the pages of a paged list before they change it. */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
 import { touch } from "../../keyspace/clock";
@@ -43,7 +43,7 @@ import {
 } from "../../commands/lane_common";
 import { argWord, WORD_LEFT, WORD_RIGHT } from "../../commands/lane_words";
 import { listReply } from "./commands/lists";
-import { pagedHasRoom, pagedPinEnd, pagedPinRange } from "./paged";
+import { elementLength, elementPtr, pagedDropPinned, pagedHasRoom, pagedPinEnd } from "./paged";
 import { TYPE_LIST } from "./tag";
 
 /** LPUSH and RPUSH. */
@@ -76,13 +76,22 @@ export function lanePop(atHead: bool): bool {
     replyNull();
     return true;
   }
-  if (entryIsPaged(entry) && !pagedPinEnd(entry, atHead)) return false;
+  if (entryIsPaged(entry)) return popPaged(entry, atHead);
   touch(entry);
   const length = listLengthOf(entry);
   // Memory cannot run out here, nor below.
   if (!listReply(entry, atHead ? 0 : length - 1, 1, false)) return false;
   if (length == 1) deleteKey(laneDb, argPtr(1), argLength(1));
   else listDrop(laneDb, entry, atHead, 1);
+  propagate();
+  return true;
+}
+
+function popPaged(entry: u32, atHead: bool): bool {
+  if (listLengthOf(entry) == 1 || !pagedPinEnd(entry, atHead)) return false;
+  touch(entry);
+  replyBulk(elementPtr(), elementLength());
+  pagedDropPinned(laneDb, entry);
   propagate();
   return true;
 }
@@ -102,7 +111,6 @@ export function laneLrange(): bool {
   const length: i64 = entry == KEY_ABSENT ? 0 : <i64>listLengthOf(entry);
   const count = <u32>countInRange(length);
   if (count > ELEMENTS_MAX) return false;
-  if (count != 0 && entryIsPaged(entry) && !pagedPinRange(entry, rangeStart, count)) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
   replyArray(count);

@@ -15,7 +15,6 @@ import { touched } from "../../keyspace/touched";
 import { undoReserve } from "../../keyspace/undo";
 import {
   CURSOR_BYTES,
-  cursorLeaf,
   cursorNext,
   cursorPrevious,
   cursorValue,
@@ -38,8 +37,6 @@ const INNER_SHIFT: u32 = 11;
 const UNPACKABLE_BYTES: f64 = 262144;
 /** Bytes of a short element in a listpack beside its own. */
 const PACKED_OVERHEAD_BYTES: u32 = 2;
-/** A walk over so many leaves can be repeated without a fetch (paged/cursor.ts). */
-const PINNED_LEAVES_MAX: u32 = 12;
 
 const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 /** The buffer in which a listpack is built. */
@@ -102,23 +99,18 @@ export function elementEquals(ptr: u32, length: u32): bool {
 
 // ----------------------------------------------------------------- for kernels
 
-/** Fetches a range that is not empty; true if reading it next cannot throw. */
-export function pagedPinRange(entry: u32, start: u32, count: u32): bool {
-  elementSeek(entry, start);
-  for (let leaves: u32 = 1; --count != 0;) {
-    const leaf = cursorLeaf(cursor);
-    cursorNext(cursor);
-    if (cursorLeaf(cursor) != leaf && ++leaves > PINNED_LEAVES_MAX) return false;
-  }
-  return true;
-}
-
-/** Fetches the element at an end; true if reading and dropping it next cannot throw. */
+/** Moves to the element at an end; true if reading and dropping it next cannot throw. */
 export function pagedPinEnd(entry: u32, atHead: bool): bool {
   const tree = elementTree(entry);
   treeEdge(cursor, tree, !atHead);
   const left = <u64>max<i64>(<i64>elementsBytes(tree) - <i64>elementLength(), 0);
   return !seemsPackable(left, treeLength(tree) - 1);
+}
+
+/** Deletes the element that `pagedPinEnd` has just accepted. It needs no undo log. */
+export function pagedDropPinned(db: u32, entry: u32): void {
+  treeRemove(cursor);
+  touched(db, entry, 1);
 }
 
 /** Whether so many elements can be added. If so, only the first push at an end can throw. */
