@@ -30,7 +30,7 @@ export const ARRAY_COUNT: u32 = 16;
 export const ARRAY_BITS: u32 = 20;
 export const ARRAY_LONGEST: u32 = 21;
 export const ARRAY_BYTES: u32 = 24;
-/** What a paged array (paged.ts) has in place of the root of its slices. No block has this address. */
+/** The word that a paged array (paged.ts) has in place of the root of its slices. No block has this address. */
 export const PAGED_MARK: u32 = 1;
 /** Slices that a directory has places for, and each entry of a directory of those. */
 export const DIRECTORY_BITS: u64 = 11;
