@@ -14,7 +14,7 @@ import { keysLocate } from "./database_keys";
 import { entryLru } from "./entry";
 
 @unmanaged
-class Queued {
+export class Queued {
   /** The hash of the key. */
   hash: u64;
   entry: u32;

@@ -74,5 +74,8 @@ Deno.test("without the FFI permission, files have no reads from the page cache",
 
 Deno.test("the server imports the module that revokes FFI before any other", () => {
   const main = Deno.readTextFileSync(new URL("../../main.ts", SOURCE));
-  assert.equal(/^import [^;]*"(.+)";/m.exec(main)![1], "./platform/deno/libc.ts");
+  assert.equal(
+    /^import [^;]*"(.+)";/m.exec(main)![1],
+    "./platform/deno/libc.ts",
+  );
 });
