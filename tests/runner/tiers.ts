@@ -27,6 +27,7 @@ export const QUICK: readonly string[] = [
   "property/lsm_crash",
   "property/lsm_faults",
   "property/observers",
+  "property/paged_zset",
   "property/script_commands",
   "property/set",
   "property/stream",
