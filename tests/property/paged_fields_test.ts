@@ -10,6 +10,7 @@ import { restart } from "../_support/simulation/small_heap.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
+import { damageValue, filler, UNREADABLE } from "./_damaged_store.ts";
 import { CHURN, evictAll, isPaged, pagesReadBy } from "./_paged.ts";
 import { FAR_MS } from "./_paged_fields.ts";
 
@@ -334,3 +335,25 @@ Deno.test("SPOP removes exactly the members that it returns, whatever the count"
       );
     }
   }));
+
+eachKind(
+  "an unreadable page stops neither the server nor the expiry of other keys",
+  async (world, kind) => {
+    const server = await filled(world, kind, 3000, ENGINES.lsm);
+    const long = filler(world);
+    await run(server, kind.add([long]));
+    await run(server, expire(kind, 20_000, [long]));
+    await run(server, ["RENAME", "k", "damaged"]);
+    await run(server, kind.add(range(0, 3000)));
+    await run(server, expire(kind, 21_000, range(0, 3000)));
+    await evictAll(world, server);
+    damageValue(server, long);
+    await restart(server);
+    await world.run(30_000);
+    assert.deepEqual(await run(server, ["KEYS", "*"]), ["damaged"]);
+    await assert.rejects(run(server, [kind.random, "damaged"]), UNREADABLE);
+    await restart(server);
+    assert.equal(await run(server, [kind.count, "damaged"]), 3001);
+    assert.equal(await run(server, ["DEL", "damaged"]), 1);
+  },
+);
