@@ -1,6 +1,8 @@
 /** Paged values leave a server in snapshots, full syncs, slot migrations and payloads. */
 
 import assert from "node:assert/strict";
+import { concatenated } from "../../src/base/byte_string.ts";
+import { type RdbForm, UnfitKey } from "../../src/persistence/mod.ts";
 import {
   simulate,
   type SimulatedServer,
@@ -45,6 +47,27 @@ async function savedState(world: World, { files }: SimulatedServer) {
   reader.files.put("dump.rdb", files.readFile("dump.rdb"));
   await reader.start();
   return await stateOf(reader);
+}
+
+/** The RDB that a replica which reads a form would get, or the error of its export. */
+async function streamed(
+  world: World,
+  { server }: SimulatedServer,
+  form: RdbForm,
+): Promise<unknown> {
+  // A value that has left memory counts until the cron has freed it.
+  await world.run(300);
+  const parts: Uint8Array[] = [];
+  const write = (bytes: Uint8Array) =>
+    Promise.resolve(void parts.push(bytes.slice()));
+  let result: unknown;
+  server!.persistence.startStream({ write }, { form, content: "all" }).done
+    .then(
+      () => result = concatenated(parts),
+      (error) => result = error,
+    );
+  await world.until("the export has ended", () => result !== undefined);
+  return result;
 }
 
 async function untilSaved(world: World, server: SimulatedServer) {
@@ -130,6 +153,27 @@ for (const isDiskless of ["yes", "no"]) {
       nodeOf(replicas[1]).check("synchronized");
     }));
 }
+
+Deno.test("paged values are written in the forms of Redis and Valkey, or refused", () =>
+  simulate(async (world) => {
+    const server = await startLarge(world);
+    const unfitKeys = [
+      ["redis-8.8", undefined],
+      ["valkey-9.0", "{t}array"],
+      ["redis-7.0", "{t}timed"],
+    ] as const;
+    for (const [form, unfit] of unfitKeys) {
+      await evictAll(world, server);
+      if (unfit !== undefined) {
+        assert(await streamed(world, server, form) instanceof UnfitKey, form);
+        await server.call("DEL", unfit);
+      }
+      const rdb = await streamed(world, server, form);
+      assert(rdb instanceof Uint8Array, String(rdb));
+      server.files.put("dump.rdb", rdb);
+      assert.deepEqual(await savedState(world, server), await stateOf(server));
+    }
+  }));
 
 Deno.test("paged values move with their slot while they change", () =>
   simulate(async (world) => {
