@@ -76,7 +76,7 @@ export let piecesUnread: u64 = 0;
 let rdbType: u32 = 0;
 /** Whether the key holds the pieces so far. */
 let isStored: bool = false;
-/** What stands before the elements, and the place of the count in it. */
+/** The bytes before the elements, and the place of the count in them. */
 const header: u32 = <u32>memory.data(32, 8);
 let headerBytes: u32 = 0;
 let countOffset: u32 = 0;

@@ -55,7 +55,7 @@ export function storedViewOpen(reader: u32, key: u32, keyLength: u32, value: u32
   if (entry == 0) return 0;
   pagedSetReader(valuePtr(entry), reader);
   entrySetLru(entry, load<u32>(value, 1) >> 8);
-  const view = changetype<View>(alloc(<u32>offsetof<View>()));
+  const view: View = changetype<View>(alloc(<u32>offsetof<View>()));
   if (changetype<usize>(view) == 0) {
     entryClose(entry);
     return 0;

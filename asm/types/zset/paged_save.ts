@@ -11,7 +11,7 @@ import { bulk, bulkDouble } from "../../rewrite/out";
 import { goOnAt, PIECE, place } from "../../rewrite/progress";
 import { BY_SCORE, pagedLength, scoreUnder } from "./paged";
 
-/** The bytes of members after which a piece of RDB ends. */
+/** The bytes of members after which a piece ends. */
 const PIECE_BYTES: u32 = 65536;
 
 const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
@@ -45,7 +45,12 @@ export function pagedSavePiece(paged: u32): bool {
 
 /** Writes the next commands; true while more remain. */
 export function pagedRewrite(paged: u32): bool {
-  const count = min<u32>(PIECE, pagedLength(paged) - place);
+  // A command begins with the number of its arguments, so the piece is measured first.
+  let count: u32 = 0;
+  let bytes: u32 = 0;
+  treeSelect(cursor, pagedTree(paged, BY_SCORE), place);
+  do bytes += cursorNameLength(cursor);
+  while (++count < PIECE && bytes < PIECE_BYTES && cursorNext(cursor));
   items(count);
   treeSelect(cursor, pagedTree(paged, BY_SCORE), place);
   for (let i: u32 = 0; i < count; i++) {
