@@ -11,6 +11,20 @@ export interface Caller {
   call(...command: Argument[]): Promise<PlainValue>;
 }
 
+/** The writes of each step, and how to check them. The key `owner` holds the last step. */
+export interface Ledger {
+  stepCommands(owner: string, step: number): Argument[][];
+  expectedState(step: number): unknown;
+  actualState(client: Caller, owner: string): Promise<unknown>;
+}
+
+/** The ledger of small values, which this file defines. */
+export const SMALL_LEDGER: Ledger = {
+  stepCommands,
+  expectedState,
+  actualState,
+};
+
 const LIST_LENGTH = 40;
 const NAMES = 20;
 const SET_SIZE = 30;

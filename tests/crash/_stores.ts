@@ -4,6 +4,8 @@
  */
 
 import { RespClient, type SeededRandom, sleep } from "../_support/mod.ts";
+import type { Ledger } from "./_ledger.ts";
+import { pagedLedger } from "./_paged_ledger.ts";
 
 /** What is done beside the writes until the server is killed. */
 export type Disturbance = (
@@ -21,6 +23,8 @@ export interface Store {
    */
   readonly keeps: number | "saved";
   readonly disturb: Disturbance;
+  /** What is written, if not small values. */
+  readonly ledger?: Ledger;
 }
 
 const APPEND_ONLY = [
@@ -116,6 +120,16 @@ export const STORES: readonly Store[] = [
     ],
     keeps: 1000,
     disturb: rewrite,
+  },
+  {
+    name: "LSM store with paged collections several times its memory",
+    options: [
+      ...["--save", "", "--storage-engine", "lsm", "--maxmemory", "4mb"],
+      ...["--appendfsync", "always"],
+    ],
+    keeps: 0,
+    disturb: rewrite,
+    ledger: pagedLedger(1000),
   },
   ...storeOfEnvironment(),
 ];

@@ -2,12 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { type Argument, type RespClient, sleep } from "../_support/mod.ts";
-import {
-  actualState,
-  expectedState,
-  lastStep,
-  stepCommands,
-} from "./_ledger.ts";
+import { lastStep, type Ledger, SMALL_LEDGER } from "./_ledger.ts";
 import type { Store } from "./_stores.ts";
 import type { Victim } from "./_victim.ts";
 
@@ -28,7 +23,7 @@ export class Writer {
   refusals = 0;
   #isStopping = false;
 
-  constructor(owner: string) {
+  constructor(owner: string, readonly ledger: Ledger = SMALL_LEDGER) {
     this.owner = owner;
   }
 
@@ -56,7 +51,9 @@ export class Writer {
       while (!this.#isStopping) {
         const step = this.lastAcknowledged + 1;
         this.sent = step;
-        const replies = await client.pipeline(stepCommands(this.owner, step));
+        const replies = await client.pipeline(
+          this.ledger.stepCommands(this.owner, step),
+        );
         if (replies.at(-1)!.value.kind === "array") {
           this.acknowledged.push({ step, atMs: performance.now() });
           if (wait === undefined) continue;
@@ -113,7 +110,7 @@ export async function verify(
   writer: Writer,
   mustKeep: number,
 ): Promise<void> {
-  const { owner, sent } = writer;
+  const { owner, sent, ledger } = writer;
   const step = await lastStep(client, owner);
   assert.ok(
     step >= mustKeep && step <= sent,
@@ -122,8 +119,8 @@ export async function verify(
   for (const look of ["first", "second"]) {
     assert.equal(await lastStep(client, owner), step, `${owner}, ${look} look`);
     assert.deepEqual(
-      await actualState(client, owner),
-      expectedState(step),
+      await ledger.actualState(client, owner),
+      ledger.expectedState(step),
       `${owner} at step ${step}, ${look} look`,
     );
   }

@@ -51,7 +51,7 @@ for (const store of STORES) {
     const victim = new Victim(directory, store.options);
     const writers = Array.from(
       { length: CLIENTS },
-      (_, index) => new Writer(`w${index}`),
+      (_, index) => new Writer(`w${index}`, store.ledger),
     );
     try {
       await victim.start();

@@ -47,6 +47,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/commands/info",
   "unit/types/json/json_limits",
   "unit/types/suite/lsm",
+  "unit/types/suite/paged",
   "unit/types/suite/replication",
   "unit/types/suite/slot_migration",
   "unit/types/suite/snapshot",
