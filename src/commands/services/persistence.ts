@@ -126,6 +126,12 @@ export interface LsmFigures {
   readonly checkpoints: AofFigures;
   /** Look-ups that missed in memory and asked the store. */
   readonly fetches: number;
+  /** Pages of large values: reads from the store, and bytes in memory and in the swap file. */
+  readonly pages: {
+    readonly fetches: number;
+    readonly cachedBytes: number;
+    readonly swapBytes: number;
+  };
   /** Keys that left memory. */
   readonly evicted: number;
   /** Commands that waited for a checkpoint to make room. */

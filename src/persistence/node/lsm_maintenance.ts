@@ -311,6 +311,11 @@ export class LsmMaintenance implements LsmControl {
       ...this.#parts.figures(),
       store: keys.store.statistics,
       fetches: keys.fetches,
+      pages: {
+        fetches: keys.pages.fetches,
+        cachedBytes: server.core.x.pagesBytes(),
+        swapBytes: keys.pages.swap.bytes,
+      },
       checkpoints: server.appendOnly.figures,
       isCompacting: this.#isCompacting,
       tablesToScrub: this.#toScrub,
