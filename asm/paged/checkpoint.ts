@@ -2,7 +2,7 @@
  * Dirty pages on their way into the store, in the same batch as the dirty entries.
  *
  * Periods are even numbers, and a checkpoint begins a new one. It writes the pages of
- * the periods before, in steps, or at once when one is about to change. A page that it
+ * the periods before, in steps, from a copy if one has changed meanwhile. A page that it
  * has written gets the odd number in between. So the arrival of a checkpoint makes all
  * of its pages clean without visiting them.
  *
@@ -25,6 +25,7 @@ import {
   FRAME_PERIOD,
   FRAME_VALUE,
   frameBlock,
+  frameClone,
   frameDropSwapped,
   frameFree,
   frameHas,
@@ -104,7 +105,7 @@ export function putPageKey(id: u64, number: u64, length: u32, isDeletion: bool):
 }
 
 /** Adds a leaving page to the batch. An orphan is freed. */
-export function frameWrite(frame: u32): void {
+function frameWrite(frame: u32): void {
   const start = rdbOutLength();
   const isDeleted = frameHas(frame, FRAME_DELETED);
   const length = isDeleted ? 0 : frameLength(frame);
@@ -118,7 +119,19 @@ export function frameWrite(frame: u32): void {
     outTruncate(start);
     pagesAreLost = true;
   }
-  if (load<u32>(frame, FRAME_VALUE) == 0) return frameFree(frame);
+  if (load<u32>(frame, FRAME_VALUE) == 0) frameFree(frame);
+  else markWritten(frame);
+}
+
+/** A leaving page is about to change: a copy waits for the checkpoint in its place. */
+export function frameKeep(frame: u32): void {
+  const clone = frameClone(frame);
+  if (clone == 0) return frameWrite(frame);
+  enqueue(LEAVING, clone);
+  markWritten(frame);
+}
+
+function markWritten(frame: u32): void {
   if (frameBlock(frame) != 0) frameDropSwapped(frame);
   frameSet(frame, FRAME_NEW, false);
   store<u32>(frame, leavingPeriod + 1, FRAME_PERIOD);

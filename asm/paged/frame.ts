@@ -231,6 +231,27 @@ export function frameOrphan(frame: u32): void {
   store<u32>(frame, 0, FRAME_VALUE);
 }
 
+/** An orphan with the page of a frame, in no queue; 0 when out of memory. It shares the copy in the swap file. */
+export function frameClone(frame: u32): u32 {
+  const clone = allocBuffer(FRAME_BYTES);
+  if (clone == 0) return 0;
+  memory.copy(clone, frame, FRAME_BYTES);
+  store<u32>(clone, 0, FRAME_VALUE);
+  store<u32>(clone, 0, FRAME_BLOCK);
+  store<u64>(clone, frameId(frame), VALUE_PREVIOUS);
+  if (frameHas(frame, FRAME_SWAPPED)) swappedCount++;
+  else if (frameBlock(frame) != 0) {
+    if (!frameResize(clone, frameLength(frame))) {
+      free(clone);
+      return 0;
+    }
+    memory.copy(frameBlock(clone), frameBlock(frame), frameLength(frame));
+  }
+  queueReset(clone);
+  frameCount++;
+  return clone;
+}
+
 export function frameFree(frame: u32): void {
   if (load<u32>(frame, FRAME_VALUE) != 0) frameOrphan(frame);
   dequeue(frame);

@@ -1,4 +1,4 @@
-/** What paged values need from the host (src/persistence/lsm/page_store.ts). */
+/** The host's functions for paged values (src/persistence/lsm/page_store.ts). */
 
 /** Arguments of `hostPageFailed`. */
 export const PAGE_NO_MEMORY: u32 = 0;

@@ -1,5 +1,5 @@
 /**
- * What a type provides so that its large values can be paged, beside its branches for
+ * The operations with which a type's large values are paged, beside its branches for
  * ENCODING_PAGED in the table of types (types/table.ts). Only plain tags can have it.
  */
 

@@ -18,8 +18,8 @@ import {
   changedBytesAdd,
   frameIsDirty,
   frameIsLeaving,
+  frameKeep,
   frameRequeue,
-  frameWrite,
   pageKey,
   period,
 } from "./checkpoint";
@@ -135,7 +135,7 @@ function imageOf(frame: u32, keepsBlock: bool): u32 {
 /** Lets the checkpoint and the undo log have a page as it is, and makes it dirty. */
 function beforeChange(frame: u32, keepsBlock: bool): void {
   const isFirst = load<u32>(frame, FRAME_PERIOD) != period;
-  if (isFirst && frameIsLeaving(frame)) frameWrite(frame);
+  if (isFirst && frameIsLeaving(frame)) frameKeep(frame);
   if (undoOpen && load<u32>(frame, FRAME_LOGGED) < undoLatestMark) {
     // The caller's own records must still fit.
     if (!undoReserve(64)) hostPageFailed(PAGE_NO_MEMORY);

@@ -48,7 +48,7 @@ export interface ColdStore {
   isFetchFailure(error: unknown): boolean;
 }
 
-/** What paged values need from the host; asm/paged/host.ts describes each function. */
+/** The host's functions for paged values; asm/paged/host.ts describes each function. */
 export interface PageHost {
   fetchPage(keyPtr: number, reader: number, isOptional: boolean): number;
   pageFailed(code: number): never;

@@ -86,3 +86,4 @@ export {
   findUnfitKey,
   UnfitKey,
 } from "./snapshots/unfit_keys.ts";
+export { SwapFile } from "./lsm/mod.ts";

@@ -187,6 +187,7 @@ export function figureLines(
     ["cache_misses", store.cacheMisses],
     ["fetches", figures.fetches],
     ["page_fetches", figures.pages.fetches],
+    ["page_cached_pages", figures.pages.cachedPages],
     ["page_cached_bytes", figures.pages.cachedBytes],
     ["page_swap_bytes", figures.pages.swapBytes],
     ["lookups", store.lookups],

@@ -129,6 +129,7 @@ export interface LsmFigures {
   /** Pages of large values: reads from the store, and bytes in memory and in the swap file. */
   readonly pages: {
     readonly fetches: number;
+    readonly cachedPages: number;
     readonly cachedBytes: number;
     readonly swapBytes: number;
   };

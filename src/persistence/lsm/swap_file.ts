@@ -5,6 +5,7 @@
 
 import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile, PositionedFile } from "../../base/interfaces.ts";
+import { SWAP } from "./names.ts";
 
 /** Pages gather in a buffer of this size before they are written. */
 const BUFFER_BYTES = 256 * 1024;
@@ -27,9 +28,13 @@ export class SwapFile {
   #hasFailed = false;
 
   /** Removes the file that a crash may have left. */
-  constructor(files: Files, path: string, warn: (error: FileError) => void) {
+  constructor(
+    files: Files,
+    directory: string,
+    warn: (error: FileError) => void,
+  ) {
     this.#files = files;
-    this.#path = path;
+    this.#path = `${directory}/${SWAP}`;
     this.#warn = warn;
     this.clear();
   }

@@ -34,9 +34,8 @@ import {
   LsmStore,
   type ObserverStates,
   type SaveParts,
+  SwapFile,
 } from "../mod.ts";
-import { SWAP } from "../lsm/names.ts";
-import { SwapFile } from "../lsm/swap_file.ts";
 import { HeldClients } from "../../server/clients/held_clients.ts";
 import type { ListingParts } from "./background_keys.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
@@ -205,7 +204,7 @@ export class LsmEngine implements StorageEngine {
       store,
       swap: new SwapFile(
         environment.files,
-        `${values.lsmDir}/${SWAP}`,
+        values.lsmDir,
         ({ message }) =>
           log.storage.warning(
             `The swap file of the LSM store failed: ${message}`,

@@ -313,6 +313,7 @@ export class LsmMaintenance implements LsmControl {
       fetches: keys.fetches,
       pages: {
         fetches: keys.pages.fetches,
+        cachedPages: server.core.x.pagesCount() >>> 0,
         cachedBytes: server.core.x.pagesBytes(),
         swapBytes: keys.pages.swap.bytes,
       },
