@@ -105,13 +105,15 @@ Deno.test("a flipped bit makes a paged value unreadable, never wrong, and DEL re
     await server.call("CONFIG", "SET", "lsm-churn", "no");
     await evictAll(world, server);
     await server.call("LSM", "COMPACT");
-    const [path] = tablePaths(server);
+    await world.run(5000);
+    const [path, ...others] = tablePaths(server);
+    assert.deepEqual(others, [], "one table has all pages");
     let errors = 0;
     for (let flip = 0; flip < 10; flip++) {
       // Most of a table is data blocks, which come first.
       const offset = world.random.integer(
         0,
-        server.files.stat(path)!.size * 0.8,
+        server.files.stat(path)!.sizeBytes * 0.8,
       );
       const bit = world.random.integer(0, 7);
       server.kill();
