@@ -37,6 +37,7 @@ import {
   queueFirst,
   queueMove,
   SPENT,
+  swappedCount,
   UNUSED,
   WRITTEN,
 } from "./frame";
@@ -57,13 +58,25 @@ let storedPeriod: u32 = 0;
 /** Whether the running checkpoint still takes pages, and whether it has missed one. */
 let isWriting: bool = false;
 export let pagesAreLost: bool = false;
-/** Bytes of memory that the pages of this period take, about. */
+/** Bytes of the pages of this period, about: of all, and of those in the swap file only. */
 export let changedBytes: i64 = 0;
+export let parkedBytes: i64 = 0;
+/** Pages that this period has deleted. */
+export let deletedCount: u32 = 0;
 
 // @ts-ignore: decorator
 @inline
 export function changedBytesAdd(bytes: i64): void {
   changedBytes += bytes;
+}
+
+/** Counts a dirty page that leaves memory (1), or comes back (-1). */
+export function parkedAdd(frame: u32, sign: i64): void {
+  if (load<u32>(frame, FRAME_PERIOD) == period) parkedBytes += sign * <i64>frameLength(frame);
+}
+
+export function deletedAdd(): void {
+  deletedCount++;
 }
 
 /** The key of a page, valid until the next call. */
@@ -132,7 +145,6 @@ export function frameKeep(frame: u32): void {
 }
 
 function markWritten(frame: u32): void {
-  if (frameBlock(frame) != 0) frameDropSwapped(frame);
   frameSet(frame, FRAME_NEW, false);
   store<u32>(frame, leavingPeriod + 1, FRAME_PERIOD);
   frameRequeue(frame);
@@ -145,7 +157,8 @@ export function pagesLeave(): void {
   period += 2;
   isWriting = true;
   pagesAreLost = false;
-  changedBytes = 0;
+  changedBytes = parkedBytes = 0;
+  deletedCount = 0;
   queueMove(PARKED, LEAVING);
   queueMove(CHANGED, LEAVING);
 }
@@ -176,6 +189,11 @@ export function pagesArrived(isWhole: bool): void {
   pagesStopWriting();
   if (isWhole) storedPeriod = leavingPeriod + 1;
   leavingPeriod = 0;
+  // A clean page must not keep the swap file.
+  while (isWhole && swappedCount != 0 && queueFirst(WRITTEN) != 0) {
+    frameDropSwapped(queueFirst(WRITTEN));
+    enqueue(CLEAN, queueFirst(WRITTEN));
+  }
   queueMove(WRITTEN, isWhole ? CLEAN : CHANGED);
   queueMove(SPENT, isWhole ? UNUSED : PARKED);
 }

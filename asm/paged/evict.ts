@@ -6,7 +6,7 @@
  * operations on trees have used, and the leaves that cursors stand on.
  */
 import { usedBytes } from "../base/memory";
-import { changedBytes, changedBytesAdd } from "./checkpoint";
+import { changedBytes, frameRequeue, parkedAdd, parkedBytes } from "./checkpoint";
 import {
   blockBytes,
   CHANGED,
@@ -15,15 +15,13 @@ import {
   FRAME_BYTES,
   FRAME_REFERENCED,
   FRAME_USED,
-  frameBlock,
   frameCount,
   frameFree,
   frameHas,
-  frameLength,
   frameSet,
-  PARKED,
   queueFirst,
   UNUSED,
+  WRITTEN,
 } from "./frame";
 import { swapOut } from "./swap";
 
@@ -126,21 +124,21 @@ export function pagesTidy(limit: u32): bool {
   return queueFirst(UNUSED) != 0;
 }
 
-function swapOne(): bool {
-  if (changedBytes <= <i64>keptBytes) return false;
-  const frame = victim(CHANGED, true);
-  if (frame == 0 || frameBlock(frame) != 0 && !swapOut(frame)) return false;
-  changedBytesAdd(-<i64>frameLength(frame));
-  enqueue(PARKED, frame);
+/** Leaves a dirty page of a queue in the swap file only; false if none can go. */
+function swapOne(queue: u32): bool {
+  const frame = victim(queue, true);
+  if (frame == 0 || !swapOut(frame)) return false;
+  parkedAdd(frame, 1);
+  frameRequeue(frame);
   return true;
 }
 
 /** Called before a command brings a page into memory, or makes one. */
 export function pagesMakeRoom(): void {
   while (usedBytes() > commandBytesMax && blockBytes > keptBytes) {
+    const dirtyBytes = <u64>max<i64>(changedBytes - parkedBytes, 0);
     // Clean pages that the command needs again and again stay while many are dirty.
-    // `changedBytes` includes the frames, also those of pages that are swapped out.
-    const isMostlyDirty = changedBytes - <i64>frameCount * FRAME_BYTES > <i64>(blockBytes - (blockBytes >> 2));
-    if (!(isMostlyDirty && swapOne() || pagesEvictOne(true) || swapOne())) return;
+    if (dirtyBytes > blockBytes - (blockBytes >> 2) && swapOne(CHANGED)) continue;
+    if (!pagesEvictOne(true) && !swapOne(WRITTEN) && !swapOne(CHANGED)) return;
   }
 }

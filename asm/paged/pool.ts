@@ -16,11 +16,13 @@ import {
 } from "../keyspace/undo";
 import {
   changedBytesAdd,
+  deletedAdd,
   frameIsDirty,
   frameIsLeaving,
   frameKeep,
   frameRequeue,
   pageKey,
+  parkedAdd,
   period,
 } from "./checkpoint";
 import { frameUse, frameUseFirst, pagesMakeRoom } from "./evict";
@@ -77,8 +79,9 @@ function bringIn(value: u32, number: u64, isOptional: bool): u32 {
       frameDropBlock(frame);
       return fail(PAGE_CORRUPT, isOptional);
     }
-    if (load<u32>(frame, FRAME_PERIOD) != period) frameDropSwapped(frame);
-    else changedBytesAdd(<i64>frameLength(frame));
+    parkedAdd(frame, -1);
+    // Among the leaving pages, it could not be evicted again.
+    if (frameIsLeaving(frame)) frameKeep(frame);
   } else {
     arriving = frame;
     const key = pageKey(pagedId(value), number);
@@ -146,7 +149,7 @@ function beforeChange(frame: u32, keepsBlock: bool): void {
   frameDropSwapped(frame);
   if (!isFirst) return;
   store<u32>(frame, period, FRAME_PERIOD);
-  changedBytesAdd(<i64>(FRAME_BYTES + frameLength(frame)));
+  changedBytesAdd(<i64>frameLength(frame));
   frameRequeue(frame);
 }
 
@@ -191,7 +194,9 @@ export function pageDelete(value: u32, number: u64): void {
   let frame = frameFind(value, number);
   if (frame == 0) frame = frameNew(value, number);
   if (frame == 0) hostPageFailed(PAGE_NO_MEMORY);
+  if (frameBlock(frame) == 0) parkedAdd(frame, -1);
   beforeChange(frame, false);
+  deletedAdd();
   changedBytesAdd(-<i64>frameLength(frame));
   frameClear(frame);
   store<u32>(frame, 0, FRAME_LENGTH);
@@ -205,10 +210,7 @@ function freeIfNeedless(frame: u32): void {
   if (
     frameHas(frame, FRAME_DELETED) && frameHas(frame, FRAME_NEW) &&
     load<u32>(frame, FRAME_LOGGED) == 0
-  ) {
-    changedBytesAdd(-<i64>FRAME_BYTES);
-    frameFree(frame);
-  }
+  ) frameFree(frame);
 }
 
 // ------------------------------------------------------- records of the undo log

@@ -17,6 +17,7 @@ import { hostSwapIn, hostSwapOut } from "./host";
 
 /** Leaves a dirty page in the swap file only; false if the file cannot take it. */
 export function swapOut(frame: u32): bool {
+  if (frameBlock(frame) == 0) unreachable();
   if (!frameHas(frame, FRAME_SWAPPED)) {
     const offset = hostSwapOut(frameBlock(frame), frameLength(frame));
     if (offset < 0) return false;

@@ -11,10 +11,10 @@ import { readRaw } from "../rdb/input";
 import { putRaw } from "../rdb/out";
 import { problem, PROBLEM_LENGTH, PROBLEM_MEMORY, problemNote } from "../rdb/problem";
 import { operationsOf } from "../types/table";
-import { changedBytes, frameIsDirty, frameIsLeaving } from "./checkpoint";
+import { changedBytes, deletedCount, frameIsDirty, frameIsLeaving } from "./checkpoint";
 import { ANY_COUNT, treePage } from "./cursor";
 import { operationBegin } from "./evict";
-import { FRAME_LOGGED, frameBlock, frameCount, frameFree, frameLength, frameOrphan, framesInit, swappedCount } from "./frame";
+import { FRAME_BYTES, FRAME_LOGGED, frameBlock, frameCount, frameFree, frameLength, frameOrphan, framesInit, swappedCount } from "./frame";
 import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
 import {
   HEAD_BYTES,
@@ -94,8 +94,9 @@ export function pagedNextId(): f64 {
   return <f64>nextId;
 }
 
+/** Bytes that the next checkpoint has to write for pages, about. */
 export function pagesChangedBytes(): f64 {
-  return <f64>max<i64>(changedBytes, 0);
+  return <f64>max<i64>(changedBytes, 0) + <f64>deletedCount * <f64>FRAME_BYTES;
 }
 
 export function pagesCount(): u32 {
