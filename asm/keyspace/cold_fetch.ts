@@ -384,7 +384,7 @@ const COLD_EVICT_DIRTY: i32 = -1;
 
 /** Bytes of pages to evict before the next key, so that both leave in proportion to their memory. */
 let pageDebt: f64 = 0;
-/** What pages pay when no key can leave. */
+/** Bytes of pages to evict when no key can leave. */
 const PAGE_DEBT_STEP: f64 = 16384;
 
 function evictPage(): bool {

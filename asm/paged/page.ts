@@ -16,6 +16,8 @@ import { bytesCompare } from "../base/bytes";
 export const EMPTY_PAGE_BYTES: u32 = 8;
 export const SLOT_BYTES: u32 = 4;
 export const CHILD_BYTES: u32 = 12;
+/** Fewer records are searched by bisection. */
+const INTERPOLATED_MIN: u32 = 4;
 const LONG_NAME: u32 = 255;
 
 // @ts-ignore: decorator
@@ -131,6 +133,22 @@ export function pageSearch(
   const records = firstRecord(page);
   let high = pageCount(page);
   isExact = false;
+  if (keyBytes == 4 && high - low >= INTERPOLATED_MIN) {
+    // Keys of 32 bits are spread evenly: interpolation finds their neighborhood in one step.
+    const least = load<u32>(records + offsetAt(page, low));
+    const span = <f32>(load<u32>(records + offsetAt(page, high - 1)) - least) + 1;
+    const share = <f32>(max<u32>(<u32>number, least) - least) / span;
+    let guess = min<u32>(low + <u32>(min<f32>(share, 1) * <f32>(high - low)), high - 1);
+    while (guess > low && load<u32>(records + offsetAt(page, guess - 1)) >= <u32>number) guess--;
+    while (guess < high && load<u32>(records + offsetAt(page, guess)) < <u32>number) guess++;
+    if (guess == high || load<u32>(records + offsetAt(page, guess)) != <u32>number) return guess;
+    // The first record with this number is most likely the one.
+    const record = records + offsetAt(page, guess);
+    const order = keyCompare(record, keyBytes, number, name, length);
+    isExact = order == 0;
+    if (order >= 0) return guess;
+    low = guess + 1;
+  }
   while (low < high) {
     const middle = low + high >> 1;
     const order = keyCompare(records + offsetAt(page, middle), keyBytes, number, name, length);
