@@ -14,7 +14,7 @@
  *   +16 for each level from the leaf up: u64 page number, u32 index, u32 unused
  */
 import { holderAdd, operationBegin } from "./evict";
-import { frameBlock, frameFree, frameLength } from "./frame";
+import { frameBlock, frameFree, frameLength, frameOnProbation } from "./frame";
 import { hostPageFailed, PAGE_CORRUPT } from "./host";
 import {
   HEIGHT_MAX,
@@ -94,7 +94,10 @@ function validate(tree: u32, frame: u32, level: u32, count: u32, isOptional: boo
   if (
     pageIsSound(page, frameLength(frame), treeKeyBytes(tree)) && pageLevel(page) == level &&
     (count == ANY_COUNT || !treeIsCounted(tree) || countBefore(page, pageCount(page)) == count)
-  ) return frame;
+  ) {
+    if (level == 0) frameOnProbation(frame);
+    return frame;
+  }
   frameFree(frame);
   if (!isOptional) hostPageFailed(PAGE_CORRUPT);
   return 0;

@@ -1,6 +1,7 @@
 /**
  * Pages leave memory: clean ones by CLOCK, and dirty ones to the swap file. That
- * happens between commands, and within one that has filled the memory.
+ * happens between commands, and within one that has filled the memory. As in S3-FIFO, a
+ * leaf that was fetched leaves first unless it is used again, so inner pages stay.
  *
  * Within a command, two kinds of page stay: those that the last RECENT_OPERATIONS
  * operations on trees have used, and the leaves that cursors stand on.
@@ -19,6 +20,8 @@ import {
   frameFree,
   frameHas,
   frameSet,
+  PROBATION,
+  probationCount,
   queueFirst,
   UNUSED,
   WRITTEN,
@@ -26,6 +29,8 @@ import {
 import { swapOut } from "./swap";
 
 const RECENT_OPERATIONS: u32 = 16;
+/** Leaves on probation may keep an eighth of the frames. */
+const PROBATION_SHIFT: u32 = 3;
 const HOLDERS_MAX: u32 = 64;
 /** Frames that CLOCK passes over before it takes a referenced one, and before it gives up. */
 const SECOND_CHANCES_MAX: u32 = 256;
@@ -100,7 +105,19 @@ function victim(queue: u32, isInCommand: bool): u32 {
     const isSpared = step < SECOND_CHANCES_MAX && frameHas(frame, FRAME_REFERENCED);
     if (!isSpared && !(isInCommand && isPinned(frame))) return frame;
     frameSet(frame, FRAME_REFERENCED, false);
-    enqueue(queue, frame);
+    enqueue(queue == PROBATION ? CLEAN : queue, frame);
+  }
+  return 0;
+}
+
+/** The oldest leaf on probation that has not been used again; 0 if there is none. */
+function probationVictim(isInCommand: bool): u32 {
+  for (let step: u32 = 0; step < STEPS_MAX; step++) {
+    const frame = queueFirst(PROBATION);
+    if (frame == 0) return 0;
+    if (!frameHas(frame, FRAME_REFERENCED)) return isInCommand && isPinned(frame) ? 0 : frame;
+    frameSet(frame, FRAME_REFERENCED, false);
+    enqueue(CLEAN, frame);
   }
   return 0;
 }
@@ -108,7 +125,9 @@ function victim(queue: u32, isInCommand: bool): u32 {
 /** Frees a clean frame; false if there is none. */
 export function pagesEvictOne(isInCommand: bool): bool {
   let frame = queueFirst(UNUSED);
+  if (frame == 0 && probationCount > frameCount >> PROBATION_SHIFT) frame = probationVictim(isInCommand);
   if (frame == 0) frame = victim(CLEAN, isInCommand);
+  if (frame == 0) frame = victim(PROBATION, isInCommand);
   if (frame != 0) frameFree(frame);
   return frame != 0;
 }

@@ -41,8 +41,10 @@ export const FRAME_DELETED: u32 = 2;
 export const FRAME_SWAPPED: u32 = 4;
 /** The reference bit of CLOCK. */
 export const FRAME_REFERENCED: u32 = 8;
+/** The frame is in PROBATION. */
+const FRAME_ON_PROBATION: u32 = 16;
 
-const sentinels: u32 = <u32>memory.data(7 * 32, 8);
+const sentinels: u32 = <u32>memory.data(8 * 32, 8);
 /** Pages that the store has as they are. */
 export const CLEAN: u32 = sentinels;
 /** Dirty pages that wait for the next checkpoint, with a block and without one. */
@@ -55,6 +57,8 @@ export const WRITTEN: u32 = sentinels + 128;
 export const SPENT: u32 = sentinels + 160;
 /** Clean frames without a block, to be freed. */
 export const UNUSED: u32 = sentinels + 192;
+/** Clean leaves that have been used only when they were fetched. */
+export const PROBATION: u32 = sentinels + 224;
 
 const BUCKETS_MIN: u32 = 256;
 
@@ -63,6 +67,7 @@ let buckets: u32 = 0;
 let bucketCount: u32 = BUCKETS_MIN;
 let bucketMask: u32 = 2 * BUCKETS_MIN - 1;
 export let frameCount: u32 = 0;
+export let probationCount: u32 = 0;
 /** Bytes of the blocks of all pages in memory. */
 export let blockBytes: u64 = 0;
 /** Frames and undo images that refer to the swap file. */
@@ -70,7 +75,7 @@ export let swappedCount: u32 = 0;
 
 /** False when out of memory. */
 export function framesInit(): bool {
-  for (let queue = CLEAN; queue <= UNUSED; queue += 32) queueReset(queue);
+  for (let queue = CLEAN; queue <= PROBATION; queue += 32) queueReset(queue);
   buckets = allocBuffer(BUCKETS_MIN << 2);
   if (buckets != 0) memory.fill(buckets, 0, BUCKETS_MIN << 2);
   return buckets != 0;
@@ -123,6 +128,10 @@ export function queueFirst(queue: u32): u32 {
 }
 
 function dequeue(frame: u32): void {
+  if (frameHas(frame, FRAME_ON_PROBATION)) {
+    frameSet(frame, FRAME_ON_PROBATION, false);
+    probationCount--;
+  }
   const previous = load<u32>(frame, PREVIOUS);
   const next = load<u32>(frame, NEXT);
   store<u32>(previous, next, NEXT);
@@ -137,6 +146,13 @@ export function enqueue(queue: u32, frame: u32): void {
   store<u32>(frame, queue, NEXT);
   store<u32>(last, frame, NEXT);
   store<u32>(queue, frame, PREVIOUS);
+}
+
+/** Moves a clean frame to the end of PROBATION. */
+export function frameOnProbation(frame: u32): void {
+  enqueue(PROBATION, frame);
+  frameSet(frame, FRAME_ON_PROBATION, true);
+  probationCount++;
 }
 
 /** Moves all frames of a queue to the end of another. */
@@ -212,7 +228,9 @@ export function frameNew(value: u32, number: u64): u32 {
   store<u32>(frame, first, VALUE_NEXT);
   if (first != 0) store<u32>(first, frame, VALUE_PREVIOUS);
   store<u32>(value, frame, HEAD_FRAMES);
-  if (++frameCount > bucketCount) splitBucket();
+  // Two buckets for each frame keep the chains short, whose links are cache misses.
+  frameCount++;
+  for (let i = 0; i < 2 && frameCount << 1 > bucketCount; i++) splitBucket();
   chain(frame);
   return frame;
 }
