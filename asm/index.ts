@@ -353,7 +353,7 @@ export {
   storedRecord, storedRecordsBegin, storedRecordsData, storedRecordsEnd,
   storedRecordsLength,
 } from "./rdb/stored_record";
-export { storedViewClose, storedViewOpen, storedViewRecord, storedViewWrite } from "./rdb/stored_view";
+export { storedViewClose, storedViewLeave, storedViewOpen, storedViewRecord, storedViewWrite } from "./rdb/stored_view";
 export { commandsBegin as snapshotUnselect } from "./rewrite/record";
 export { storedCommands } from "./rewrite/stored_commands";
 export { effectPlaces, effectsOfSlots } from "./commands/effect_slots";

@@ -4,7 +4,7 @@
  * Several views can be open, and anything may happen between two pieces.
  *
  * Pieces are written between `storedRecordsBegin` and `storedRecordsLength`
- * (stored_record.ts). An unreadable page throws; the view must then be closed.
+ * (stored_record.ts). Reading a page may throw; the view then stays at the same piece.
  */
 import { alloc, free } from "../base/memory";
 import { frequency, idleSeconds } from "../keyspace/clock";
@@ -33,7 +33,7 @@ import { ACCESS_IDLE, keyHead, typeFor } from "./record";
 import { fits } from "./stored_record";
 
 @unmanaged
-class View {
+export class View {
   /** An entry that belongs to no database. */
   entry!: u32;
   /** The RDB type that the value is written as, or AS_COMMANDS. */
@@ -41,6 +41,9 @@ class View {
   /** The progress (rewrite/progress.ts). */
   part!: u32;
   place!: u32;
+  /** The progress of whoever is interrupted by a write. */
+  partBefore!: u32;
+  placeBefore!: u32;
 }
 
 const AS_COMMANDS: u32 = u32.MAX_VALUE;
@@ -94,8 +97,8 @@ export function storedViewRecord(address: u32, access: u32, form: u32): bool {
 export function storedViewWrite(address: u32, db: u32, bytes: u32): bool {
   const view = changetype<View>(address);
   const entry = view.entry;
-  const partBefore = part;
-  const placeBefore = place;
+  view.partBefore = part;
+  view.placeBefore = place;
   const start = rdbOutLength();
   const paged = valuePtr(entry);
   goOnAt(view.part, view.place);
@@ -108,10 +111,15 @@ export function storedViewWrite(address: u32, db: u32, bytes: u32): bool {
   }
   view.part = part;
   view.place = place;
-  goOnAt(partBefore, placeBefore);
   // Nobody else can use these pages, so they must not displace those of clients.
   while (pagedHasFrames(paged)) frameFree(load<u32>(paged, HEAD_FRAMES));
   return hasMore;
+}
+
+/** Must follow each `storedViewWrite`, also one that has thrown. */
+export function storedViewLeave(address: u32): void {
+  const view = changetype<View>(address);
+  goOnAt(view.partBefore, view.placeBefore);
 }
 
 function entryClose(entry: u32): void {

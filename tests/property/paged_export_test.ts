@@ -103,6 +103,45 @@ Deno.test("BGSAVE writes paged values as they were, while they change and are de
     nodeOf(server).check("saved");
   }));
 
+Deno.test("an export and the collector read pages that miss the page cache in the background", () =>
+  simulate(async (world) => {
+    const server = await startLarge(world);
+    const expected = await stateOf(server);
+    await checkpoint(world, server);
+    server.kill();
+    server.files.isCached = () => true;
+    await server.start();
+    const { collector } = server.server!.engine!.keys;
+    let misses = 0;
+    // A block misses once, since the read brings it into the page cache.
+    const cached = new Set<string>();
+    server.files.isCached = (path, offset) => {
+      if (cached.has(`${path}:${offset}`)) return true;
+      cached.add(`${path}:${offset}`);
+      misses++;
+      return false;
+    };
+    const blockingReads: string[] = [];
+    server.files.hook = (operation) => {
+      if (operation !== "read") return;
+      const { stack = "" } = new Error();
+      // INFO samples TTLs, and the libraries are in a table that has just been written.
+      if (/averageTtlMs|libraries/.test(stack)) return;
+      if (/loadNeededNow|Scan\.nextNow/.test(stack)) blockingReads.push(stack);
+    };
+    collector.sweep();
+    await world.until("the sweep has ended", () => !collector.isBehind);
+    assert.ok(misses > 0);
+    misses = 0;
+    await server.call("BGSAVE");
+    await untilSaved(world, server);
+    assert.ok(misses > 10, `${misses} misses`);
+    assert.deepEqual(blockingReads, []);
+    server.files.hook = () => {};
+    assert.deepEqual(await savedState(world, server), expected);
+    assert.deepEqual(await stateOf(server), expected);
+  }));
+
 Deno.test("SAVE and DEBUG RELOAD keep paged values, whether their keys are in memory or not", () =>
   simulate(async (world) => {
     const server = await startLarge(world);

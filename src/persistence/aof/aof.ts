@@ -19,6 +19,7 @@ import {
 import { IncrFile, type Unchecked } from "./incr_file.ts";
 import type { Manifest } from "./manifest.ts";
 import { RewriteLimit } from "./rewrite_limit.ts";
+import { Rotation } from "./rotation.ts";
 import { AofWriter, type WriterSettings } from "./writer.ts";
 
 /** The options it obeys; read whenever they matter. */
@@ -122,6 +123,8 @@ export class Aof {
   #rewrite: Rewrite | undefined = undefined;
   /** A rewrite begins as soon as the disk has the old file; which one it is. */
   #preparation: symbol | undefined = undefined;
+  /** The last change of files that was made in the background. */
+  #rotation: Rotation | undefined = undefined;
   #isScheduled = false;
   readonly #limit = new RewriteLimit();
   #rewrites = 0;
@@ -162,6 +165,16 @@ export class Aof {
 
   get isRewriting(): boolean {
     return this.#rewrite !== undefined || this.#preparation !== undefined;
+  }
+
+  /** The number of the file that effects are for. */
+  get sequence(): number {
+    return (this.#rotation?.pending ?? this.directory.manifest).incrSequence;
+  }
+
+  /** Resolves when the manifest on the disk names that file; rejects if it never will. */
+  get whenNamed(): Promise<void> {
+    return this.#rotation?.pending ? this.#rotation.done : Promise.resolve();
   }
 
   /** Why writing commands are refused: `strerror` text. */
@@ -437,7 +450,6 @@ export class Aof {
       // Effects from before belong to the old file.
       this.#parts.effects.close();
       if (!this.writer.flush(true)) throw this.writer.error;
-      this.writer.endFile();
       this.#openNext();
       const suffix = this.#suffix;
       const { manifest, prefix } = this.directory;
@@ -470,9 +482,13 @@ export class Aof {
   /** Effects go to another file from here on. */
   #openNext(): void {
     if (this.#state === "off") return;
-    const { core, files, log, effects } = this.#parts;
-    const { directory } = this;
+    const { core, files, log, effects, hasBase, settings } = this.#parts;
+    const { directory, writer } = this;
     const isWaiting = this.#state === "waiting";
+    // Only under `everysec` do replies not wait for writes that are held back.
+    const isInBackground = !hasBase && !isWaiting &&
+      settings.appendfsync === "everysec" && !this.#rotation?.isAtWork;
+    if (!isInBackground) writer.endFile();
     const manifest = directory.manifest.withIncr(directory.prefix);
     const name = isWaiting ? this.#temporaryName : manifest.incr.at(-1)!.name;
     let file: IncrFile;
@@ -481,21 +497,33 @@ export class Aof {
     } catch (error) {
       return this.#failOpen(name, error);
     }
-    if (!isWaiting) {
+    const onReady = (): void => {
+      if (!isWaiting) this.#earlierBytes = this.#currentBytes;
+      log.notice(`Creating AOF incr file ${name} on background rewrite`);
+      writer.switchTo(file);
+    };
+    if (isInBackground) {
+      this.#rotation = new Rotation({
+        directory,
+        writer,
+        file,
+        manifest,
+        onReady,
+        warn: (message) => log.warning(message),
+      });
+    } else {
       try {
-        directory.persist(manifest);
+        if (!isWaiting) directory.persist(manifest);
       } catch (error) {
         // It stays: the manifest on the disk may name it already.
         file.close();
         throw error;
       }
-      this.#earlierBytes = this.#currentBytes;
+      onReady();
     }
-    log.notice(`Creating AOF incr file ${name} on background rewrite`);
-    this.writer.switchTo(file);
     // No base will carry the signature, and the file will be the log's first.
-    if (!this.#parts.hasBase) this.writer.mustSign = true;
-    effects.subscribe(this.writer);
+    if (!hasBase) writer.mustSign = true;
+    effects.subscribe(writer);
   }
 
   get #temporaryName(): string {

@@ -268,8 +268,10 @@ export class AofDirectory {
    * The first part of `persist` while the process goes on: `activate` can be
    * called then. Throws `AofError`.
    */
-  async prepare(manifest: Manifest): Promise<void> {
-    const path = this.#preparedPath;
+  async prepare(
+    manifest: Manifest,
+    path: string = this.#preparedPath,
+  ): Promise<void> {
     try {
       const file = this.files.open(path, { mode: "truncate" });
       try {
@@ -296,8 +298,11 @@ export class AofDirectory {
   }
 
   /** Has the prepared manifest count from now on; it is on the disk when this resolves. */
-  activate(manifest: Manifest): Promise<void> {
-    this.files.rename(this.#preparedPath, this.#manifestPath);
+  activate(
+    manifest: Manifest,
+    path: string = this.#preparedPath,
+  ): Promise<void> {
+    this.files.rename(path, this.#manifestPath);
     this.manifest = manifest;
     return this.files.syncDirectoryInBackground(this.#settings.appenddirname);
   }

@@ -125,7 +125,7 @@ export class IncrFile {
    * Ends the file, as far as it is unchecked, with a checksum, if there is room:
    * commands without one are whole all the same.
    */
-  #seal(): void {
+  seal(): void {
     if (this.#uncheckedBytes === 0) return;
     try {
       this.#writeLine({ crc: this.#crc, bytes: this.#uncheckedBytes });
@@ -166,7 +166,7 @@ export class IncrFile {
 
   /** Ends it with a checksum and waits for the disk, if it has to. */
   end(): void {
-    this.#seal();
+    this.seal();
     if (!this.isSynced) this.sync();
   }
 
@@ -182,7 +182,7 @@ export class IncrFile {
   /** As `close`, but does not wait; resolves when all of it is on the disk. */
   async closeInBackground(): Promise<void> {
     try {
-      this.#seal();
+      this.seal();
       await this.syncInBackground();
     } finally {
       this.#release();

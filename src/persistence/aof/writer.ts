@@ -95,6 +95,8 @@ export class AofWriter implements Sink {
   #errorLoggedMs = -Infinity;
   #postponedSinceMs = 0;
   #lastSyncMs: number;
+  /** While writes are held back for the next file: what ends that at once. */
+  #endHold: (() => void) | undefined = undefined;
   #stampedSeconds = 0;
   /** Where replication stood when that was last written to the file. */
   #position: ReplicationPosition | undefined = undefined;
@@ -175,7 +177,10 @@ export class AofWriter implements Sink {
       // If this fails, writes are refused from now on; those before are answered.
       this.flush(false);
       if (!this.#isCommitting) this.#confirm();
-    } else if (!this.#isCommitting) this.#commitNow(this.#file);
+    } else if (!this.#isCommitting) {
+      this.#endHold?.();
+      this.#commitNow(this.#file);
+    }
   };
 
   /**
@@ -253,10 +258,11 @@ export class AofWriter implements Sink {
    * a sync under way: the disk would make the process wait. False if it failed.
    */
   flush(isForced: boolean): boolean {
-    const file = this.#file;
-    if (file === undefined || this.#feed.length === 0) return true;
+    if (isForced) this.#endHold?.();
+    if (this.#file === undefined || this.#feed.length === 0) return true;
     const { clock, log, settings } = this.#parts;
-    const isSyncing = settings.appendfsync === "everysec" && file.isSyncing;
+    const isSyncing = settings.appendfsync === "everysec" &&
+      (this.#file.isSyncing || this.#endHold !== undefined);
     if (isSyncing && !isForced) {
       const nowMs = clock.monotonicMs();
       if (this.#postponedSinceMs === 0) this.#postponedSinceMs = nowMs;
@@ -266,8 +272,9 @@ export class AofWriter implements Sink {
         "Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down Redis.",
       );
     }
+    this.#endHold?.();
     this.#notePosition();
-    return this.#write(file, isSyncing);
+    return this.#write(this.#file, isSyncing);
   }
 
   /** Writes all that is buffered; false if it failed. */
@@ -311,7 +318,7 @@ export class AofWriter implements Sink {
     const file = this.#file;
     // Bytes that wait are followed by the position when they are written.
     if (file === undefined || this.#feed.length > 0 || file.isSyncing) return;
-    if (!this.#hasMoved) return;
+    if (!this.#hasMoved || this.#endHold !== undefined) return;
     this.#notePosition();
     if (this.#feed.length > 0) this.#write(file, false);
   }
@@ -433,6 +440,12 @@ export class AofWriter implements Sink {
     }
   }
 
+  /** `endFile` while the process goes on; writes must be held back. */
+  endFileInBackground(): Promise<void> {
+    this.#file?.seal();
+    return this.settle();
+  }
+
   #failSync(error: FileError): void {
     const { log, onMissed } = this.#parts;
     log.warning(`Fail to fsync the AOF file: ${fileErrorText(error)}`);
@@ -445,6 +458,23 @@ export class AofWriter implements Sink {
   }
 
   // ---------------------------------------------------------------- the file
+
+  /**
+   * The effects from here on are for the next file, and wait for it as for a sync.
+   *
+   * @param end calls `release` before it returns, when they cannot wait any longer
+   */
+  hold(end: () => void): void {
+    if (this.#feed.length > 0) throw new Error("effects are still buffered");
+    this.#feed.unselect();
+    this.#endHold = end;
+  }
+
+  /** Lets the effects that `hold` kept back be written. */
+  release(): void {
+    this.#endHold = undefined;
+    if (this.#feed.length > 0) this.scheduleCommit();
+  }
 
   /**
    * From here on effects go to another file; the old one is closed when all of

@@ -15,6 +15,9 @@ const AHEAD_BYTES_MIN = 32 * 1024;
 /** A file system that refuses so many reads of cached bytes does not support them. */
 const REFUSALS_MAX = 8;
 
+/** Blocks that are remembered as read in the background. */
+const PREFETCHED_MAX = 1024;
+
 /** Where the file system's support for reads from the page cache stands. */
 type Support = "unknown" | "yes" | "no";
 
@@ -22,8 +25,8 @@ interface OpenTable {
   readonly file: PositionedFile;
   /** Reads on their way; a file is not closed under them. */
   reads: number;
-  /** To be closed when the last of them has ended. */
-  isLeaving: boolean;
+  /** Set if it is to be closed when the last of them has ended, and called then. */
+  onClosed: (() => void) | undefined;
   /** Whether it was read since `#closeUnused` last passed it. */
   isUsed: boolean;
 }
@@ -47,6 +50,8 @@ export class BlockFiles {
   readonly #waiting = new Map<string, Promise<Uint8Array>>();
   /** Reads that wait until another table's file may be closed. */
   readonly #queue: (() => void)[] = [];
+  /** Blocks for which `loadNeededOrPrefetch` has returned a promise. */
+  readonly #prefetched = new Set<string>();
   #cachedReads: Support = "unknown";
   /** Reads from the page cache that failed while none had succeeded. */
   #refusals = 0;
@@ -79,7 +84,7 @@ export class BlockFiles {
         `${this.#directory}/${tableName(number)}`,
       ),
       reads: 0,
-      isLeaving: false,
+      onClosed: undefined,
       isUsed: false,
     };
     this.#open.set(number, table);
@@ -107,13 +112,15 @@ export class BlockFiles {
     }
   }
 
-  /** Closes a table's file, if it is open; one that is being read, as soon as it is not. */
-  close(number: number): void {
+  /** Closes a table's file, if it is open; of one that is being read, returns a promise of that. */
+  close(number: number): Promise<void> | undefined {
     const table = this.#open.get(number);
-    if (table === undefined) return;
     this.#open.delete(number);
-    table.isLeaving = true;
-    if (table.reads === 0) table.file.close();
+    if (table !== undefined && table.reads > 0) {
+      return new Promise((resolve) => table.onClosed = resolve);
+    }
+    table?.file.close();
+    return undefined;
   }
 
   closeAll(): void {
@@ -175,6 +182,24 @@ export class BlockFiles {
     return this.#admitted(number, offset, scratch, stored, x.neededHeat());
   }
 
+  /**
+   * {@linkcode loadNeededCached}, or else a promise of a read, after which to ask again.
+   * A block that misses a second time is read at once, which also reports a failure.
+   */
+  loadNeededOrPrefetch(): number | Promise<void> {
+    const block = this.loadNeededCached();
+    if (block !== 0) return block;
+    const { x } = this.#core;
+    const number = x.neededTable() >>> 0;
+    const offset = x.neededOffset() >>> 0;
+    const key = `${number}:${offset}`;
+    if (this.#prefetched.has(key)) return this.loadNeededNow();
+    if (this.#prefetched.size === PREFETCHED_MAX) this.#prefetched.clear();
+    this.#prefetched.add(key);
+    return this.load(number, offset, x.neededLength() >>> 0, x.neededHeat())
+      .then((loaded) => x.cacheUnpin(loaded), () => {});
+  }
+
   /** Tests for reads from the page cache with a byte that has just been read. */
   #probe(number: number, offset: number): void {
     const { file } = this.#table(number);
@@ -232,7 +257,10 @@ export class BlockFiles {
       return await table.file.readAtInBackground(bytes, offset);
     } finally {
       table.reads--;
-      if (table.isLeaving && table.reads === 0) table.file.close();
+      if (table.onClosed !== undefined && table.reads === 0) {
+        table.onClosed();
+        table.file.close();
+      }
       if (table.reads === 0) this.#queue.shift()?.();
     }
   }

@@ -19,6 +19,8 @@ export interface CheckpointParts {
   begin(): Batch;
   /** The mark that the store keeps for this moment. */
   mark(): Mark;
+  /** Resolves when a restart would find the log's file that the mark names. */
+  readonly whenLogNamed: Promise<void>;
   /** Adds what belongs to no database. */
   addServer(batch: Batch): void;
   /** Calls back when nothing that was done may still be undone: mostly at once. */
@@ -67,6 +69,7 @@ export class Checkpoint {
 
   async finishLater(): Promise<void> {
     const mark = this.#mark!;
+    await this.#parts.whenLogNamed;
     await this.#batch.commit(encodeMark(mark));
     await new Promise<void>((resolve) => {
       this.#parts.whenSettled(() => {

@@ -32,6 +32,8 @@ export class DueKeys {
   #nextMs = 0;
   /** Bytes of the entries that have been handled and not dropped. */
   #handledBytes = 0;
+  /** A block of the index is being read in the background. */
+  #isWaiting = false;
 
   /** `onDamage` is called for each block of the index that is skipped. */
   constructor(core: Core, store: LsmStore, onDamage: (error: Error) => void) {
@@ -68,6 +70,7 @@ export class DueKeys {
   /** Fetches keys of which something is due; true while there are more. */
   fetch(databases: number, nowMs: number, isTimeUp: () => boolean): boolean {
     if (nowMs < this.#nextMs) return false;
+    if (this.#isWaiting) return true;
     using scan = this.#store.scan();
     let nextMs = Infinity;
     try {
@@ -82,7 +85,7 @@ export class DueKeys {
     return nextMs <= nowMs;
   }
 
-  /** Returns when the next key of the database is due; `nowMs` if the time is up. */
+  /** Returns when the next key of the database is due; `nowMs` if it has to go on later. */
   #fetchOf(
     scan: Scan,
     db: number,
@@ -98,8 +101,13 @@ export class DueKeys {
     }
     scan.seek(this.#cursors.get(space) ?? from, to);
     for (;;) {
-      const entry = scan.nextReadable(this.#onDamage);
+      const entry = scan.poll(this.#onDamage);
       if (entry === null) return Infinity;
+      if (entry instanceof Promise) {
+        this.#isWaiting = true;
+        entry.finally(() => this.#isWaiting = false);
+        return nowMs;
+      }
       const whenMs = timeOf(entry.key);
       if (whenMs > nowMs) return whenMs;
       this.#fetchKey(db, entry.key.subarray(TIME_NAME_AT));

@@ -11,6 +11,7 @@ import {
   type SnapshotAccess,
 } from "../snapshots/snapshot.ts";
 import { UnfitKey } from "../snapshots/unfit_keys.ts";
+import type { PageMisses } from "./page_misses.ts";
 import type { Entry } from "./scan.ts";
 import { NAME_AT } from "./spaces.ts";
 
@@ -26,6 +27,8 @@ export interface EntryWriterParts<Result> {
   readonly form: RdbForm | undefined;
   /** The number of the page reader for the version of the store that the entries are of. */
   readonly reader: number;
+  /** Hears of that reader's misses; undefined if reads may block. */
+  readonly misses: PageMisses | undefined;
   /** Takes bytes that stand in the core until it returns. */
   write(ptr: number, length: number): Result;
 }
@@ -42,11 +45,14 @@ export class EntryWriter<Result> {
   }
 
   /**
-   * Writes entries of a database, and yields the result of each `write`. A caller that
-   * stops early must call `return`. Throws `UnfitKey`, `OutOfMemory`, `StoreUnreadable`,
-   * and if a value is corrupt.
+   * Writes entries of a database, and yields the result of each `write`, and each read to
+   * wait for. A caller that stops early must call `return`. Throws `UnfitKey`,
+   * `OutOfMemory`, `StoreUnreadable`, and if a value is corrupt.
    */
-  *writes(db: number, entries: readonly Entry[]): Generator<Result, void> {
+  *writes(
+    db: number,
+    entries: readonly Entry[],
+  ): Generator<Result | Promise<void>, void> {
     yield this.#batch(() => {
       for (const entry of entries) if (!isPaged(entry)) this.#add(db, entry);
     });
@@ -65,19 +71,31 @@ export class EntryWriter<Result> {
     }
   }
 
-  *#pieces(db: number, entry: Entry): Generator<Result, void> {
-    const { core: { x }, access, form, reader } = this.#parts;
+  *#pieces(db: number, entry: Entry): Generator<Result | Promise<void>, void> {
+    const { core: { x }, access, form, reader, misses } = this.#parts;
     const view = x.storedViewOpen(reader, ...this.#put(entry));
     if (view === 0) throw this.#corrupt(entry);
     try {
-      for (let isFirst = true, hasMore = true; hasMore; isFirst = false) {
-        yield this.#batch(() => {
+      let isFirst = true;
+      let hasMore = true;
+      let written!: Result;
+      const writePiece = (): void => {
+        written = this.#batch(() => {
           if (
             isFirst && form !== undefined &&
             x.storedViewRecord(view, ACCESS[access], FORMS[form]) === 0
           ) throw this.#unfit(db, entry);
-          hasMore = x.storedViewWrite(view, db, BATCH_BYTES) !== 0;
+          try {
+            hasMore = x.storedViewWrite(view, db, BATCH_BYTES) !== 0;
+          } finally {
+            x.storedViewLeave(view);
+          }
         });
+        isFirst = false;
+      };
+      while (hasMore) {
+        if (misses === undefined) writePiece();
+        yield misses?.attempt(writePiece) ?? written;
       }
     } finally {
       x.storedViewClose(view);

@@ -19,6 +19,7 @@ import {
 import { BATCH_BYTES, EntryWriter } from "./entry_writer.ts";
 import type { CheckpointWaiter, KeyStore } from "./key_store.ts";
 import type { Mark } from "./mark.ts";
+import { PageMisses } from "./page_misses.ts";
 import type { Entry, Scan } from "./scan.ts";
 import { slotRange, spaceRange } from "./spaces.ts";
 
@@ -64,6 +65,7 @@ export class BackgroundExport {
   #scan: Scan | undefined = undefined;
   /** The number of the page reader for the version that the scan sees; 0 before it. */
   #reader = 0;
+  #misses: PageMisses | undefined = undefined;
   /** The writes of the entries at hand. */
   #writes: Generator<Promise<void>, void> | undefined = undefined;
   #isOver = false;
@@ -94,7 +96,11 @@ export class BackgroundExport {
     if (this.#isOver) return;
     const { keys } = this.#parts;
     this.#scan = keys.store.scan();
-    this.#reader = keys.pages.addReader(keys.pageReader(this.#scan.version));
+    const { version } = this.#scan;
+    this.#misses = new PageMisses(keys.store, version);
+    this.#reader = keys.pages.addReader(
+      keys.pageReader(version, this.#misses.onMiss),
+    );
     this.#run(this.#scan, mark).then(
       () => this.#end(this.#settle.resolve),
       (error) => this.fail(error),
@@ -152,6 +158,7 @@ export class BackgroundExport {
       ...this.#parts,
       form: "form" in file ? file.form : undefined,
       reader: this.#reader,
+      misses: this.#misses,
       write: (ptr, length) => file.addLater(ptr, length),
     }).writes(db, entries);
     for (const written of this.#writes) {
@@ -223,6 +230,7 @@ export class WholeFile implements SnapshotFile {
       ...this.#parts,
       form: file.form,
       reader: 0,
+      misses: undefined,
       write: (ptr, length) => file.add(ptr, length),
     });
     const write = (db: number) => {

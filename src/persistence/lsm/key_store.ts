@@ -24,6 +24,7 @@ import { DueKeys } from "./due_keys.ts";
 import { LsmCorruption } from "./errors.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
+import type { OnMiss } from "./lookups.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
@@ -65,6 +66,8 @@ export interface KeyStoreParts {
   observerState(): Uint8Array;
   /** Number of the log's file that is being written. */
   logSequence(): number;
+  /** Resolves when a restart would find that file; rejects if it never will. */
+  whenLogNamed(): Promise<void>;
   readonly whenSettled: (callback: () => void) => void;
   warn(message: string): void;
   monotonicMs(): number;
@@ -177,11 +180,12 @@ export class KeyStore implements ColdStore {
   }
 
   /** Reads pages from a version of the store that is held, or else from the current one. */
-  pageReader(version?: Version): PageReader {
+  pageReader(
+    version?: Version,
+    onNeededMiss: OnMiss = this.#onMiss,
+  ): PageReader {
     return (key, visit, isOptional) => {
-      const onMiss = isOptional || version !== undefined
-        ? undefined
-        : this.#onMiss;
+      const onMiss = isOptional ? undefined : onNeededMiss;
       try {
         return this.store.visitNow(key, visit, version, onMiss);
       } catch (error) {
@@ -356,6 +360,7 @@ export class KeyStore implements ColdStore {
       whenSettled,
       begin: () => this.store.beginBatch(this.store.epoch + 1),
       mark: () => this.#mark(),
+      whenLogNamed: this.#parts.whenLogNamed(),
       addServer: (batch) => this.#addServer(batch),
       onStored: (mark) => {
         for (const waiter of waiters) waiter.stored(mark);

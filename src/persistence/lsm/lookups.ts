@@ -34,9 +34,12 @@ export class Lookups {
   }
 
   /** The value of a key, or `null`. Rejects with `LsmCorruption` or `FileError`. */
-  async get(key: Uint8Array): Promise<Uint8Array<ArrayBuffer> | null> {
+  async get(
+    key: Uint8Array,
+    held?: Version,
+  ): Promise<Uint8Array<ArrayBuffer> | null> {
     const { x } = this.#core;
-    const version = this.#versions.hold();
+    const version = this.#versions.hold(held);
     const op = this.#beginLookup(version.ptr, key);
     let pinned = 0;
     try {
@@ -114,9 +117,12 @@ export class Lookups {
    * Reads what a look-up of a key needs into the cache: a promise of that, or
    * undefined if nothing is to be read. It never rejects: `visitNow` tells what is wrong.
    */
-  warm(key: Uint8Array): Promise<void> | undefined {
+  warm(
+    key: Uint8Array,
+    version: Version = this.#versions.current,
+  ): Promise<void> | undefined {
     const { x } = this.#core;
-    const op = this.#beginLookup(this.#versions.current.ptr, key);
+    const op = this.#beginLookup(version.ptr, key);
     try {
       for (let pinned = 0;;) {
         const code = x.lookupRun(op);
@@ -130,7 +136,7 @@ export class Lookups {
     } finally {
       x.lookupFree(op);
     }
-    return this.get(key.slice()).then(() => {}, () => {});
+    return this.get(key.slice(), version).then(() => {}, () => {});
   }
 
   #beginLookup(version: number, key: Uint8Array): number {

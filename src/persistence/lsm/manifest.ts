@@ -223,13 +223,15 @@ export class Manifest {
     this.#file = this.#files.open(`${this.#directory}/${name}`, {
       mode: "append",
     });
-    if (previous !== 0) this.#remove(previous);
+    if (previous !== 0) await this.#remove(previous);
   }
 
   /** Removes a manifest that `CURRENT` does not name any more. */
-  #remove(number: number): void {
+  async #remove(number: number): Promise<void> {
     try {
-      removeIfThere(this.#files, `${this.#directory}/${manifestName(number)}`);
+      await this.#files.removeInBackground(
+        `${this.#directory}/${manifestName(number)}`,
+      );
     } catch {
       // The change has been made all the same. Opening the store removes it.
     }
@@ -257,9 +259,9 @@ export async function writeWholeManifest(
   await writeNewFile(files, `${directory}/${name}`, bytes);
   const fresh = `${directory}/${CURRENT_NEW}`;
   await writeNewFile(files, fresh, new TextEncoder().encode(`${name}\n`));
-  files.syncDirectory(directory);
-  files.rename(fresh, `${directory}/${CURRENT}`);
-  files.syncDirectory(directory);
+  await files.syncDirectoryInBackground(directory);
+  await files.renameInBackground(fresh, `${directory}/${CURRENT}`);
+  await files.syncDirectoryInBackground(directory);
   return bytes.length;
 }
 

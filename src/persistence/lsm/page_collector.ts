@@ -19,7 +19,8 @@ import {
   PAGES,
   valuesRange,
 } from "./page_keys.ts";
-import type { Entry } from "./scan.ts";
+import { PageMisses } from "./page_misses.ts";
+import type { Entry, Scan } from "./scan.ts";
 import type { Batch, LsmStore } from "./store.ts";
 
 /**
@@ -36,8 +37,11 @@ const TOMBSTONES_MAX = 256 * 1024;
 /** Entries between two looks at the clock. */
 const STEP_ENTRIES = 16;
 
-/** Work that yields after each small step. */
-type Steps = Generator<void, void>;
+/** Work that yields after each small step, and yields the reads that it waits for. */
+type Steps<Result = void> = Generator<Promise<void> | void, Result>;
+
+/** "ownerless" is garbage too, unless the value is still being built. */
+type ValueState = "live" | "garbage" | "ownerless" | "unreadable";
 
 /** Dependencies of the collector. */
 export interface CollectorParts {
@@ -65,6 +69,9 @@ export class PageCollector {
   #isSweepDue: boolean;
   #isSweepLeaving = false;
   #work: Steps | undefined = undefined;
+  readonly #misses: PageMisses;
+  /** The work waits for a read in the background. */
+  #isWaiting = false;
   /** Tombstones for the next checkpoint, and the IDs that they belong to. */
   readonly #chunks: Uint8Array<ArrayBuffer>[] = [];
   readonly #tombstones = new Chunks(
@@ -80,6 +87,7 @@ export class PageCollector {
 
   constructor(parts: CollectorParts, nextId: number) {
     this.#parts = parts;
+    this.#misses = new PageMisses(parts.store);
     this.#firstNewId = nextId;
     this.#isSweepDue = nextId > 1;
   }
@@ -112,8 +120,14 @@ export class PageCollector {
   run(isTimeUp: () => boolean): boolean {
     this.#takeHints();
     while (this.#hasWork && this.#tombstoneCount < TOMBSTONES_MAX) {
+      if (this.#isWaiting) return true;
       this.#work ??= this.#isSweepDue ? this.#sweep() : this.#verifyHints();
-      if (this.#work.next().done) this.#work = undefined;
+      const { done, value } = this.#work.next();
+      if (done) this.#work = undefined;
+      else if (value instanceof Promise) {
+        this.#isWaiting = true;
+        value.finally(() => this.#isWaiting = false);
+      }
       if (isTimeUp()) return true;
     }
     return false;
@@ -166,14 +180,29 @@ export class PageCollector {
 
   // ------------------------------------------------------------------ finding
 
-  /** "ownerless" is garbage too, unless the value is still being built. */
-  #stateOf(id: number): "live" | "garbage" | "ownerless" | "unreadable" {
+  *#stateOf(id: number): Steps<ValueState> {
+    let state!: ValueState;
+    for (;;) {
+      const read = this.#misses.attempt(() => state = this.#lookUp(id));
+      if (read === undefined) return state;
+      yield read;
+    }
+  }
+
+  /** Both lookups are in the same version of the store. */
+  #lookUp(id: number): ValueState {
     const { store, onDamage } = this.#parts;
+    const visit = (
+      key: Uint8Array,
+      take: (value: Uint8Array<ArrayBuffer>) => void,
+    ): boolean => store.visitNow(key, take, undefined, this.#misses.onMiss);
     try {
-      const owner = store.getNow(pageKey(id, OWNER_PAGE));
-      if (owner === null) return "ownerless";
+      let owner!: Uint8Array;
+      if (!visit(pageKey(id, OWNER_PAGE), (value) => owner = value.slice())) {
+        return "ownerless";
+      }
       let isHeld = false;
-      store.visitNow(owner, (value) => isHeld = pagedHeadOf(value)?.id === id);
+      visit(owner, (value) => isHeld = pagedHeadOf(value)?.id === id);
       return isHeld ? "live" : "garbage";
     } catch (error) {
       if (!isReadFailure(error)) throw error;
@@ -188,7 +217,7 @@ export class PageCollector {
       // The store may have got more of its pages since the tombstones were gathered.
       if (this.#deleted.has(id)) this.#fresh.push(id);
       else if (!this.#isDropped(id)) {
-        const state = this.#stateOf(id);
+        const state = yield* this.#stateOf(id);
         if (state === "garbage" || state === "ownerless") {
           yield* this.#delete(id);
         }
@@ -202,13 +231,13 @@ export class PageCollector {
     this.#isSweepDue = false;
     let run: number[] = [];
     for (let from: Uint8Array = PAGES.from;;) {
-      const { key, isDeleted, hasSkipped } = this.#firstEntry(from);
+      const { key, isDeleted, hasSkipped } = yield* this.#firstEntry(from);
       if (hasSkipped) yield* this.#deleteRun(run.splice(0));
       if (key === undefined) return yield* this.#deleteRun(run);
       if (isDeleted) from = key;
       else {
         const id = idOfPage(key);
-        const state = this.#stateOf(id);
+        const state = yield* this.#stateOf(id);
         // A value of this process without an owner gets a hint when it is freed.
         const isGarbage = state === "garbage" ||
           state === "ownerless" && id < this.#firstNewId;
@@ -224,9 +253,9 @@ export class PageCollector {
   }
 
   /** The first page from a key on, or the tombstone at which the search gave up for now. */
-  #firstEntry(
+  *#firstEntry(
     from: Uint8Array,
-  ): { key?: Uint8Array; isDeleted?: boolean; hasSkipped: boolean } {
+  ): Steps<{ key?: Uint8Array; isDeleted?: boolean; hasSkipped: boolean }> {
     using scan = this.#parts.store.scan(0, true);
     scan.seek(from, PAGES.to);
     let hasSkipped = false;
@@ -235,7 +264,7 @@ export class PageCollector {
       this.#parts.onDamage(error);
     };
     for (let looked = 1;; looked++) {
-      const entry = scan.nextReadable(onDamage);
+      const entry = yield* nextEntry(scan, onDamage);
       if (entry?.isDeleted !== true || looked === STEP_ENTRIES ** 2) {
         return { ...entry, hasSkipped };
       }
@@ -274,7 +303,7 @@ export class PageCollector {
     scan.seek(from, to);
     let pages: Entry[] = [];
     for (let looked = 1;; looked++) {
-      const entry = scan.nextReadable(onDamage);
+      const entry = yield* nextEntry(scan, onDamage);
       if (entry === null) return this.#addTombstones(id, pages);
       if (!entry.isDeleted) pages.push(entry);
       if (pages.length === RANGE_PAGES_MIN) {
@@ -293,5 +322,16 @@ export class PageCollector {
     }
     this.#tombstoneCount += pages.length;
     if (pages.length > 0) this.#deleted.add(id);
+  }
+}
+
+function* nextEntry(
+  scan: Scan,
+  onDamage: (error: Error) => void,
+): Steps<Entry | null> {
+  for (;;) {
+    const entry = scan.poll(onDamage);
+    if (!(entry instanceof Promise)) return entry;
+    yield entry;
   }
 }

@@ -40,6 +40,7 @@ export class Scan {
   readonly #core: LsmCore;
   readonly #versions: Versions;
   readonly #version: Version;
+  readonly #blocks: BlockFiles;
   readonly #ahead: ReadAhead;
   #merge: number;
   #pinned = 0;
@@ -63,6 +64,7 @@ export class Scan {
     this.#core = core;
     this.#versions = versions;
     this.#version = versions.hold();
+    this.#blocks = blocks;
     this.#ahead = new ReadAhead(blocks);
     this.#merge = core.x.mergeNew(this.#version.ptr);
     if (this.#merge === 0) {
@@ -139,9 +141,38 @@ export class Scan {
    * It may then return entries that such a block has replaced or deleted.
    */
   nextReadable(onDamage: (error: Error) => void): Entry | null {
+    return this.#skipDamage(() => this.nextNow(), onDamage);
+  }
+
+  /**
+   * {@linkcode nextReadable}, or a promise of a read that is known to wait for a device,
+   * after which to ask again. The scan may be closed meanwhile.
+   */
+  poll(onDamage: (error: Error) => void): Entry | null | Promise<void> {
+    if (!this.#blocks.detectsMisses) return this.nextReadable(onDamage);
+    return this.#skipDamage(() => this.#poll(), onDamage);
+  }
+
+  #poll(): Entry | null | Promise<void> {
+    for (;;) {
+      if (this.#at < this.#chunk.length) return this.#take();
+      const code = this.#fill();
+      if (code === SPLIT) return this.#single();
+      if (code === END && this.#chunk.length === 0) return null;
+      if (code !== NEED || this.#chunk.length > 0) continue;
+      const block = this.#blocks.loadNeededOrPrefetch();
+      if (typeof block !== "number") {
+        const version = this.#versions.hold(this.#version);
+        return block.finally(() => this.#versions.release(version));
+      }
+      this.#pinned = block;
+    }
+  }
+
+  #skipDamage<T>(next: () => T, onDamage: (error: Error) => void): T {
     for (;;) {
       try {
-        return this.nextNow();
+        return next();
       } catch (error) {
         if (!isReadFailure(error)) throw error;
         onDamage(error);

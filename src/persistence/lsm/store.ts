@@ -81,6 +81,8 @@ export class LsmStore {
   readonly #counters = new Counters();
   /** The first corruption found in each table, by its number. */
   readonly #corrupt = new Map<number, LsmCorruption>();
+  /** Removals of tables' files that are under way. */
+  readonly #removals = new Set<Promise<void>>();
   #isBatchOpen = false;
   #isClosed = false;
   #scrubbed = -1;
@@ -191,9 +193,17 @@ export class LsmStore {
 
   #removeTable({ number }: TableInfo): void {
     if (this.#isClosed) return;
+    const removal = this.#removeFile(number)
+      .finally(() => this.#removals.delete(removal));
+    this.#removals.add(removal);
+  }
+
+  async #removeFile(number: number): Promise<void> {
     try {
-      this.#blocks.close(number);
-      this.#environment.files.remove(
+      // Closing the last descriptor of a removed file would free its blocks on this thread.
+      const reading = this.#blocks.close(number);
+      if (reading !== undefined) await reading;
+      await this.#environment.files.removeInBackground(
         `${this.#directory}/${tableName(number)}`,
       );
     } catch (error) {
@@ -255,8 +265,8 @@ export class LsmStore {
   }
 
   /** See {@linkcode Lookups.warm}. */
-  warm(key: Uint8Array): Promise<void> | undefined {
-    return this.#lookups.warm(key);
+  warm(key: Uint8Array, version?: Version): Promise<void> | undefined {
+    return this.#lookups.warm(key, version);
   }
 
   /** Whether `visitNow` knows that a read will wait for a device. */
@@ -495,8 +505,9 @@ export class LsmStore {
   }
 
   /** Resolves when no compaction is wanted, or none is possible. */
-  idle(): Promise<void> {
-    return this.#compactor.idle();
+  async idle(): Promise<void> {
+    await this.#compactor.idle();
+    await Promise.all(this.#removals);
   }
 
   /**
@@ -624,6 +635,7 @@ export class LsmStore {
     await this.#compactor.close();
     await this.#log.close();
     this.#blocks.closeAll();
+    await Promise.all(this.#removals);
     this.#lock.close();
   }
 }

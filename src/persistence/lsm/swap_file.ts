@@ -5,7 +5,8 @@
 
 import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile, PositionedFile } from "../../base/interfaces.ts";
-import { SWAP } from "./names.ts";
+import { removeIfThere } from "./manifest.ts";
+import { SWAP, SWAP_OLD } from "./names.ts";
 
 /** Pages gather in a buffer of this size before they are written. */
 const BUFFER_BYTES = 256 * 1024;
@@ -19,6 +20,7 @@ interface Handles {
 export class SwapFile {
   readonly #files: Files;
   readonly #path: string;
+  readonly #oldPath: string;
   readonly #warn: (error: FileError) => void;
   #handles: Handles | undefined = undefined;
   #buffer = new Uint8Array(0);
@@ -26,8 +28,9 @@ export class SwapFile {
   #writtenBytes = 0;
   /** A write has failed, and no other is tried until `retry`. */
   #hasFailed = false;
+  #isRemoving = false;
 
-  /** Removes the file that a crash may have left. */
+  /** Removes the files that a crash may have left. */
   constructor(
     files: Files,
     directory: string,
@@ -35,8 +38,13 @@ export class SwapFile {
   ) {
     this.#files = files;
     this.#path = `${directory}/${SWAP}`;
+    this.#oldPath = `${directory}/${SWAP_OLD}`;
     this.#warn = warn;
-    this.clear();
+    this.#attempt(() => {
+      removeIfThere(files, this.#path);
+      removeIfThere(files, this.#oldPath);
+      return true;
+    });
   }
 
   get bytes(): number {
@@ -78,8 +86,9 @@ export class SwapFile {
     this.#hasFailed = false;
   }
 
-  /** Forgets all pages, and removes the file. */
+  /** Forgets all pages, and removes the file; does nothing while another is being removed. */
   clear(): void {
+    if (this.#isRemoving) return;
     const handles = this.#handles;
     this.#handles = undefined;
     this.#buffer = new Uint8Array(0);
@@ -88,7 +97,12 @@ export class SwapFile {
     this.#attempt(() => {
       handles?.writer.close();
       handles?.reader.close();
-      if (this.#files.stat(this.#path) !== null) this.#files.remove(this.#path);
+      if (this.#files.stat(this.#path) === null) return true;
+      // The name is free at once for the next file.
+      this.#files.rename(this.#path, this.#oldPath);
+      this.#isRemoving = true;
+      this.#files.removeInBackground(this.#oldPath).catch(this.#warn)
+        .finally(() => this.#isRemoving = false);
       return true;
     });
   }

@@ -100,10 +100,10 @@ export class Versions {
     return held;
   }
 
-  /** Keeps the current version until it is released. */
-  hold(): Version {
-    this.#counted.get(this.#current!)!.users++;
-    return this.#current!;
+  /** Keeps the current version, or one that is held, until it is released. */
+  hold(version: Version = this.current): Version {
+    this.#counted.get(version)!.users++;
+    return version;
   }
 
   release(version: Version): void {

@@ -59,9 +59,15 @@ export class Victims {
   #hands: Hand[] = [];
   #pool: Victim[] = [];
   #hasLapFound = false;
+  #isWaiting = false;
 
   constructor(parts: VictimParts) {
     this.#parts = parts;
+  }
+
+  /** Whether `step` can do nothing until a read in the background has ended. */
+  get isWaiting(): boolean {
+    return this.#isWaiting;
   }
 
   /**
@@ -69,6 +75,7 @@ export class Victims {
    * enough, and "none" after a whole lap without a candidate. Throws `OutOfMemory`.
    */
   step(policy: VictimPolicy): readonly Victim[] | "none" {
+    if (this.#isWaiting) return [];
     if (this.#hands.length === 0) this.#beginLap();
     if (this.#hands.length === 0) return "none";
     const hand = this.#hands.reduce((one, other) =>
@@ -116,17 +123,21 @@ export class Victims {
     scan.seek(hand.from, spaceRange(space).to);
     const end = hand.passed + STEP_KEYS;
     for (let looked = 1;; looked++) {
-      const entry = scan.nextReadable(onDamage);
+      const entry = scan.poll(onDamage);
       if (entry === null) return false;
+      if (entry instanceof Promise) {
+        this.#isWaiting = true;
+        entry.finally(() => this.#isWaiting = false);
+        return true;
+      }
       if (!entry.isDeleted) {
         hand.passed++;
         const score = this.scoreOf(db, entry, policy);
         if (score >= 0) this.#pool.push({ db, space, entry, score });
         this.#hasLapFound ||= score >= 0;
       }
-      if (hand.passed < end && looked < STEP_ENTRIES) continue;
       hand.from = successor(entry.key);
-      return true;
+      if (hand.passed >= end || looked >= STEP_ENTRIES) return true;
     }
   }
 

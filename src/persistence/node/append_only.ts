@@ -280,8 +280,12 @@ export class AppendOnly implements AofControl {
 
   /** Number of the file that is being written, or that will be the first. */
   get logSequence(): number {
-    const { incrSequence } = this.#aof.directory.manifest;
-    return this.#aof.isOn ? incrSequence : incrSequence + 1;
+    const { sequence, isOn } = this.#aof;
+    return isOn ? sequence : sequence + 1;
+  }
+
+  get whenLogNamed(): Promise<void> {
+    return this.#aof.whenNamed;
   }
 
   get loggedOffset(): number {

@@ -8,6 +8,8 @@ export interface CheckpointLog {
   readonly isRewriting: boolean;
   /** Number of the file that is being written, or that will be the first. */
   readonly logSequence: number;
+  /** Resolves when a restart would find the file of `logSequence`; rejects if it never will. */
+  readonly whenLogNamed: Promise<void>;
   /** The position in the stream of effects behind the last that was logged. */
   readonly loggedOffset: number;
   rewrite(): RewriteStart;

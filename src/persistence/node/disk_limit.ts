@@ -179,7 +179,7 @@ export class DiskLimit {
     }
   }
 
-  /** Evicts keys of so many uncompressed bytes; true if the time was up first. */
+  /** Evicts keys of so many uncompressed bytes; true if it has to go on later. */
   #evict(
     policy: VictimPolicy,
     bytes: number,
@@ -209,7 +209,7 @@ export class DiskLimit {
         bytes -= freed;
         if (bytes <= 0) return false;
       }
-    } while (!isTimeUp());
+    } while (!keys.victims.isWaiting && !isTimeUp());
     this.#searchMs += clock.monotonicMs() - startMs;
     return true;
   }

@@ -215,6 +215,7 @@ export class LsmEngine implements StorageEngine {
       savedLibraries: () => scripting.savedLibraries(),
       observerState: () => parts.observers.save(),
       logSequence: () => appendOnly.logSequence,
+      whenLogNamed: () => appendOnly.whenLogNamed,
       whenSettled: parts.whenSettled,
       warn: (message) => log.storage.warning(message),
       monotonicMs: () => parts.clock.monotonicMs(),

@@ -321,11 +321,8 @@ export class FileSync extends FullSync {
 
   #removeFile(): void {
     if (this.#isSave || this.#path === "") return;
-    try {
-      this.parts.files.remove(this.#path);
-    } catch {
-      // Abandoned files are removed when the server starts.
-    }
+    // Abandoned files are removed when the server starts.
+    this.parts.files.removeInBackground(this.#path).catch(() => {});
   }
 }
 

@@ -162,6 +162,7 @@ Deno.test("a scan sees the store as it was, whatever is compacted meanwhile", as
   assert.ok(store.statistics.versions >= 2);
   scan.close();
   assert.equal(store.statistics.versions, 1);
+  await store.idle();
   const tables = store.statistics.levels.reduce((n, l) => n + l.tables, 0);
   assert.equal(
     files.readDirectory(DIRECTORY).filter((name) => name.endsWith(".sst"))
