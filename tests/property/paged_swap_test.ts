@@ -1,0 +1,89 @@
+/** Commands that change more pages than memory holds. */
+
+import assert from "node:assert/strict";
+import {
+  simulate,
+  type SimulatedServer,
+  type World,
+} from "../_support/simulation/mod.ts";
+import { restart } from "../_support/simulation/small_heap.ts";
+import { ENGINES } from "../unit/types/suite/_simulated.ts";
+import { evictAll } from "./_paged.ts";
+
+const MIB = 1024 * 1024;
+const MEMBERS = 24_000;
+
+/** A server whose set `s` is three times its memory for data. */
+async function start(world: World): Promise<SimulatedServer> {
+  const server = await world.start("a", `${ENGINES.lsm}maxmemory 8mb\n`);
+  for (let first = 0; first < MEMBERS; first += 500) {
+    const members = Array.from(
+      { length: 500 },
+      (_, i) => `${first + i}`.padEnd(500, "m"),
+    );
+    await server.call("SADD", "s", ...members);
+  }
+  await evictAll(world, server);
+  return server;
+}
+
+/** Runs a command, and returns the most that the pool held while it did. */
+async function peakDuring(
+  server: SimulatedServer,
+  ...command: string[]
+): Promise<number> {
+  const { core: { x }, engine } = server.server!;
+  const { pages } = engine!.keys;
+  const { swapIn, swapOut } = pages;
+  let peak = 0;
+  const watched = (swap) => (...place) => {
+    peak = Math.max(peak, x.pagesBytes());
+    return swap.apply(pages, place);
+  };
+  Object.assign(pages, { swapIn: watched(swapIn), swapOut: watched(swapOut) });
+  await server.call(...command).catch((error) =>
+    assert.match(error.message, /on purpose/)
+  );
+  Object.assign(pages, { swapIn, swapOut });
+  assert(peak > 0, `${command[0]} used the swap file`);
+  return peak;
+}
+
+Deno.test("large results stay within memory, also while a checkpoint has their pages", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    const digest = await server.call("DEBUG", "DIGEST-VALUE", "s");
+    assert(await peakDuring(server, "COPY", "s", "t") < 8 * MIB);
+    // The checkpoint has begun, but has written hardly anything.
+    const { appendOnly } = server.server!;
+    assert(appendOnly.isRewriting || appendOnly.rewrite() !== "failed");
+    assert(await peakDuring(server, "SINTERCARD", "2", "t", "s") < 8 * MIB);
+    await evictAll(world, server);
+    await world.until(
+      "the swap file is gone",
+      () => server.files.stat("lsm/SWAP") === null,
+    );
+    await restart(server);
+    assert.deepEqual(await server.call("DEBUG", "DIGEST-VALUE", "t"), digest);
+  }));
+
+Deno.test("a command whose pages are in the swap file is repeated after a crash", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    await server.call("SUNIONSTORE", "t", "s");
+    assert.notEqual(server.files.stat("lsm/SWAP"), null);
+    await restart(server);
+    assert.equal(await server.call("SINTERCARD", 2, "s", "t"), MEMBERS);
+  }));
+
+Deno.test("a script's failure takes back pages that are in the swap file", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    const digest = await server.digest();
+    const script =
+      "redis.call('SPOP', 's', 12000) redis.call('SPOP', 's', 6000) error('on purpose')";
+    await peakDuring(server, "EVAL", script, "0");
+    assert.equal(await server.digest(), digest);
+    await evictAll(world, server);
+    assert.equal(await server.digest(), digest);
+  }));
