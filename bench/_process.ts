@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { ioThreadsOptions } from "../tests/_support/server.ts";
 import { RawClient, sleep } from "./_client.ts";
 
-const READY_TIMEOUT_MS = 20_000;
+const READY_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 20_000;
 const POLL_MS = 10;
 /** The first of 100 ports that servers are given. */

@@ -11,7 +11,7 @@ import { ENGINES } from "../unit/types/suite/_simulated.ts";
 import { evictAll } from "./_paged.ts";
 
 const MIB = 1024 * 1024;
-const MEMBERS = 24_000;
+const MEMBERS = 60_000;
 
 /** A server whose set `s` is three times its memory for data. */
 async function start(world: World): Promise<SimulatedServer> {
@@ -19,7 +19,7 @@ async function start(world: World): Promise<SimulatedServer> {
   for (let first = 0; first < MEMBERS; first += 500) {
     const members = Array.from(
       { length: 500 },
-      (_, i) => `${first + i}`.padEnd(500, "m"),
+      (_, i) => `${first + i}`.padEnd(200, "m"),
     );
     await server.call("SADD", "s", ...members);
   }
@@ -81,7 +81,7 @@ Deno.test("a script's failure takes back pages that are in the swap file", () =>
     const server = await start(world);
     const digest = await server.digest();
     const script =
-      "redis.call('SPOP', 's', 12000) redis.call('SPOP', 's', 6000) error('on purpose')";
+      "redis.call('SPOP', 's', 30000) redis.call('SPOP', 's', 15000) error('on purpose')";
     await peakDuring(server, "EVAL", script, "0");
     assert.equal(await server.digest(), digest);
     await evictAll(world, server);
