@@ -7,7 +7,7 @@ import {
   type World,
 } from "../_support/simulation/mod.ts";
 import { restart } from "../_support/simulation/small_heap.ts";
-import { ENGINES } from "../unit/types/suite/_simulated.ts";
+import { ENGINES, pipeline } from "../unit/types/suite/_simulated.ts";
 import { evictAll } from "./_paged.ts";
 
 const MIB = 1024 * 1024;
@@ -86,4 +86,36 @@ Deno.test("a script's failure takes back pages that are in the swap file", () =>
     assert.equal(await server.digest(), digest);
     await evictAll(world, server);
     assert.equal(await server.digest(), digest);
+  }));
+
+Deno.test("writers wait for a checkpoint before the swap file grows further", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    const { swap } = server.server!.engine!.keys.pages;
+    const { x } = server.server!.core;
+    const append = swap.append.bind(swap);
+    let peak = 0;
+    swap.append = (page) => {
+      peak = Math.max(peak, x.pagesChangedBytes());
+      return append(page);
+    };
+    const copies = [1, 2, 3, 4].map((i) => ["COPY", "s", `t${i}`]);
+    assert.deepEqual(await pipeline(server, copies), [1, 1, 1, 1]);
+    const bytes = Number(await server.call("MEMORY", "USAGE", "s"));
+    assert(peak > 0 && peak < 1.5 * bytes, `${peak} bytes were dirty at once`);
+  }));
+
+Deno.test("the space of a copy comes back as soon as that of other values", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    await server.call("CONFIG", "SET", "maxmemory", "1gb");
+    // Random bytes, so that the copy's checkpoint is large.
+    const noise = world.random.bytes(MIB);
+    for (let i = 0; i < 16; i++) await server.call("APPEND", "r", noise);
+    await evictAll(world, server);
+    await server.call("COPY", "r", "t");
+    await world.run(20_000);
+    await server.call("DEL", "r", "s", "t");
+    await world.run(90_000);
+    assert(Number(await server.info("lsm_file_bytes")) < MIB);
   }));

@@ -154,6 +154,7 @@ export class LsmEngine implements StorageEngine {
       log: parts.appendOnly,
       keys,
       commandsProcessed: () => parts.stats.commandsProcessed,
+      changedPageBytes: () => parts.core.x.pagesChangedBytes(),
     });
     this.diskLimit = new DiskLimit({
       server: parts,
@@ -324,8 +325,21 @@ export class LsmEngine implements StorageEngine {
     memoryMax: number = this.memoryMax,
   ): EvictionResult {
     const { x } = this.#parts.core;
-    const { maxmemoryPolicy, maxmemorySamples } = settings;
     if (x.memoryUsed() <= memoryMax) return "ok";
+    const result = this.#evictClean(settings, isTimeUp, memoryMax);
+    // Pages in the swap file take no memory, but must not pile up on disk either.
+    if (result === "fail" || x.pagesChangedBytes() <= this.memoryMax) {
+      return result;
+    }
+    return this.#needCheckpoint() ? "stalled" : "fail";
+  }
+
+  #evictClean(
+    { maxmemoryPolicy, maxmemorySamples }: EvictionSettings,
+    isTimeUp: () => boolean,
+    memoryMax: number,
+  ): EvictionResult {
+    const { x } = this.#parts.core;
     const how = maxmemoryPolicy.endsWith("lfu")
       ? LFU
       : maxmemoryPolicy.endsWith("random")

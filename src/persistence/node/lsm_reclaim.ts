@@ -22,8 +22,8 @@ const PERIOD_BYTES_MAX = 64 * 1024 * 1024;
 const PAUSE_MS_MIN = 30_000;
 const PAUSE_PER_DURATION = 20;
 /**
- * A small change of a large value makes a checkpoint write all of it. Bytes beyond
- * a multiple of the log's size lengthen the pause, which limits them to this rate.
+ * A small change of a value that is not paged makes a checkpoint write all of it. Such
+ * bytes beyond a multiple of the log's size lengthen the pause, which limits them to this rate.
  */
 const BYTES_PER_LOG_BYTE = 4;
 const EXCESS_BYTES_PER_SECOND = 64 * 1024;
@@ -39,6 +39,8 @@ export interface ReclaimParts {
   readonly log: CheckpointLog;
   readonly keys: KeyStore;
   commandsProcessed(): number;
+  /** Bytes of the pages that the next checkpoint writes. */
+  changedPageBytes(): number;
 }
 
 /** The counters of the load at one moment. */
@@ -52,6 +54,7 @@ interface Sample {
 interface Started {
   readonly atMs: number;
   readonly logBytes: number;
+  readonly pageBytes: number;
   readonly ingestedBytes: number;
 }
 
@@ -171,6 +174,7 @@ export class Reclaimer {
     this.#started = {
       atMs: nowMs,
       logBytes: log.figures.currentBytes,
+      pageBytes: this.#parts.changedPageBytes(),
       ingestedBytes: keys.store.statistics.ingestedBytes,
     };
     log.rewrite();
@@ -182,7 +186,8 @@ export class Reclaimer {
     if (started === undefined) return;
     this.#started = undefined;
     const excessBytes = this.#parts.keys.store.statistics.ingestedBytes -
-      started.ingestedBytes - BYTES_PER_LOG_BYTE * started.logBytes;
+      started.ingestedBytes - started.pageBytes -
+      BYTES_PER_LOG_BYTE * started.logBytes;
     const pauseMs = Math.max(
       PAUSE_MS_MIN,
       PAUSE_PER_DURATION * (nowMs - started.atMs),
