@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
+import { until } from "../_support/contents.ts";
 import { type RespClient, sleep, startServer } from "../_support/mod.ts";
 import {
   file,
@@ -98,6 +99,11 @@ for (const engine of ["memory", "lsm"]) {
         options: [...ENGINES[engine], "--dir", directory, "--save", ""],
       });
       using client = await server.connect();
+      // An import ends with a checkpoint, during which the server answers LOADING.
+      await until(
+        "the file is loaded",
+        () => client.call("PING").then(() => true, () => false),
+      );
       const holdsModuleValue = (bytes: Uint8Array) =>
         Buffer.from(bytes).includes(Buffer.from(textValue("[true]")));
       for (const format of ["aikv", "redisjson"]) {
