@@ -1,10 +1,6 @@
 /** Changes of which all are made or, when memory runs out, none. */
 
-import {
-  FetchWouldBlock,
-  OutOfMemory,
-  StoreUnreadable,
-} from "../keyspace/mod.ts";
+import { isFetchFailure, OutOfMemory } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 
 /**
@@ -23,12 +19,7 @@ export function allOrNone(call: Call, change: () => number): number {
   try {
     result = change();
   } catch (error) {
-    if (
-      !(error instanceof OutOfMemory || error instanceof StoreUnreadable ||
-        error instanceof FetchWouldBlock)
-    ) {
-      throw error;
-    }
+    if (!isFetchFailure(error)) throw error;
     failure = error;
   }
   if (result < 0) {

@@ -564,3 +564,9 @@ export class Keyspace {
     this.stats.lazyFreedKeys += lazily;
   }
 }
+
+/** Whether an error is one that a fetch throws, after which the server continues. */
+export function isFetchFailure(error: unknown): error is Error {
+  return error instanceof StoreUnreadable || error instanceof OutOfMemory ||
+    error instanceof FetchWouldBlock;
+}

@@ -14,6 +14,7 @@ import {
 import type { Keyspace } from "../../keyspace/mod.ts";
 import {
   FetchWouldBlock,
+  isFetchFailure,
   OutOfMemory,
   StoreUnreadable,
 } from "../../keyspace/mod.ts";
@@ -345,8 +346,7 @@ export class KeyStore implements ColdStore {
   }
 
   isFetchFailure(error: unknown): boolean {
-    return error === WOULD_BLOCK || error instanceof StoreUnreadable ||
-      error instanceof OutOfMemory;
+    return isFetchFailure(error);
   }
 
   // -------------------------------------------------------------- checkpoints

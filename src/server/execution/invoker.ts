@@ -10,8 +10,11 @@ import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
-import { FetchWouldBlock, OutOfMemory } from "../../keyspace/mod.ts";
-import { StoreUnreadable } from "../../persistence/mod.ts";
+import {
+  FetchWouldBlock,
+  isFetchFailure,
+  OutOfMemory,
+} from "../../keyspace/mod.ts";
 import { Abandonment, type AbandonmentParts } from "./abandonment.ts";
 import type { HeapPressure } from "./heap_pressure.ts";
 import { RUN_SCRIPTS } from "./refusals.ts";
@@ -31,12 +34,6 @@ function isRepeatable(entry: CommandEntry): boolean {
   return hasKeys(entry) &&
     (entry.flagBits & (WRITE | FLAG_BITS.readonly)) !== 0 &&
     !RUN_SCRIPTS.has(entry.fullName) && entry.fullName !== "migrate";
-}
-
-/** Whether an error ends a command and leaves the server intact. */
-function isFailure(error: unknown): error is Error {
-  return error instanceof StoreUnreadable || error instanceof OutOfMemory ||
-    error instanceof FetchWouldBlock;
 }
 
 /** Parts of the server that running a handler uses. */
@@ -123,7 +120,7 @@ export class Invoker {
       if (isWrite) this.#admit(call, entry);
       handler(call);
     } catch (error) {
-      if (!isFailure(error)) this.#crash(call, error);
+      if (!isFetchFailure(error)) this.#crash(call, error);
       failure = error;
     } finally {
       if (mayAbandon) this.#services.core.isAbandonable = undefined;
