@@ -18,6 +18,17 @@ define(Promise, "withResolvers", function <T>() {
   return { promise, resolve, reject };
 });
 
+define(
+  ArrayBuffer.prototype,
+  "transfer",
+  function (this: ArrayBuffer, length: number = this.byteLength): ArrayBuffer {
+    const moved = structuredClone(this, { transfer: [this] });
+    const copy = new Uint8Array(length);
+    copy.set(new Uint8Array(moved).subarray(0, length));
+    return copy.buffer;
+  },
+);
+
 /** A method of byte arrays that `Buffer` has under another name. */
 function asText(encoding: "hex" | "base64") {
   return function (this: Uint8Array): string {

@@ -137,6 +137,9 @@ test("a store of the LSM engine is where its directory is", async () => {
   const script =
     "for i = 1, 30000 do redis.call('SET', i, ('x'):rep(1000)) end";
   await ask(redis.port, `EVAL "${script}" 0`);
+  const members =
+    "for i = 1, 30000 do redis.call('ZADD', 'board', i, 'player' .. i) end";
+  await ask(redis.port, `EVAL "${members}" 0`);
   await ask(redis.port, "BGREWRITEAOF");
   const hasTables = async () =>
     (await readdir(join(dir, "lsm"))).some((name) => name.endsWith(".sst"));
@@ -146,7 +149,12 @@ test("a store of the LSM engine is where its directory is", async () => {
   }
   await redis.stop();
   const again = await start({ config });
-  assert.equal(await ask(again.port, "DBSIZE"), ":30000\r\n");
+  assert.equal(await ask(again.port, "DBSIZE"), ":30001\r\n");
+  assert.equal(await ask(again.port, "ZRANK board player20000"), ":19999\r\n");
+  assert.equal(await ask(again.port, "KEYS b*"), "*1\r\n$5\r\nboard\r\n");
+  assert.equal(await ask(again.port, "DEL board"), ":1\r\n");
+  assert.equal(await ask(again.port, "LSM CHECKPOINT"), "+OK\r\n");
+  assert.equal(await ask(again.port, "LSM COMPACT"), "+OK\r\n");
   await again.stop();
   await rm(dir, { recursive: true });
 });
