@@ -76,6 +76,7 @@ export interface AofParts {
   onSynced(): void;
   /** A rewrite has ended, well or not: another one can begin. */
   onRewriteEnd(): void;
+  afterWaitingEvents(callback: () => void): void;
   noteLatency(event: string, ms: number): void;
   /** Ends the process. */
   fatal(message: string): never;
@@ -146,6 +147,7 @@ export class Aof {
       confirmations: parts.confirmations,
       position: () => parts.position(),
       isBackgroundBusy: () => parts.isSnapshotBusy() || this.isRewriting,
+      afterWaitingEvents: parts.afterWaitingEvents,
       noteLatency: parts.noteLatency,
       fatal: parts.fatal,
       onMissed: () => this.#isScheduled = true,
@@ -434,12 +436,16 @@ export class Aof {
     }
     const preparation = Symbol();
     this.#preparation = preparation;
-    this.writer.settle().then(() => {
+    const begin = (): void => {
       if (this.#preparation !== preparation) return;
+      // The change of files would write all of it at once.
+      if (this.writer.hasBacklog) return this.#parts.afterWaitingEvents(begin);
       this.#preparation = undefined;
-      if (this.#parts.isSnapshotBusy()) this.#isScheduled = true;
-      else if (!this.#beginRewrite()) this.#parts.onRewriteEnd();
-    });
+      if (this.#parts.isSnapshotBusy() || this.#parts.isInTransaction()) {
+        this.#isScheduled = true;
+      } else if (!this.#beginRewrite()) this.#parts.onRewriteEnd();
+    };
+    this.writer.settle().then(begin);
     return true;
   }
 

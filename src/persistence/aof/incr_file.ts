@@ -86,33 +86,53 @@ export class IncrFile {
   }
 
   /**
-   * Appends what the feed holds, in one write, with a checksum where one is
-   * due. If it fails the file is as it was, and the feed keeps everything.
+   * Appends what the feed holds after `from` bytes, in one write, with a checksum where
+   * one is due. If it fails the file is as it was, and the feed keeps everything.
    */
-  write(feed: Feed): void {
-    const { x } = this.#core;
+  write(feed: Feed, from: number = 0): void {
     const bytes = feed.length;
     if (bytes === 0) return;
-    if (this.#isUnknown) this.#reset();
-    const crc = x.crc32c(this.#crc, feed.ptr, bytes);
-    const unchecked = this.#uncheckedBytes + bytes;
+    const crc = this.#checksum(feed, from, bytes);
+    const unchecked = this.#uncheckedBytes + bytes - from;
     const line = unchecked >= CHECKED_BYTES_MIN
       ? checksumLine({ crc, bytes: unchecked })
       : "";
     // Without memory for the line it is written later.
     const hasLine = line !== "" && feed.write(line);
     try {
-      this.#file.write(feed.bytes);
+      this.#append(feed, from, feed.length);
     } catch (error) {
       if (hasLine) feed.cut(bytes);
+      throw error;
+    }
+    this.#crc = hasLine ? 0 : crc;
+    this.#uncheckedBytes = hasLine ? 0 : unchecked;
+    feed.drop(feed.length);
+  }
+
+  /** Appends whole commands, which stay in the feed. A later checksum guards them. */
+  writePart(feed: Feed, from: number, to: number): void {
+    const crc = this.#checksum(feed, from, to);
+    this.#append(feed, from, to);
+    this.#crc = crc;
+    this.#uncheckedBytes += to - from;
+  }
+
+  /** The checksum of the unchecked bytes and a part of the feed. */
+  #checksum(feed: Feed, from: number, to: number): number {
+    if (this.#isUnknown) this.#reset();
+    return this.#core.x.crc32c(this.#crc, feed.ptr + from, to - from);
+  }
+
+  #append(feed: Feed, from: number, to: number): void {
+    try {
+      this.#file.write(this.#core.view(feed.ptr + from, to - from));
+    } catch (error) {
       throw error instanceof FileError
         ? error
         : new FileError("EIO", this.path, String(error));
     }
-    this.#size += feed.length;
-    this.#crc = hasLine ? 0 : crc;
-    this.#uncheckedBytes = hasLine ? 0 : unchecked;
-    feed.drop(feed.length);
+    this.#size += to - from;
   }
 
   /** Checksums guard the bytes from here on. */

@@ -18,6 +18,7 @@ import {
 } from "../../effects/mod.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { positionLine, SIGNATURE_LINE, timestampLine } from "./annotation.ts";
+import { Backlog } from "./backlog.ts";
 import type { AofLog } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
 
@@ -53,6 +54,7 @@ export interface WriterParts {
   position(): ReplicationPosition | undefined;
   /** Whether data are being written in the background. */
   isBackgroundBusy(): boolean;
+  afterWaitingEvents(callback: () => void): void;
   /** How long something took. */
   noteLatency(event: string, ms: number): void;
   /** Ends the process: what was promised cannot be kept. */
@@ -76,7 +78,9 @@ export class AofWriter implements Sink {
   mustSign = false;
   readonly #parts: WriterParts;
   readonly #feed: Feed;
+  readonly #backlog = new Backlog();
   #file: IncrFile | undefined = undefined;
+  #isPieceScheduled = false;
   #isCommitScheduled = false;
   /** Under `always`: a sync is under way that replies wait for. */
   #isCommitting = false;
@@ -120,7 +124,12 @@ export class AofWriter implements Sink {
 
   /** Bytes not written yet. */
   get bufferedBytes(): number {
-    return this.#feed.length;
+    return this.#feed.length - this.#backlog.writtenBytes;
+  }
+
+  /** Whether a forced flush would be a long write. */
+  get hasBacklog(): boolean {
+    return this.#backlog.isLong && this.#error === undefined;
   }
 
   get pendingSyncs(): number {
@@ -263,10 +272,15 @@ export class AofWriter implements Sink {
     const { clock, log, settings } = this.#parts;
     const isSyncing = settings.appendfsync === "everysec" &&
       (this.#file.isSyncing || this.#endHold !== undefined);
-    if (isSyncing && !isForced) {
+    if (!isForced && (isSyncing || this.#backlog.isLong)) {
       const nowMs = clock.monotonicMs();
       if (this.#postponedSinceMs === 0) this.#postponedSinceMs = nowMs;
-      if (nowMs - this.#postponedSinceMs < POSTPONE_MS_MAX) return true;
+      if (nowMs - this.#postponedSinceMs < POSTPONE_MS_MAX) {
+        this.#endPiece();
+        return isSyncing || this.#writePiece(this.#file);
+      }
+    }
+    if (isSyncing && !isForced) {
       this.delayedSyncs++;
       log.notice(
         "Asynchronous AOF fsync is taking too long (disk is busy?). Writing the AOF buffer without waiting for fsync to complete, this may slow down Redis.",
@@ -274,23 +288,57 @@ export class AofWriter implements Sink {
     }
     this.#endHold?.();
     this.#notePosition();
-    return this.#write(this.#file, isSyncing);
+    return this.#writeAll(this.#file, isSyncing);
+  }
+
+  /** Lets a write of the backlog end here, if enough has gathered. */
+  #endPiece(): void {
+    if (!this.#backlog.isPieceDue(this.#feed.length)) return;
+    this.#notePosition();
+    this.#backlog.add({ end: this.#feed.length, offset: this.#offset });
+  }
+
+  /** Writes the start of the backlog, and has the rest follow; false if it failed. */
+  #writePiece(file: IncrFile): boolean {
+    const isWritten = this.#write(
+      false,
+      () =>
+        this.#backlog.advance((from, { end, offset }) => {
+          file.writePart(this.#feed, from, end);
+          this.#writtenOffset = offset;
+        }),
+    );
+    if (!isWritten || this.#isPieceScheduled) return isWritten;
+    this.#isPieceScheduled = true;
+    this.#parts.afterWaitingEvents(() => {
+      this.#isPieceScheduled = false;
+      this.scheduleCommit();
+    });
+    return true;
   }
 
   /** Writes all that is buffered; false if it failed. */
-  #write(file: IncrFile, isSyncing: boolean): boolean {
+  #writeAll(file: IncrFile, isSyncing: boolean): boolean {
+    this.#postponedSinceMs = 0;
+    return this.#write(isSyncing, () => {
+      file.write(this.#feed, this.#backlog.writtenBytes);
+      this.#backlog.clear();
+      this.#writtenOffset = this.#offset;
+    });
+  }
+
+  /** Times a write, and notes whether it has failed. */
+  #write(isSyncing: boolean, write: () => void): boolean {
     const { clock, log } = this.#parts;
     this.pauseBeforeWrite?.();
     const startMs = clock.monotonicMs();
     try {
-      file.write(this.#feed);
-      this.#writtenOffset = this.#offset;
+      write();
     } catch (error) {
       this.#failWrite(error as FileError);
       return false;
     } finally {
       this.#noteWrite(clock.monotonicMs() - startMs, isSyncing);
-      this.#postponedSinceMs = 0;
     }
     if (this.#error !== undefined) {
       this.#setErrors(undefined, this.#syncError);
@@ -320,7 +368,7 @@ export class AofWriter implements Sink {
     if (file === undefined || this.#feed.length > 0 || file.isSyncing) return;
     if (!this.#hasMoved || this.#endHold !== undefined) return;
     this.#notePosition();
-    if (this.#feed.length > 0) this.#write(file, false);
+    if (this.#feed.length > 0) this.#writeAll(file, false);
   }
 
   /** Whether the file does not say where replication stands. */
@@ -383,7 +431,7 @@ export class AofWriter implements Sink {
     const isDue = Math.abs(nowMs - this.#lastSyncMs) >= SYNC_INTERVAL_MS;
     if (
       settings.appendfsync === "everysec" && isDue && !file.isSynced &&
-      !file.isSyncing && !this.#mayNotSync()
+      !file.isSyncing && !this.#mayNotSync() && !this.hasBacklog
     ) {
       this.#lastSyncMs = nowMs;
       this.#syncInBackground(file);
@@ -467,6 +515,7 @@ export class AofWriter implements Sink {
   hold(end: () => void): void {
     if (this.#feed.length > 0) throw new Error("effects are still buffered");
     this.#feed.unselect();
+    this.#position = undefined;
     this.#endHold = end;
   }
 
@@ -511,6 +560,7 @@ export class AofWriter implements Sink {
   /** Drops what is buffered and the file, of which nothing is needed. */
   discard(): void {
     this.#feed.drop(this.#feed.length);
+    this.#backlog.clear();
     this.#close();
   }
 

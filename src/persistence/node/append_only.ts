@@ -158,6 +158,7 @@ export class AppendOnly implements AofControl {
       onProblem: () => parts.updateLane(),
       onSynced: () => this.onSynced(),
       onRewriteEnd: () => parts.engine?.resumeStalled(),
+      afterWaitingEvents: (callback) => parts.afterWaitingEvents(callback),
       noteLatency: (event, ms) =>
         parts.latency.note(event, ms, parts.clock.nowMs()),
       fatal: (reason) => parts.lifecycle.fatal(reason),
