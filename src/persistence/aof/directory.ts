@@ -302,9 +302,28 @@ export class AofDirectory {
     manifest: Manifest,
     path: string = this.#preparedPath,
   ): Promise<void> {
-    this.files.rename(path, this.#manifestPath);
+    const { files } = this;
+    // With a second name, the old file's blocks are not freed on this thread. That
+    // waits for the device on a file system that discards them.
+    const old = this.path(`temp-old-${this.prefix}.manifest`);
+    try {
+      files.link(this.#manifestPath, old);
+    } catch {
+      // There is no manifest yet, or the file system has no links.
+    }
+    const removeOld = (): Promise<void> =>
+      files.removeInBackground(old).catch((error) =>
+        this.#noteNotRemoved(old, error)
+      );
+    try {
+      files.rename(path, this.#manifestPath);
+    } catch (error) {
+      removeOld();
+      throw error;
+    }
     this.manifest = manifest;
-    return this.files.syncDirectoryInBackground(this.#settings.appenddirname);
+    return files.syncDirectoryInBackground(this.#settings.appenddirname)
+      .finally(removeOld);
   }
 
   /** Bytes of a file; -1 if it is not there. */
