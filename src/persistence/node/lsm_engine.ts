@@ -171,6 +171,8 @@ export class LsmEngine implements StorageEngine {
       evictSome: () => {
         this.evict(parts.config.values, () => false);
       },
+      evictBytes: (bytes) =>
+        this.#evictAtRandom(parts.core.x.memoryUsed() - bytes),
       evictAll: () => this.evictAll(),
       figures: () => ({
         evicted: this.#evicted,
@@ -372,16 +374,17 @@ export class LsmEngine implements StorageEngine {
 
   /**
    * Reads do not wait for a checkpoint, and fetch more keys meanwhile. While the policy
-   * picks only keys that must stay, any others make room for those.
+   * picks only keys that must stay, any others make room for those. False if too few can.
    */
-  #evictAtRandom(bytesMax: number): void {
+  #evictAtRandom(bytesMax: number): boolean {
     const { core: { x }, turns: { nowMs } } = this.#parts;
     for (let misses = 0; misses < DIRTY_PICKS_MAX; misses++) {
-      if (x.memoryUsed() <= bytesMax) return;
+      if (x.memoryUsed() <= bytesMax) return true;
       if (x.coldEvict(RANDOM, 0, 1, nowMs) !== EVICTED) continue;
       this.#evicted++;
       misses = 0;
     }
+    return false;
   }
 
   coldKeysOf(

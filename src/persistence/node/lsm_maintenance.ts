@@ -26,6 +26,8 @@ import type { CheckpointLog } from "./checkpoint_log.ts";
 const SCRUB_BYTES_A_SECOND = 1024 * 1024;
 /** Between two looks at a checkpoint that loading waits for. */
 const STORE_LOOK_MS = 1;
+/** Memory that loading frees between two turns of clients. */
+const EVICTION_STEP_BYTES = 1024 * 1024;
 /** Entries that are reloaded between two steps of the walk over them. */
 const RELOAD_BATCH = 256;
 
@@ -44,6 +46,8 @@ export interface MaintenanceParts {
   startCheckpoint(): BaseFile;
   /** Takes keys out of memory that the store has, as far as there is too much. */
   evictSome(): void;
+  /** Takes so many bytes of those out of memory; false if it finds too few. */
+  evictBytes(bytes: number): boolean;
   /** Takes all keys out of memory that the store has; how many. */
   evictAll(): number;
   figures(): Pick<LsmFigures, "evicted" | "stalls" | "disk">;
@@ -126,6 +130,9 @@ export class LsmMaintenance implements LsmControl {
     if (x.memoryUsed() <= Math.max(memoryMax(), this.#roomBytes)) return;
     // A server that imports has no log yet.
     await (isImporting ? startCheckpoint().done : this.#store());
+    while (this.#parts.evictBytes(EVICTION_STEP_BYTES)) {
+      await new Promise<void>((resolve) => server.afterWaitingEvents(resolve));
+    }
     evictAll();
     while (x.retiredFree(FREE_BATCH) !== 0);
     // Where that did not help, it is not tried again at once.
