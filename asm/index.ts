@@ -338,6 +338,7 @@ export {
 } from "./keyspace/cold_fetch";
 export { pagingRun } from "./keyspace/paging";
 export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
+export { pagingProbe, pagingProbed } from "./keyspace/paging_probe";
 export { pageRoom } from "./paged/pool";
 export {
   pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedWorkBegin,

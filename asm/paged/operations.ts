@@ -24,6 +24,8 @@ export class PagedOperations {
    */
   savePiece!: (entry: u32, rdbType: u32) => bool;
 
+  /** Optional: reads the pages that a change of an element would. The score may be NaN. */
+  probe: ((paged: u32, name: u32, length: u32, score: f64) => void) | null;
   /** Optional: writes the `rest` of a head for the store (rdb/out.ts), without reading pages. */
   saveRest: ((paged: u32) => void) | null;
   /** Optional: reads that back (rdb/input.ts), and returns the `rest`, or 0 after a problem. */

@@ -98,6 +98,8 @@ export class MemoryFiles implements Files {
   syncGate: Promise<void> = Promise.resolve();
   /** Reads in the background do not begin before this ends. */
   readGate: Promise<void> = Promise.resolve();
+  /** The reads that have passed that gate. */
+  backgroundReads = 0;
   #capacityBytes = Infinity;
   readonly #names = new Map<string, Inode>();
   readonly #durable = new Map<string, Inode>();
@@ -471,6 +473,7 @@ class MemoryPositionedFile implements PositionedFile {
 
   async readAtInBackground(bytes: Uint8Array, offset: number): Promise<number> {
     await this.files.readGate;
+    this.files.backgroundReads++;
     return this.readAt(bytes, offset);
   }
 

@@ -38,7 +38,7 @@ import { encodePairs } from "./rdb_pairs";
 import { writeHash } from "./rewrite";
 import { TYPE_HASH } from "./tag";
 import { pagedOperations } from "../../paged/operations";
-import { pagedFieldsNew } from "./paged";
+import { pagedFieldsNew, pagedFieldsProbe } from "./paged";
 import { hashAbsorb, hashWeight, loadBegin } from "./paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "./paged_save";
 
@@ -108,6 +108,7 @@ export function registerHash(): void {
   paged.weight = hashWeight;
   paged.create = (): u32 => pagedFieldsNew(TYPE_HASH);
   paged.absorb = hashAbsorb;
+  paged.probe = pagedFieldsProbe;
   paged.savePiece = pagedFieldsSavePiece;
   registerRdbType(TYPE_HASH, RDB_HASH);
   registerRdbType(TYPE_HASH, RDB_HASH_ZIPMAP);

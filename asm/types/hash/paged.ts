@@ -133,6 +133,11 @@ export function pagedFind(paged: u32, name: u32, length: u32): bool {
   return treeSeek(foundCursor, fieldsTree(paged), foundHash, name, length);
 }
 
+/** The `probe` of hashes and sets. */
+export function pagedFieldsProbe(paged: u32, name: u32, length: u32, _score: f64): void {
+  pagedFind(paged, name, length);
+}
+
 /** A cursor on the field of a rank. It stays there while that field is looked up. */
 export function pagedSelect(paged: u32, rank: u32): u32 {
   treeSelect(pickCursor, fieldsTree(paged), rank);

@@ -26,7 +26,7 @@ import { encodeSet, savedSetFits, setRdbType } from "./rdb_encode";
 import { writeSet } from "./rewrite";
 import { TYPE_SET } from "./tag";
 import { pagedOperations } from "../../paged/operations";
-import { pagedAdd, pagedFieldsNew } from "../hash/paged";
+import { pagedAdd, pagedFieldsNew, pagedFieldsProbe } from "../hash/paged";
 import { dictWeight, hashAbsorb } from "../hash/paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "../hash/paged_save";
 import { tableDict } from "../../structures/field_table/table";
@@ -118,6 +118,7 @@ export function registerSet(): void {
   paged.weight = weight;
   paged.create = (): u32 => pagedFieldsNew(TYPE_SET);
   paged.absorb = absorb;
+  paged.probe = pagedFieldsProbe;
   paged.savePiece = pagedFieldsSavePiece;
   registerRdbType(TYPE_SET, RDB_SET);
   registerRdbType(TYPE_SET, RDB_SET_INTSET);

@@ -18,7 +18,7 @@ import { zsetCheck } from "./check";
 import { zsetDigest } from "./digest";
 import { largeDict, largeWeight } from "./large";
 import { zsetCopy, zsetFreeSome, zsetLength, zsetUsage } from "./mod";
-import { pagedCreate } from "./paged";
+import { pagedCreate, pagedProbe } from "./paged";
 import { pagedAbsorb } from "./paged_fill";
 import { pagedRewrite, pagedSave, pagedSavePiece } from "./paged_save";
 import { decodeScored, scoredEncoding } from "./rdb_decode";
@@ -92,6 +92,7 @@ function registerPaging(): void {
   paging.create = pagedCreate;
   paging.absorb = (paged: u32, entry: u32): bool =>
     pagedAbsorb(paged, entryEncoding(entry), valuePtr(entry));
+  paging.probe = pagedProbe;
   paging.savePiece = (entry: u32, _rdbType: u32): bool => pagedSavePiece(valuePtr(entry));
 }
 

@@ -123,6 +123,12 @@ export function pagedFoundScore(): f64 {
   return scoreUnder(byMember, BY_MEMBER);
 }
 
+/** Reads the places of a member: by its hash, at its score, and at a new one unless that is NaN. */
+export function pagedProbe(paged: u32, ptr: u32, length: u32, score: f64): void {
+  if (pagedFind(paged, ptr, length)) seekScore(paged, ptr, length, pagedFoundScore());
+  if (score == score) seekScore(paged, ptr, length, score);
+}
+
 /** The rank of an element of the set. */
 export function pagedRank(paged: u32, ptr: u32, length: u32, score: f64): u32 {
   requireAgreement(seekScore(paged, ptr, length, score));

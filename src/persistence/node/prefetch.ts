@@ -11,6 +11,7 @@ import { FrameArguments } from "../../commands/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../commands/key_positions.ts";
 import type { Core } from "../../core/mod.ts";
 import type { KeyStore } from "../mod.ts";
+import { probeElements } from "./element_probes.ts";
 import { firstArguments } from "./pipeline_keys.ts";
 
 /** Slow reads since the last look, from which reading ahead is worth it. */
@@ -25,6 +26,9 @@ const AHEAD_MS = 1000;
 /** Commands behind a waiting one whose keys are read together with its own. */
 const PIPELINE_COMMANDS_MAX = 32;
 
+/** Waits for the pages of a command's elements: one for each level of a few trees. */
+const ROUNDS_MAX = 8;
+
 /** Parts of the server that reading ahead uses. */
 export interface PrefetchParts {
   readonly core: Core;
@@ -38,8 +42,8 @@ export interface PrefetchParts {
 export class Prefetch {
   readonly #parts: PrefetchParts;
   readonly #keys: KeyStore;
-  /** Clients whose command has been read for: it is run now, whatever is there. */
-  readonly #served = new WeakSet<Client>();
+  /** Clients whose command has waited for its keys, and how often since then for pages. */
+  readonly #rounds = new WeakMap<Client, number>();
   /** The reads for the commands that a client has queued in a transaction. */
   readonly #queued = new WeakMap<Client, Promise<unknown>>();
   /** The counters at the last run of the cron. */
@@ -91,13 +95,29 @@ export class Prefetch {
    * time: the command is to wait for it.
    */
   before(client: Client, entry: CommandEntry): Promise<unknown> | undefined {
-    if (this.#served.delete(client)) return undefined;
+    const round = this.#rounds.get(client);
+    if (round !== undefined) return this.#nextRound(client, entry, round + 1);
     const reads: Promise<unknown>[] = this.#read(client, entry);
     const queued = this.#queued.get(client);
     if (queued !== undefined) reads.push(queued);
     this.#queued.delete(client);
     if (reads.length === 0) return undefined;
     return this.#waitFor(client, reads);
+  }
+
+  /** The pages that a command has waited for lead to others. */
+  #nextRound(
+    client: Client,
+    { spec }: CommandEntry,
+    round: number,
+  ): Promise<unknown> | undefined {
+    this.#rounds.delete(client);
+    if (round === ROUNDS_MAX) return undefined;
+    const reads = probeElements(this.#parts.core, this.#keys, client.db, spec);
+    if (reads.length === 0) return undefined;
+    this.#rounds.set(client, round);
+    this.waits++;
+    return Promise.all(reads);
   }
 
   /** Begins to read the keys of a command that is being queued in a transaction. */
@@ -124,16 +144,16 @@ export class Prefetch {
       reads.push(this.#keys.warm(client.db, position + key.start, key.length));
     }
     this.waits++;
-    this.#served.add(client);
+    this.#rounds.set(client, 0);
     return Promise.all(reads);
   }
 
-  /** Begins to read the keys that a command declares. */
+  /** Begins to read the keys that a command declares, and the pages of its elements. */
   #read(client: Client, entry: CommandEntry): Promise<void>[] {
     const { core } = this.#parts;
     if (!hasKeys(entry.spec)) return [];
     const { x } = core;
-    const reads: Promise<void>[] = [];
+    const reads = probeElements(core, this.#keys, client.db, entry.spec);
     for (const { index } of getKeys(entry.spec, new FrameArguments(core, 0))) {
       const read = this.#keys.warm(
         client.db,

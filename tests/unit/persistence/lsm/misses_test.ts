@@ -13,8 +13,8 @@ const BULK = `$5000\r\n${VALUE}\r\n`;
 
 /** A server whose keys `key:N` are on disk only, and whose background reads wait. */
 class ColdServer {
-  /** Reads on the executing thread. */
-  blockingReads = 0;
+  /** Reads that were not answered from the page cache. */
+  reads = 0;
   readonly #gate = Promise.withResolvers<void>();
 
   private constructor(readonly test: TestServer, readonly files: MemoryFiles) {}
@@ -22,6 +22,7 @@ class ColdServer {
   static async start(
     settings: Record<string, string> = {},
     isSupported = true,
+    command = "PING",
   ): Promise<ColdServer> {
     const files = new MemoryFiles();
     files.isCached = () => isSupported;
@@ -34,6 +35,7 @@ class ColdServer {
     test.stopRecording();
     const client = test.connect();
     for (let i = 0; i < KEYS; i++) await client.send(`SET key:${i} ${VALUE}`);
+    assert.match(await client.send(command), /^[+:]/);
     await client.send("LSM CHECKPOINT");
     for (let i = 0; engine.evictAll() === 0; i++) {
       assert.ok(i < 1000, "the checkpoint does not end");
@@ -43,9 +45,10 @@ class ColdServer {
     await client.send("CONFIG RESETSTAT");
     const cold = new ColdServer(test, files);
     files.isCached = () => false;
+    files.backgroundReads = 0;
     files.readGate = cold.#gate.promise;
     files.hook = (operation) => {
-      if (operation === "read") cold.blockingReads++;
+      if (operation === "read") cold.reads++;
     };
     return cold;
   }
@@ -63,6 +66,11 @@ class ColdServer {
       received += await client.receive();
     }
     assert.equal(received, replies);
+  }
+
+  /** Reads on the executing thread. */
+  get blockingReads(): number {
+    return this.reads - this.files.backgroundReads;
   }
 
   get waits(): number {
@@ -105,12 +113,39 @@ Deno.test("the keys of a pipeline are read together", async () => {
   assert.equal(cold.waits, 1);
 });
 
+for (
+  const [fill, change, reply] of [
+    ["HSET big @ 1", "HSET big @ 2", 0],
+    ["HSET big @ 1", "HDEL big @", 100],
+    ["SADD big @", "SREM big @", 100],
+    ["ZADD big # @", "ZADD big CH #.5 @", 100],
+    ["ZADD big # @", "ZREM big @", 100],
+  ] as const
+) {
+  Deno.test(`${change} with many elements makes no blocking read`, async () => {
+    const withElements = (command: string, count: number, step: number) => {
+      const [, start, element] = /^([^#@]*)(.*)$/.exec(command)!;
+      return start +
+        Array.from(
+          { length: count },
+          (_, i) =>
+            element.replace("#", `${i * step}`)
+              .replace("@", `${i * step}`.padEnd(40, "m")),
+        ).join(" ");
+    };
+    const cold = await ColdServer.start({}, true, withElements(fill, 1200, 1));
+    await cold.expectToWait([withElements(change, 100, 12)], `:${reply}\r\n`);
+    assert.equal(cold.blockingReads, 0);
+    assert.ok(cold.waits < 16, "the pages of all elements are read together");
+  });
+}
+
 Deno.test("a script's first miss blocks, and then the keys of a transaction are prefetched", async () => {
   const cold = await ColdServer.start();
   const script = "EVAL return(redis.call('get',KEYS[1])) 1 key:1";
   assert.equal(await cold.test.connect().send(script), BULK);
   assert.ok(cold.blockingReads > 0);
-  cold.blockingReads = 0;
+  cold.reads = 0;
   await cold.expectToWait(
     ["MULTI", "GET key:2", "EXEC"],
     `+OK\r\n+QUEUED\r\n*1\r\n${BULK}`,

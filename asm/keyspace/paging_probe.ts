@@ -1,0 +1,28 @@
+/** Reading the pages that a command will need for an element, before it runs. */
+import { parsedF64, parseF64 } from "../base/float_parse";
+import { pagedOperations } from "../paged/operations";
+import { argLength, argPtr } from "../resp/frame";
+import { databaseDict } from "./database";
+import { keysFind } from "./database_keys";
+import { entryIsPaged, entryType, valuePtr } from "./entry";
+import { keyHash } from "./key_hash";
+import { undoOpen } from "./undo";
+
+/** The entry of the key at an argument, if it is in memory and can be probed; else 0. */
+export function pagingProbed(db: u32, keyIndex: u32): u32 {
+  if (undoOpen) return 0;
+  const key = argPtr(keyIndex);
+  const length = argLength(keyIndex);
+  const entry = keysFind(databaseDict(db), key, length, keyHash(key, length));
+  return entry != 0 && entryIsPaged(entry) && pagedOperations(entryType(entry)).probe ? entry : 0;
+}
+
+/**
+ * Reads the pages for the element that an argument names, with the score at another
+ * argument, or 0 for none. It changes nothing, and throws as any read of a page does.
+ */
+export function pagingProbe(entry: u32, nameIndex: u32, scoreIndex: u32): void {
+  const probe = pagedOperations(entryType(entry)).probe;
+  const hasScore = scoreIndex != 0 && parseF64(argPtr(scoreIndex), argLength(scoreIndex), 0);
+  if (probe) probe(valuePtr(entry), argPtr(nameIndex), argLength(nameIndex), hasScore ? parsedF64() : NaN);
+}

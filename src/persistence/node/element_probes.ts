@@ -1,0 +1,78 @@
+/**
+ * Prefetching for commands that name many elements of one paged value. A command cannot
+ * be abandoned after its first change, so the pages of all elements are read before it
+ * runs, and those that need a device are read in parallel.
+ */
+
+import type { ArgumentSpec, CommandSpec } from "../../commands/spec.ts";
+import type { Core } from "../../core/mod.ts";
+import { FetchWouldBlock, isFetchFailure } from "../../keyspace/mod.ts";
+import type { KeyStore } from "../mod.ts";
+
+/** The pages of more elements might leave the buffer pool before the command runs. */
+const ELEMENTS_MAX = 1024;
+const NAMES = ["field", "member"];
+/** The index of the first argument after the key. */
+const AFTER_KEY = 2;
+
+/** The arguments that repeat at the end of a command, once for each element. */
+interface Layout {
+  readonly step: number;
+  /** The indexes among those; -1 if there is no score. */
+  readonly name: number;
+  readonly score: number;
+}
+
+const layouts = new WeakMap<CommandSpec, Layout | null>();
+
+function layoutOf(list: readonly ArgumentSpec[] | undefined): Layout | null {
+  const last = list?.at(-1);
+  if (last === undefined) return null;
+  if (!last.multiple) return layoutOf(last.arguments);
+  const names = (last.arguments ?? [last]).map(({ name }) => name);
+  const name = names.findIndex((each) => NAMES.includes(each));
+  if (name < 0) return null;
+  return { step: names.length, name, score: names.indexOf("score") };
+}
+
+function isAbandonable(): boolean {
+  return true;
+}
+
+/** Reads the pages for the command in the current frame; returns the reads that take time. */
+export function probeElements(
+  core: Core,
+  keys: KeyStore,
+  db: number,
+  spec: CommandSpec,
+): Promise<void>[] {
+  if (!layouts.has(spec)) layouts.set(spec, layoutOf(spec.arguments));
+  const layout = layouts.get(spec)!;
+  if (layout === null) return [];
+  const { x } = core;
+  const { step, name, score } = layout;
+  const argc = x.frameCount();
+  // An option before the elements may be taken for one, which only costs a read.
+  const count = Math.floor((argc - AFTER_KEY) / step);
+  const entry = count < 2 ? 0 : x.pagingProbed(db, 1);
+  if (entry === 0) return [];
+  const reads: Promise<void>[] = [];
+  core.isAbandonable = isAbandonable;
+  try {
+    for (let i = 0; i < Math.min(count, ELEMENTS_MAX); i++) {
+      const at = argc - (count - i) * step;
+      try {
+        x.pagingProbe(entry, at + name, score < 0 ? 0 : at + score);
+      } catch (error) {
+        if (!isFetchFailure(error)) throw error;
+        // The command meets any other failure itself, and reports it.
+        if (!(error instanceof FetchWouldBlock)) break;
+        const read = keys.store.warm(keys.missedKey);
+        if (read !== undefined) reads.push(read);
+      }
+    }
+  } finally {
+    core.isAbandonable = undefined;
+  }
+  return reads;
+}
