@@ -228,7 +228,9 @@ export class Compactor {
   async #merge(task: Task, state: State): Promise<void> {
     const { upper, lower } = task;
     const bytes = sumBytes(upper) + sumBytes(lower);
-    const count = Math.ceil(bytes / this.#options.tableBytes) + SPARE_NUMBERS;
+    // Each table that is left as it is may cut an output short.
+    const count = Math.ceil(bytes / this.#options.tableBytes) + SPARE_NUMBERS +
+      lower.length;
     const levels = state.levels.map(() => [] as readonly TableInfo[]);
     levels[task.fromLevel] = upper;
     if (lower.length > 0) levels[task.toLevel] = lower;
@@ -239,6 +241,7 @@ export class Compactor {
       : this.#options.tableBytes;
     const work = this.#tables.compact({
       levels,
+      ...lower.length > 0 ? { lowerLevel: task.toLevel } : {},
       drops: state.drops,
       isBottom: task.isBottom,
       numbers: this.#log.takeNumbers(count),
@@ -247,10 +250,14 @@ export class Compactor {
     });
     this.onMerge(work);
     const written = await work;
+    const done: Task = {
+      ...task,
+      lower: lower.filter(({ number }) => !written.kept.includes(number)),
+    };
     if (this.#fileBytesMax !== Infinity) {
-      inheritGarbage(state, this.#garbage, task, written.tables);
+      inheritGarbage(state, this.#garbage, done, written.tables);
     }
-    await this.#commit(task, written.tables, state);
+    await this.#commit(done, written.tables, state);
     this.#counters.compactions++;
     this.#counters.compactedReadBytes += written.readBytes;
     this.#counters.compactedWrittenBytes += sumBytes(written.tables);

@@ -4,30 +4,17 @@
  * average sizes would miss a few very large values among many small ones.
  */
 
-import { type LsmCore, present } from "../../core/mod.ts";
+import { present } from "../../core/mod.ts";
 import { END, FOUND, HEAT_SCAN, NEED, TOMBSTONE } from "./codes.ts";
-import { EMPTY_STATE, type State } from "./edit.ts";
+import { resume, versionsOf, type WalkParts } from "./table_walk.ts";
 import type { MeasureJob } from "./table_worker.ts";
-import { Versions } from "./versions.ts";
 
 /** Keys between two turns of other work. */
 const TURN_KEYS = 1024;
 
-/** Parts of the table worker that measuring uses. */
-export interface MeasureParts {
-  readonly core: LsmCore;
-  /** Returns the block that the module needs, pinned. */
-  loadNeeded(): Promise<number>;
-  closeTable(number: number): void;
-  /** Yields to other work. */
-  turn(): Promise<void>;
-  /** Throws the error for a status code of the module. */
-  fail(code: number): never;
-}
-
 /** Returns the uncompressed bytes of the garbage. Rejects as `TableWorker` does. */
 export async function measureGarbage(
-  parts: MeasureParts,
+  parts: WalkParts,
   job: MeasureJob,
 ): Promise<number> {
   const { core, core: { x } } = parts;
@@ -66,24 +53,5 @@ export async function measureGarbage(
     if (merge !== 0) x.mergeFree(merge);
     newer.release(newer.current);
     older.release(older.current);
-  }
-}
-
-function versionsOf(parts: MeasureParts, levels: State["levels"]): Versions {
-  const versions = new Versions(
-    parts.core,
-    ({ number }) => parts.closeTable(number),
-  );
-  versions.install({ ...EMPTY_STATE, levels });
-  return versions;
-}
-
-/** Loads blocks for an operation that has returned `NEED`, until it returns another code. */
-async function resume(parts: MeasureParts, run: () => number): Promise<number> {
-  for (;;) {
-    const pinned = await parts.loadNeeded();
-    const code = run();
-    parts.core.x.cacheUnpin(pinned);
-    if (code !== NEED) return code;
   }
 }

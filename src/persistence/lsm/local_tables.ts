@@ -30,6 +30,8 @@ import type {
   TableWorker,
   VerifyJob,
 } from "./table_worker.ts";
+import type { WalkParts } from "./table_walk.ts";
+import { findUntouched, spansAround } from "./untouched.ts";
 import { makeTable, Versions } from "./versions.ts";
 import { EMPTY_STATE } from "./edit.ts";
 
@@ -39,6 +41,9 @@ const OPEN_FILES_MAX = 32;
 const CACHE_BYTES = 256 * 1024;
 /** Measuring looks keys up, and needs the filters of all of level 0 at once. */
 const MEASURE_CACHE_BYTES = 32 * 1024 * 1024;
+
+/** A table below this share of the full size is merged anyway, so that few stay small. */
+const KEPT_SHARE_MIN = 1 / 8;
 
 /** Blocks read between two turns of others: some milliseconds. */
 const TURN_BLOCKS = 64;
@@ -98,7 +103,12 @@ export class LocalTables implements TableWorker {
         output,
         () => x.batchRun(batch, output.writer, output.tableBytes),
       );
-      return { tables: await output.finish(), readBytes: 0, skipped: 0 };
+      return {
+        tables: await output.finish(),
+        readBytes: 0,
+        skipped: 0,
+        kept: [],
+      };
     } catch (error) {
       output.abandon();
       throw error;
@@ -107,9 +117,24 @@ export class LocalTables implements TableWorker {
     }
   }
 
+  /** The tables that a compaction leaves as they are. */
+  async #untouched(job: CompactJob): Promise<TableInfo[]> {
+    const { levels, lowerLevel, options } = job;
+    if (lowerLevel === undefined) return [];
+    const large = levels[lowerLevel].filter(({ fileBytes }) =>
+      fileBytes >= options.tableBytes * KEPT_SHARE_MIN
+    );
+    const parts = this.#walkParts();
+    return await findUntouched(parts, levels.slice(0, lowerLevel), large);
+  }
+
   async compact(job: CompactJob): Promise<TablesWritten> {
     const { x } = this.#core;
-    const inputs = job.levels.flat();
+    const kept = await this.#untouched(job);
+    const levels = job.levels.map((tables) =>
+      tables.filter((table) => !kept.includes(table))
+    );
+    const inputs = levels.flat();
     const output = new TableOutput(
       this.#files,
       this.#directory,
@@ -126,29 +151,37 @@ export class LocalTables implements TableWorker {
       this.#core,
       ({ number }) => this.#blocks.close(number),
     );
-    versions.install({ ...EMPTY_STATE, levels: job.levels, drops: job.drops });
+    versions.install({ ...EMPTY_STATE, levels, drops: job.drops });
     const version = versions.current;
     const merge = x.mergeNew(version.ptr);
     const before = this.#blocks.figures.readBytes;
     let skipped = 0;
     try {
-      present(merge);
-      if (!x.mergeAddAll(merge, HEAT_SCAN) || !x.mergeSeek(merge, 0, 0, 0, 0)) {
-        present(0);
+      if (!x.mergeAddAll(present(merge), HEAT_SCAN)) present(0);
+      const spans = spansAround(kept);
+      for (const [index, { from, end }] of spans.entries()) {
+        const at = this.#core.put(from, end);
+        const endAt = at + from.length;
+        if (!x.mergeSeek(merge, at, from.length, endAt, end.length)) present(0);
+        output.reservedNumbers = spans.length - 1 - index;
+        await this.#fill(output, () => {
+          const code = x.compactRun(
+            merge,
+            output.writer,
+            job.isBottom,
+            output.tableBytes,
+          );
+          skipped += x.compactSkipped();
+          return code;
+        });
+        await output.endTable();
       }
-      await this.#fill(output, () => {
-        const code = x.compactRun(
-          merge,
-          output.writer,
-          job.isBottom,
-          output.tableBytes,
-        );
-        skipped += x.compactSkipped();
-        return code;
-      });
-      const tables = await output.finish();
-      const readBytes = this.#blocks.figures.readBytes - before;
-      return { tables, readBytes, skipped };
+      return {
+        tables: await output.finish(),
+        readBytes: this.#blocks.figures.readBytes - before,
+        skipped,
+        kept: kept.map(({ number }) => number),
+      };
     } catch (error) {
       output.abandon();
       throw error;
@@ -159,20 +192,28 @@ export class LocalTables implements TableWorker {
     }
   }
 
+  #walkParts(): WalkParts {
+    const ahead = new ReadAhead(this.#blocks);
+    return {
+      core: this.#core,
+      loadNeeded: () => this.#loadNeeded(ahead),
+      closeTable: (number) => this.#blocks.close(number),
+      turn: () => this.#turn(),
+      fail: (code) => this.#fail(code),
+    };
+  }
+
   async measure(job: MeasureJob): Promise<number> {
     const { x } = this.#core;
-    const ahead = new ReadAhead(this.#blocks);
+    const parts = this.#walkParts();
     try {
       return await measureGarbage({
-        core: this.#core,
+        ...parts,
         loadNeeded: () => {
           // A scrub that runs meanwhile resets the limit.
           x.cacheSetLimit(MEASURE_CACHE_BYTES);
-          return this.#loadNeeded(ahead);
+          return parts.loadNeeded();
         },
-        closeTable: (number) => this.#blocks.close(number),
-        turn: () => this.#turn(),
-        fail: (code) => this.#fail(code),
       }, job);
     } finally {
       x.cacheSetLimit(CACHE_BYTES);

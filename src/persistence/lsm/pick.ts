@@ -20,7 +20,7 @@ import {
 import type { MeasureJob } from "./table_worker.ts";
 
 /** Level 0 is merged within itself while it overlaps this many times its size. */
-const LEVEL_0_SMALL_RATIO = 32;
+const LEVEL_0_SMALL_RATIO = 4;
 /** A merge within level 0 includes an older table of up to this times the newer ones. */
 const TIER_RATIO = 2;
 /** A compaction reclaims space if at least this share of its input is garbage. */

@@ -1,5 +1,6 @@
 /** Tables on their way to the disk: from the module's writer into files. */
 
+import { strict as assert } from "node:assert";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { LSM_FORMAT_VERSION, type LsmCore, present } from "../../core/mod.ts";
 import { removeIfThere } from "./manifest.ts";
@@ -18,6 +19,8 @@ export interface OutputFacts {
 
 /** A row of tables. */
 export class TableOutput {
+  /** Numbers that are set aside for the tables of later key ranges. */
+  reservedNumbers = 0;
   readonly #files: Files;
   readonly #directory: string;
   readonly #core: LsmCore;
@@ -52,6 +55,7 @@ export class TableOutput {
   get writer(): number {
     if (this.#writer === 0) {
       const number = this.#numbers[this.#next];
+      assert.ok(number !== undefined, "a number is left for the table");
       this.#next++;
       this.#writer = present(this.#core.x.tableWriterNew(
         number,
@@ -65,7 +69,7 @@ export class TableOutput {
 
   /** The size at which to end a table; there is no end to the last. */
   get tableBytes(): number {
-    return this.#next < this.#numbers.length
+    return this.#next + this.reservedNumbers < this.#numbers.length
       ? this.#options.tableBytes
       : 0xffffffff;
   }

@@ -27,6 +27,8 @@ export interface BuildJob {
 export interface CompactJob {
   /** Lists by level, level 0 the newest first. */
   readonly levels: readonly (readonly TableInfo[])[];
+  /** The level whose tables stay as they are if the others have no key in their range. */
+  readonly lowerLevel?: number;
   readonly drops: readonly Drop[];
   /** Nothing older lies below: tombstones are left out. */
   readonly isBottom: boolean;
@@ -40,6 +42,8 @@ export interface TablesWritten {
   readonly readBytes: number;
   /** Tombstones left out. */
   readonly skipped: number;
+  /** The numbers of the tables of `lowerLevel` that were not merged. */
+  readonly kept: readonly number[];
 }
 
 /** Reads a table from front to back. */

@@ -65,6 +65,38 @@ Deno.test("of several changes of a key in one batch the last counts", async () =
   await store.close();
 });
 
+Deno.test("a compaction leaves tables alone in whose range nothing has changed", async () => {
+  const store = await openStore(new MemoryFiles(), {
+    ...SMALL,
+    baseBytes: 1 << 20,
+    batchBytes: 1 << 20,
+  });
+  const model = new Map<string, string>();
+  const below = random(9);
+  const change = async (keys: readonly string[]) => {
+    const changes = keys.map((key) => [key, `${below(2 ** 30)}`] as const);
+    for (const [key, value] of changes) model.set(key, value);
+    await write(store, changes);
+    await store.compactAll();
+  };
+  const page = (number: number) => `page:${10_000 + number}`;
+  await change(["", ...Array.from({ length: 5000 }, (_, i) => page(i))]);
+  await change(["", page(2), page(4999)]);
+  const before = store.statistics;
+  await change(["head", page(2500), page(5000)]);
+  await write(store, [[page(1000), null], [page(4000), null]]);
+  model.delete(page(1000));
+  model.delete(page(4000));
+  await store.compactAll();
+  const { compactedWrittenBytes, fileBytes, levels } = store.statistics;
+  const written = compactedWrittenBytes - before.compactedWrittenBytes;
+  assert.ok(written < fileBytes / 5, `${written} of ${fileBytes} bytes`);
+  assert.equal(levels.at(-1)!.entries, model.size);
+  assert.deepEqual(await readAll(store), sorted(model));
+  for (const [key, value] of model) assert.equal(await read(store, key), value);
+  await store.close();
+});
+
 Deno.test("newer batches hide older ones, in every level", async () => {
   const files = new MemoryFiles();
   const store = await openStore(files);
