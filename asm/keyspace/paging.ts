@@ -15,7 +15,7 @@ import { undoOpen } from "./undo";
  * Replaces the value of an entry with a paged one of the same contents. It records
  * nothing, so no undo log may refer to the entry. If it throws, the entry is unchanged.
  */
-export function entryToPages(entry: u32): void {
+function entryToPages(entry: u32): void {
   const tag = entryType(entry);
   const operations = pagedOperations(tag);
   const paged = operations.create();

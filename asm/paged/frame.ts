@@ -26,7 +26,7 @@ export const FRAME_PERIOD: u32 = 40;
 export const FRAME_USED: u32 = 44;
 export const FRAME_LOGGED: u32 = 48;
 export const FRAME_CRC: u32 = 52;
-export const FRAME_FLAGS: u32 = 56;
+const FRAME_FLAGS: u32 = 56;
 
 const CHAIN: u32 = 12;
 const PREVIOUS: u32 = 24;

@@ -39,7 +39,7 @@ export function pageInit(page: u32, level: u32): void {
 /** Bytes of the records before an index. */
 // @ts-ignore: decorator
 @inline
-export function offsetAt(page: u32, index: u32): u32 {
+function offsetAt(page: u32, index: u32): u32 {
   return load<u32>(page + (index << 2), 4);
 }
 

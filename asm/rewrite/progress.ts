@@ -5,6 +5,8 @@
 
 /** Elements that a piece has, about. */
 export const PIECE: u32 = 256;
+/** The bytes of elements after which a piece of a paged value ends. */
+export const PIECE_BYTES: u32 = 65536;
 
 export let part: u32 = 0;
 export let place: u32 = 0;

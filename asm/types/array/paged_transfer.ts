@@ -2,14 +2,11 @@
 import { CURSOR_BYTES, cursorNext, cursorNumber, cursorValueLength, treeSelect } from "../../paged/cursor";
 import { putLength } from "../../rdb/out";
 import { bulk } from "../../rewrite/out";
-import { goOnAt, place } from "../../rewrite/progress";
+import { goOnAt, PIECE_BYTES, place } from "../../rewrite/progress";
 import { arrayCount, arrayOf } from "./layout";
 import { storedText, storedTextLength, storedWord, treeOf } from "./paged";
 import { encodeHead, encodeText, encodeWord } from "./rdb_encode";
 import { beginPairs, bulkIndex, bulkValue, PAIRS_MAX, writeCursor } from "./rewrite";
-
-/** A piece ends with the value that takes it to so many bytes. */
-const PIECE_BYTES: u32 = 65536;
 
 /** An array may be saved in the middle of a command, so this is not a cursor of the commands. */
 const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);

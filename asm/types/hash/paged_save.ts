@@ -9,14 +9,11 @@ import { RDB_HASH_METADATA, RDB_HASH_VALKEY, RDB_SET, RDB_SET_METADATA } from ".
 import { put64Bits, putLength, putString } from "../../rdb/out";
 import { item, items } from "../../rewrite/items";
 import { bulk } from "../../rewrite/out";
-import { goOnAt, part, PIECE, place } from "../../rewrite/progress";
+import { goOnAt, part, PIECE, PIECE_BYTES, place } from "../../rewrite/progress";
 import { entryIsSet } from "../set/tag";
 import { fieldsTree, pagedCount, pagedNextExpiry, pagedValueLength, pagedWhen } from "./paged";
 import { putExpiry } from "./rdb_pairs";
 import { fieldExpiry } from "./rewrite";
-
-/** Bytes of names and values after which a piece ends. */
-const PIECE_BYTES: u64 = 65536;
 
 export const saveCursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 

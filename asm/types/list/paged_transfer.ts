@@ -6,14 +6,12 @@ import { treeLength } from "../../paged/layout";
 import { putLength, putString } from "../../rdb/out";
 import { item, items } from "../../rewrite/items";
 import { bulk } from "../../rewrite/out";
-import { goOnAt, PIECE, place } from "../../rewrite/progress";
+import { goOnAt, PIECE, PIECE_BYTES, place } from "../../rewrite/progress";
 import { listWalkLength, listWalkNext, listWalkNodes, listWalkPtr } from "./figures";
 import { listHead, listNodes, listTail, nodeBytes, nodeNext } from "./node";
 import { elementTree, pagedPush } from "./paged";
 import { ENCODING_QUICKLIST } from "./tag";
 
-/** A piece ends with the element that takes it to so many bytes. */
-const PIECE_BYTES: u32 = 65536;
 /** The least that a node in the middle of a list is taken to weigh. */
 const NODE_WEIGHT_MIN: u32 = 1024;
 

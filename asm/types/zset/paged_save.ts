@@ -8,11 +8,8 @@ import { pagedTree } from "../../paged/layout";
 import { put64Bits, putLength, putString } from "../../rdb/out";
 import { item, items } from "../../rewrite/items";
 import { bulk, bulkDouble } from "../../rewrite/out";
-import { goOnAt, PIECE, place } from "../../rewrite/progress";
+import { goOnAt, PIECE, PIECE_BYTES, place } from "../../rewrite/progress";
 import { BY_SCORE, pagedLength, scoreUnder } from "./paged";
-
-/** The bytes of members after which a piece ends. */
-const PIECE_BYTES: u32 = 65536;
 
 const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 
