@@ -4,7 +4,7 @@
  *   deno run --allow-all bench/collections.ts [--kvrocks PATH] [--server PATH]
  *     [--only disk|memory] [--types hash,set,zset,list,stream] [--maxmemory-mib N]
  *     [--ratio N] [--fitting-mib N] [--elements N] [--element-bytes N] [--clients N]
- *     [--pipeline N] [--seconds N] [--rounds N]
+ *     [--pipelines N,N] [--seconds N] [--rounds N]
  *
  * `disk`: beside Kvrocks, with `ratio` times `maxmemory` of each type. `memory`: beside
  * the memory engine with an AOF, with `fitting-mib` of each type and ample memory.
@@ -45,7 +45,7 @@ const { values } = parseArgs({
     elements: { ...text, default: "20000" },
     "element-bytes": { ...text, default: "400" },
     clients: { ...text, default: "16" },
-    pipeline: { ...text, default: "16" },
+    pipelines: { ...text, default: "1,16" },
     seconds: { ...text, default: "1" },
     rounds: { ...text, default: "3" },
   },
@@ -55,6 +55,7 @@ const MIB = 1024 * 1024;
 const MAXMEMORY_MIB = Number(values["maxmemory-mib"]);
 const AMPLE_MIB = 2048;
 const ELEMENT_BYTES = Number(values["element-bytes"]);
+const PIPELINES = values.pipelines.split(",").map(Number);
 const TYPES = collectionTypes(ELEMENT_BYTES);
 
 type Start = (label: string) => Promise<BenchServer>;
@@ -87,7 +88,10 @@ async function compare(
       ]);
     }
     console.log(resultRow(`loading, ${name}`, loading));
-    for (const operation of TYPES[name].operations) {
+    const loads = TYPES[name].operations.flatMap((operation) =>
+      PIPELINES.map((pipeline) => ({ operation, pipeline }))
+    );
+    for (const { operation, pipeline } of loads) {
       const results = await measureRounds(
         servers,
         (server, seconds) =>
@@ -97,7 +101,7 @@ async function compare(
             randomOperations(
               operation,
               shape,
-              Number(values.pipeline),
+              pipeline,
               seconds,
             ),
           ),
@@ -107,7 +111,9 @@ async function compare(
           isWriting: operation.isWriting,
         },
       );
-      console.log(resultRow(operation.name, results));
+      console.log(
+        resultRow(`${operation.name}, pipeline ${pipeline}`, results),
+      );
     }
   }
 }
