@@ -5,8 +5,9 @@ const MIB = 1024 * 1024;
 const PROCESS_BYTES = 128 * MIB;
 /** Of the memory that the core has, so much is in use where keys come and go. */
 const ALLOCATED_SHARE = 0.9;
-/** The least of `maxmemory` that is for data. */
+/** Data get this share of a small `maxmemory`, up to so many bytes, whatever else needs. */
 const DATA_SHARE_MIN = 1 / 2;
+const DATA_SHARE_BYTES_MAX = 192 * MIB;
 /** One gathers here, one is sorted in the worker, and becomes a table there. */
 const BATCHES_ON_THE_WAY = 3;
 /** Share of `maxmemory` that may gather in memory for a table, and its bounds. */
@@ -78,8 +79,9 @@ export function dataBytes(
   const reserved = cacheLimits(settings).cacheBytes - CACHE_UNRESERVED_BYTES;
   const taken = PROCESS_BYTES + Math.max(storeBytes, reserved) +
     BATCHES_ON_THE_WAY * batchBytes(maxmemory);
+  const least = Math.min(maxmemory * DATA_SHARE_MIN, DATA_SHARE_BYTES_MAX);
   return Math.min(
-    Math.max(maxmemory * DATA_SHARE_MIN, (maxmemory - taken) * ALLOCATED_SHARE),
+    Math.max(least, (maxmemory - taken) * ALLOCATED_SHARE),
     heapBytesMax * ALLOCATED_SHARE,
   );
 }
