@@ -48,6 +48,8 @@ export class Prefetch {
   readonly #queued = new WeakMap<Client, Promise<unknown>>();
   /** The counters at the last run of the cron. */
   #seen = { reads: 0, slow: 0, blocks: 0, misses: 0 };
+  /** The count of fetched pages at the last two runs of the cron. */
+  #pageFetches: readonly [earlier: number, later: number] = [0, 0];
   #untilMs = 0;
   waits = 0;
 
@@ -61,6 +63,14 @@ export class Prefetch {
     return this.#untilMs !== 0 || this.#keys.misses !== this.#seen.misses;
   }
 
+  /**
+   * Whether `before` has work. Elements are probed as soon as pages come from files,
+   * because a first miss in the midst of a command's changes would block.
+   */
+  get isWanted(): boolean {
+    return this.isOn || this.#keys.pages.fetches !== this.#pageFetches[0];
+  }
+
   /** Whether kernels must not run, because their fetches would block unnoticed. */
   get closesLane(): boolean {
     return this.#untilMs !== 0 && !this.#keys.store.detectsMisses;
@@ -69,6 +79,7 @@ export class Prefetch {
   /** To be called by the cron. */
   cron(nowMs: number): void {
     const closedLane = this.closesLane;
+    this.#pageFetches = [this.#pageFetches[1], this.#keys.pages.fetches];
     if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
     if (this.closesLane || closedLane) this.#parts.updateLane();
@@ -97,6 +108,7 @@ export class Prefetch {
   before(client: Client, entry: CommandEntry): Promise<unknown> | undefined {
     const round = this.#rounds.get(client);
     if (round !== undefined) return this.#nextRound(client, entry, round + 1);
+    if (!this.isOn) return this.#nextRound(client, entry, 0);
     const reads: Promise<unknown>[] = this.#read(client, entry);
     const queued = this.#queued.get(client);
     if (queued !== undefined) reads.push(queued);
@@ -105,7 +117,7 @@ export class Prefetch {
     return this.#waitFor(client, reads);
   }
 
-  /** The pages that a command has waited for lead to others. */
+  /** Probes a command's elements, again after a wait: the pages that were read lead to others. */
   #nextRound(
     client: Client,
     { spec }: CommandEntry,

@@ -139,7 +139,9 @@ export class Dispatcher {
       cluster.routing.isHeldUp(client, entry, refusals.flagsOf(client, entry))
     ) {
       this.postpone(client, entry, cluster.routing.holds);
-    } else if (!engine?.prefetch.isOn || !this.#waitForKeys(client, entry)) {
+    } else if (
+      !engine?.prefetch.isWanted || !this.#waitForKeys(client, entry)
+    ) {
       this.#executor.execute(client, entry);
     }
   }

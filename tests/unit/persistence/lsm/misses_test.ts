@@ -140,6 +140,23 @@ for (
   });
 }
 
+Deno.test("elements are probed although the first of them needs no device", async () => {
+  const member = (i: number) => `${i} ${`${i}`.padEnd(40, "m")}`;
+  const members = (count: number, step: number) =>
+    Array.from({ length: count }, (_, i) => member(i * step)).join(" ");
+  const cold = await ColdServer.start({}, true, `ZADD big ${members(1200, 1)}`);
+  const client = cold.test.connect();
+  cold.files.isCached = () => true;
+  assert.equal(
+    await client.send(`ZADD big 0.5 ${"0".padEnd(40, "m")}`),
+    ":0\r\n",
+  );
+  cold.files.isCached = () => false;
+  cold.reads = 0;
+  await cold.expectToWait([`ZADD big CH ${members(100, 12)}`], ":1\r\n");
+  assert.equal(cold.blockingReads, 0);
+});
+
 Deno.test("a script's first miss blocks, and then the keys of a transaction are prefetched", async () => {
   const cold = await ColdServer.start();
   const script = "EVAL return(redis.call('get',KEYS[1])) 1 key:1";
