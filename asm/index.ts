@@ -32,6 +32,7 @@ export function coreInit(databases: u32, bySlots: bool): bool {
 export {
   allocBuffer as alloc,
   blockBytes,
+  externalBytes,
   free,
   memoryActive,
   memoryBufferMax,
@@ -52,6 +53,13 @@ export {
 } from "./base/memory";
 export { admitWrite } from "./keyspace/admission";
 export { memoryCheck } from "./base/_memory_check";
+export {
+  memoryDecay,
+  memoryDirty,
+  memoryDueBytes,
+  memoryDueStart,
+  memoryReleased,
+} from "./base/decay";
 export { memoryCensus, memoryClasses } from "./base/census";
 export { setHashSeed, siphash } from "./base/siphash";
 export { crc16, keySlot } from "./base/crc16";
@@ -193,7 +201,7 @@ export {
   sparesEnd,
 } from "./keyspace/flush";
 export { dictResizing } from "./structures/dict/dict";
-export { emittedAt, emittedTotal, emittedWasLost } from "./structures/dict/dict_scan";
+export { emittedAt, emittedReset, emittedTotal, emittedWasLost } from "./structures/dict/dict_scan";
 export {
   entryAnyEncoding as entryEncoding,
   entryFlags,

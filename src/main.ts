@@ -5,12 +5,12 @@
  */
 
 // The first import, so that no other module runs with the FFI permission.
-import { cachedRead } from "./platform/deno/libc.ts";
+import { cachedRead, releasePages } from "./platform/deno/libc.ts";
 import { DenoFiles } from "./platform/deno/files.ts";
 import { denoPlatform } from "./platform/deno/mod.ts";
 import { serve } from "./bin/serve.ts";
 
 if (import.meta.main) {
   const files = new DenoFiles(cachedRead);
-  await serve({ ...denoPlatform, files }, Deno.args);
+  await serve({ ...denoPlatform, files, releasePages }, Deno.args);
 }

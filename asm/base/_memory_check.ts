@@ -2,6 +2,8 @@
  * Walks everything the allocator keeps and verifies it. Only the invariants
  * build has this; O(pages + free slots).
  */
+import { markOf } from "./decay";
+import { DECAY_SECONDS, dirtyPages, MARK_DUE } from "./dirty_pages";
 import {
   CLASS_COUNT,
   classBytes,
@@ -34,6 +36,8 @@ let openSlabs: u32 = 0;
 let idleSlabs: u32 = 0;
 let idlePages: u32 = 0;
 let bytesInUse: u64 = 0;
+/** Free pages that are marked as dirty. */
+let markedPages: u32 = 0;
 
 /** The slots of a slab add up; 0 or a code. */
 function checkSlab(page: u32): i32 {
@@ -92,6 +96,11 @@ function checkPages(): i32 {
       }
     } else return 24;
     afterFree = kind == KIND_FREE;
+    for (let i: u32 = 0; i < pages; i++) {
+      const mark = markOf(page + i);
+      if (mark > (afterFree ? MARK_DUE + DECAY_SECONDS : 0)) return 26;
+      if (mark != 0) markedPages++;
+    }
     page += pages;
   }
   return page == wilderness ? 0 : 25;
@@ -137,10 +146,12 @@ export function memoryCheck(): i32 {
   idleSlabs = 0;
   idlePages = 0;
   bytesInUse = 0;
+  markedPages = 0;
   let code = checkPages();
   if (code == 0) code = checkLists();
   if (code == 0 && bytesInUse + externalBytes() != usedBytes()) code = 40;
   if (code == 0 && idleSlabs != emptySlabs) code = 41;
   if (code == 0 && idlePages != freePages) code = 42;
+  if (code == 0 && markedPages != dirtyPages) code = 43;
   return code;
 }

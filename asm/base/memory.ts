@@ -9,7 +9,7 @@
  *   page table entry, 16 bytes, one a page, at PAGE_TABLE + page * 16
  *   +0  u8   kind      KIND_* below
  *   +1  u8   class     size class of a slab; of a run, 1 if it holds a value
- *   +2  u16  used      slots in use in a slab
+ *   +2  u16  used      slots in use in a slab; free page: see `dirty_pages.ts`
  *   +4  u32  free      slab: first free slot (each holds the next), 0 = none
  *                      run (allocated or free): length in pages
  *   +8  u16  next      list link, a page number, 0 = end
@@ -33,6 +33,7 @@
  * out, so 0 is "absent" and `ptr + bytes` never wraps. No two free runs touch.
  * `_memory_check.ts` verifies them.
  */
+import { dirtyClear, dirtyMark } from "./dirty_pages";
 
 // @ts-ignore: declared by the host
 @external("host", "grown")
@@ -271,7 +272,7 @@ export function memoryPeak(): f64 {
   return <f64>usedPeak;
 }
 
-/** Bytes of pages that were ever handed out, and outside: what the process may hold. */
+/** Bytes of pages that were ever handed out, and outside. */
 export function memoryReserved(): f64 {
   return <f64>((<u64>wilderness << PAGE_SHIFT) + external);
 }
@@ -374,6 +375,7 @@ function takePages(pages: u32): u32 {
     page = takeRun(pages);
   }
   if (page == 0) failedBytes = <f64>(<u64>pages << PAGE_SHIFT);
+  else dirtyClear(info(page), pages);
   return page;
 }
 
@@ -402,6 +404,7 @@ function takeRun(pages: u32): u32 {
 
 /** Gives a run back and joins it with free neighbours. */
 function givePages(page: u32, pages: u32): void {
+  dirtyMark(info(page), pages);
   const after = page + pages;
   if (after < wilderness && load<u8>(info(after)) == KIND_FREE) {
     const length = load<u32>(info(after), 4);
@@ -525,8 +528,8 @@ function slabRelease(cls: u32, page: u32): void {
   givePages(page, pages);
 }
 
-/** When pages run out: gives back what was only kept for speed. */
-function releaseEmptySlabs(): void {
+/** Gives back the slabs that were only kept for speed. */
+export function releaseEmptySlabs(): void {
   for (let cls: u32 = 0; cls < CLASS_COUNT; cls++) {
     let page = load<u32>(classHeads + (cls << 2));
     while (page != 0) {
@@ -616,6 +619,7 @@ function runExtend(page: u32, have: u32, want: u32): bool {
     runUnlink(after);
     if (length > more) runLink(after + more, length - more);
   }
+  dirtyClear(info(after), more);
   store<u32>(info(page), want, 4);
   used += <u64>more << PAGE_SHIFT;
   if (used > usedPeak) usedPeak = used;

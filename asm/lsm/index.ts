@@ -20,6 +20,12 @@ export {
   resize,
 } from "../base/memory";
 export { memoryCheck } from "../base/_memory_check";
+export {
+  memoryDecay,
+  memoryDueBytes,
+  memoryDueStart,
+  memoryReleased,
+} from "../base/decay";
 export { crc32c } from "../base/crc32c";
 export { lz4Compress, lz4Decompress } from "./lz4";
 export { xxh64 } from "../base/xxh64";

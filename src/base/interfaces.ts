@@ -42,6 +42,12 @@ export type CachedRead = (
   offset: number,
 ) => boolean;
 
+/**
+ * Returns the memory of whole WASM pages to the operating system. They stay usable, but
+ * lose their contents. False if the system refuses.
+ */
+export type ReleasePages = (pages: Uint8Array<ArrayBuffer>) => boolean;
+
 /** How {@linkcode Files.open} opens a file for writing. */
 export interface OpenOptions {
   /**

@@ -12,6 +12,7 @@ import type {
   HttpTrust,
   MachineNetwork,
   Random,
+  ReleasePages,
 } from "./interfaces.ts";
 
 /** Process figures for INFO and MEMORY, all true and read when asked. */
@@ -64,6 +65,8 @@ export interface Platform {
     /** Home directory of the user that this runs as. */
     readonly homePath: string;
   };
+  /** Undefined where the system call is not available. */
+  readonly releasePages?: ReleasePages;
   openHttpClient(trust: HttpTrust): HttpClient;
   /**
    * A sender of datagrams to a Unix socket: `/path`, or `@name` for an abstract one.

@@ -418,6 +418,7 @@ export async function serve(
     files,
     network: platform.network,
     process,
+    releasePages: platform.releasePages,
     lifecycle,
     afterWaitingEvents: await platform.makeYield(),
   });

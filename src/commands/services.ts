@@ -65,6 +65,7 @@ export type {
 export type {
   DebugSwitches,
   Lifecycle,
+  MemoryReleaseControl,
   ProcessFigures,
   ServerFigures,
   ShutdownOptions,

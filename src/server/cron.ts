@@ -29,6 +29,7 @@ import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
 import type { ServerPersistence } from "../persistence/node/persistence.ts";
 import type { Pause } from "./execution/pause.ts";
 import type { Turns } from "./execution/turns.ts";
+import type { MemoryRelease } from "./memory_release.ts";
 import type { Migrations } from "./migrate_command/migrations.ts";
 import type { Scripting } from "./scripts/scripting.ts";
 
@@ -62,6 +63,7 @@ export interface CronParts {
   readonly keyspace: Keyspace;
   readonly localExpiries: LocalExpiries;
   readonly json: JsonDocuments;
+  readonly memoryRelease: MemoryRelease;
   readonly engine: LsmEngine | undefined;
   readonly persistence: ServerPersistence;
   readonly appendOnly: AppendOnly;
@@ -206,6 +208,7 @@ export class Cron {
     }
     isBehind = parts.core.x.epochsRenew(RESIZE_BATCH) !== 0 || isBehind;
     isBehind = parts.observers.work(isTimeUp) || isBehind;
+    isBehind = parts.memoryRelease.work(startMs, isTimeUp) || isBehind;
     parts.effects.close();
     parts.settleTouched(undefined);
     if (isBehind) this.#again();

@@ -5,6 +5,7 @@ import type {
   Files,
   Network,
   Random,
+  ReleasePages,
 } from "../base/interfaces.ts";
 import { JSON_HEAP_SHARE, OUTPUT_STALL_BYTES } from "../base/limits.ts";
 import type { Client } from "../commands/client.ts";
@@ -50,6 +51,7 @@ import { Registry } from "./clients/registry.ts";
 import { Replies } from "./clients/replies.ts";
 import { SendBuffers } from "./clients/send_buffers.ts";
 import { followConfiguration } from "./configuration.ts";
+import { MemoryRelease } from "./memory_release.ts";
 import { AppendOnly } from "../persistence/node/append_only.ts";
 import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
 import { ServerPersistence } from "../persistence/node/persistence.ts";
@@ -91,6 +93,7 @@ export interface ServerParts {
   readonly files: Files;
   readonly network: Network;
   readonly process: ProcessFigures;
+  readonly releasePages?: ReleasePages;
   readonly lifecycle: Lifecycle;
   /** Calls back after the events that are waiting now have had their turn. */
   afterWaitingEvents(callback: () => void): void;
@@ -118,6 +121,7 @@ export class Server implements Services, ServerFigures {
   readonly keyspace: Keyspace;
   readonly localExpiries: LocalExpiries;
   readonly json: JsonDocuments;
+  readonly memoryRelease: MemoryRelease;
   /** Place of the data that are not in memory; set before anything is loaded. */
   engine: LsmEngine | undefined = undefined;
   /** Keys past their time stay until the master removes them. */
@@ -231,6 +235,7 @@ export class Server implements Services, ServerFigures {
       capacity.jsonBytesMax,
       () => clock.monotonicMs(),
     );
+    this.memoryRelease = new MemoryRelease(this, parts.releasePages);
     this.clients = new Registry(this);
     this.shownArguments = new ShownArguments(core, config);
     this.commandSizes = new CommandSizes(this);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { type DecayingHeap, releaseDue } from "../../src/core/mod.ts";
 import fc from "../_support/fast_check.ts";
 import type { SeededRandom } from "../_support/mod.ts";
 import { scaled } from "../_support/scale.ts";
@@ -181,6 +182,31 @@ Deno.test("a long run overlaps nothing and counts every byte", () => {
     model.giveAll();
     const growth = model.kernels.call.memoryReserved() / reserved;
     assert.ok(growth < 1.5, `a second run took ${growth} times the pages`);
+  });
+});
+
+Deno.test("overwriting released pages harms no block, and all free pages are released", () => {
+  withSeed((random) => {
+    const model = new Model();
+    const { kernels, kernels: { call } } = model;
+    const heap = { x: call, view: kernels.view.bind(kernels) } as DecayingHeap;
+    const poison = (pages: Uint8Array) => pages.fill(255).length > 0;
+    for (let round = 0; round < 200; round++) {
+      wave(model, random, 100);
+      const count = random.integer(0, model.blocks.length >> 1);
+      for (let i = 0; i < count; i++) {
+        model.give(random.integer(0, model.blocks.length - 1));
+      }
+      call.memoryDecay(random.integer(0, 6));
+      releaseDue(heap, poison, () => random.chance(0.3));
+    }
+    model.giveAll();
+    call.memoryDecay(10);
+    releaseDue(heap, poison, () => false);
+    assert.equal(call.memoryDirty(), 0);
+    const start = call.memoryActive();
+    const pages = kernels.view(start, call.memoryReserved() - start);
+    assert.ok(pages.length > 0 && pages.every((byte) => byte === 255));
   });
 });
 

@@ -148,15 +148,13 @@ function memoryMallocStatsHandler(call: Call): void {
   call.reply.verbatim(allocatorReport(call.core));
 }
 
-/**
- * Frees at once what flushed databases still hold. Pages cannot be given back
- * to the system (WebAssembly's memory only grows); they are used again.
- */
+/** Frees what lazy freeing still holds, and releases all free pages. */
 function memoryPurgeHandler(call: Call): void {
   const { x, keyspace } = call;
   const before = x.retiredCount();
   while (x.retiredFree(PURGE_BATCH) !== 0);
   keyspace.stats.lazyFreedKeys += before - x.retiredCount();
+  call.services.memoryRelease.purge();
   call.reply.ok();
 }
 

@@ -14,7 +14,11 @@ export function allocatorReport(core: Core): string {
   const word = (index: number) => core.load32((census >>> 0) + index * 4);
   const lines = [
     `___ Begin ${ALLOCATOR} statistics ___`,
-    `Allocated: ${x.memoryUsed()}, active: ${x.memoryActive()}, resident: ${x.memoryReserved()}, mapped: ${core.memoryBytes}, peak: ${x.memoryPeak()}`,
+    `Allocated: ${x.memoryUsed()}, active: ${x.memoryActive()}, resident: ${
+      x.memoryActive() + x.memoryDirty()
+    }, retained: ${
+      x.memoryReserved() - x.memoryActive() - x.memoryDirty()
+    }, mapped: ${core.memoryBytes}, peak: ${x.memoryPeak()}`,
     "",
     "size".padStart(8) + "blocks".padStart(12) + "slabs".padStart(10) +
     "pages".padStart(10) + "used".padStart(8),

@@ -26,7 +26,11 @@ export function memoryReport(services: Services): string {
   const replicas = services.replication.replicas.length;
   const findings = [
     ...limits,
-    ...findingsOf(memory, services.clients.count - replicas),
+    ...findingsOf(
+      memory,
+      services.clients.count - replicas,
+      services.memoryRelease.canReleasePages,
+    ),
   ];
   if (findings.length === 0) {
     return "No memory problem was found in this instance.\n";
@@ -71,14 +75,22 @@ export function limitText(maxmemory: number, capacity: Capacity): string {
   } of JSON documents. maxmemory-policy applies at whichever limit is reached first.`;
 }
 
-function findingsOf(memory: MemoryOverhead, clients: number): string[] {
+function findingsOf(
+  memory: MemoryOverhead,
+  clients: number,
+  canReleasePages: boolean,
+): string[] {
   const { used, peak, active, reserved, resident } = memory;
   const findings: string[] = [];
   if (peak > used * 1.5) {
     findings.push(
       `Peak: the instance used ${humanBytes(peak)} at its peak and uses ${
         humanBytes(used)
-      } now. The process keeps freed memory and reuses it for new data; only a restart returns it to the operating system.`,
+      } now. ${
+        canReleasePages
+          ? "Pages that are entirely free are returned to the operating system after 10 seconds."
+          : "The process keeps freed memory and reuses it for new data; only a restart returns it to the operating system."
+      }`,
     );
   }
   if (active > used * 1.1 && active - used > NOTABLE_BYTES) {
@@ -92,7 +104,11 @@ function findingsOf(memory: MemoryOverhead, clients: number): string[] {
     findings.push(
       `Free pages: ${
         humanBytes(reserved - active)
-      } is available for data of any size, but is not returned to the operating system.`,
+      } is available for data of any size, ${
+        canReleasePages
+          ? "and is returned to the operating system within 10 seconds, or at once by MEMORY PURGE."
+          : "but is not returned to the operating system. That needs Deno on Linux with glibc, and the FFI permission."
+      }`,
     );
   }
   if (resident > reserved * 1.1 && resident - reserved > NOTABLE_BYTES) {

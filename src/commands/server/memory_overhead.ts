@@ -43,8 +43,9 @@ export interface MemoryOverhead {
   readonly bytesPerKey: number;
   readonly datasetPercent: number;
   readonly peakPercent: number;
-  /** Pages of the core in use, and pages it ever used. */
+  /** Pages of the core in use, and the data that it counts outside of them. */
   readonly active: number;
+  /** The same, and the free pages that have not been released. */
   readonly reserved: number;
   readonly resident: number;
 }
@@ -114,7 +115,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     datasetPercent: dataset * 100 / net,
     peakPercent: used * 100 / peak,
     active: x.memoryActive(),
-    reserved: x.memoryReserved(),
+    reserved: x.memoryActive() + x.memoryDirty(),
     resident: process.residentBytes(),
   };
 }

@@ -36,6 +36,7 @@ import type { MigrationControl } from "./migrate_command.ts";
 import type {
   DebugSwitches,
   Lifecycle,
+  MemoryReleaseControl,
   ProcessFigures,
   ServerFigures,
 } from "./process.ts";
@@ -77,6 +78,7 @@ export interface Services<Call> {
   readonly commandStats: CommandStats;
   readonly debug: DebugSwitches;
   readonly process: ProcessFigures;
+  readonly memoryRelease: MemoryReleaseControl;
   readonly figures: ServerFigures;
   readonly log: Logs;
   readonly clock: Clock;

@@ -48,6 +48,14 @@ export interface Lifecycle {
   readonly listenAddresses: readonly string[];
 }
 
+/** Returning unused memory to the operating system. */
+export interface MemoryReleaseControl {
+  /** False where free pages stay resident, because the system call is not available. */
+  readonly canReleasePages: boolean;
+  /** Releases all that can be released, without yielding. */
+  purge(): void;
+}
+
 /** Switches that only DEBUG turns. */
 export interface DebugSwitches {
   activeExpire: boolean;

@@ -7,7 +7,7 @@
  */
 
 import type { Clock, Files, OpenFile } from "../../base/interfaces.ts";
-import { LsmCore } from "../../core/mod.ts";
+import { type DecayingHeap, LsmCore } from "../../core/mod.ts";
 import { backUp, prepareBackup } from "./backup.ts";
 import { Chunks } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
@@ -287,6 +287,11 @@ export class LsmStore {
   /** Memory of the module that reads: mostly the cache. */
   get memoryBytes(): number {
     return this.#core.x.memoryUsed();
+  }
+
+  /** The heap of the module that reads, for releasing its free pages. */
+  get heap(): DecayingHeap {
+    return this.#core;
   }
 
   /** Sets the limits of the block cache. */

@@ -26,8 +26,8 @@ const CACHE_BYTES_MAX = 3072 * MIB;
  */
 const DATA_BLOCKS_BYTES = 256 * 1024;
 /**
- * The core's heap never shrinks, so the block cache's share is set aside before it is in
- * use, except for this much.
+ * Evicting keys frees few whole pages, so the block cache's share is set aside before it
+ * is in use, except for this much.
  */
 const CACHE_UNRESERVED_BYTES = 64 * MIB;
 

@@ -1,29 +1,41 @@
 /**
  * The system calls that Deno lacks, bound from libc
- * (docs/internals/decisions/0064-reads-that-do-not-block.md).
+ * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0066-releasing-memory.md).
  *
  * Importing this module revokes the process's FFI permission, so only an entry point
  * imports it, and before any other module.
  */
 
-import type { CachedRead } from "../../base/interfaces.ts";
+import type { CachedRead, ReleasePages } from "../../base/interfaces.ts";
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
 const LIBRARY = "libc.so.6";
 /** The flag with which `preadv2` fails instead of waiting for a device. */
 const RWF_NOWAIT = 8;
 const BUFFER_BYTES = 64 * 1024;
+/** The advice with which `madvise` frees pages at once. */
+const MADV_DONTNEED = 4;
+/** A multiple of each page size that Linux uses on x86-64 and ARM64: 4, 16 and 64 KiB. */
+const WASM_PAGE_BYTES = 64 * 1024;
 
 const SYMBOLS = {
   preadv2: {
     parameters: ["i32", "buffer", "i32", "i64", "i32"],
     result: "i32",
   },
+  madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
 } as const;
 
+type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
+
+/** The bound calls; absent where they are not available. */
+interface SystemCalls {
+  readonly cachedRead?: CachedRead;
+  readonly releasePages?: ReleasePages;
+}
+
 /** The kernel writes only to a private buffer, whose address is taken here, once. */
-function bindCachedRead(): CachedRead {
-  const { preadv2 } = Deno.dlopen(LIBRARY, SYMBOLS).symbols;
+function bindCachedRead({ preadv2 }: Symbols): CachedRead {
   const buffer = new Uint8Array(BUFFER_BYTES);
   // A little-endian `struct iovec`: u64 address, u64 length.
   const vector = new Uint32Array(4);
@@ -43,16 +55,41 @@ function bindCachedRead(): CachedRead {
   };
 }
 
-function bindAndRevoke(): CachedRead | undefined {
+/**
+ * The kernel refuses a start that is not on a system page, and rounds the length up to
+ * one. So only a length of whole pages keeps the call within the view.
+ */
+function bindReleasePages({ madvise }: Symbols): ReleasePages {
+  return (pages) => {
+    const { byteOffset, byteLength, buffer } = pages;
+    if (
+      byteOffset % WASM_PAGE_BYTES !== 0 ||
+      byteLength % WASM_PAGE_BYTES !== 0 ||
+      byteOffset + byteLength > buffer.byteLength
+    ) throw new RangeError("only whole pages can be released");
+    return madvise(pages, BigInt(byteLength), MADV_DONTNEED) === 0;
+  };
+}
+
+function bindAndRevoke(): SystemCalls {
   try {
-    return Deno.build.os === "linux" ? bindCachedRead() : undefined;
+    if (Deno.build.os !== "linux") return {};
+    const { symbols } = Deno.dlopen(LIBRARY, SYMBOLS);
+    return {
+      cachedRead: bindCachedRead(symbols),
+      releasePages: bindReleasePages(symbols),
+    };
   } catch {
     // The permission was withheld, or this libc is not glibc 2.26 or later.
-    return undefined;
+    return {};
   } finally {
     Deno.permissions.revokeSync({ name: "ffi" });
   }
 }
 
-/** Undefined where the call is not available. */
-export const cachedRead: CachedRead | undefined = bindAndRevoke();
+const calls: SystemCalls = bindAndRevoke();
+
+/** Undefined where `preadv2` is not available. */
+export const cachedRead: CachedRead | undefined = calls.cachedRead;
+/** Undefined where `madvise` is not available. */
+export const releasePages: ReleasePages | undefined = calls.releasePages;

@@ -5,7 +5,7 @@
  */
 
 import { EXIT_BUG, EXIT_ENVIRONMENT } from "../../../src/base/exit_code.ts";
-import type { Clock } from "../../../src/base/interfaces.ts";
+import type { Clock, ReleasePages } from "../../../src/base/interfaces.ts";
 import { Config, startUp } from "../../../src/config/mod.ts";
 import { Core, LsmCore } from "../../../src/core/mod.ts";
 import { collectingLog } from "../log.ts";
@@ -91,6 +91,8 @@ export class SimulatedServer implements Clock {
   heapPages = 65535;
   /** Size of V8's heap, as its next process believes. */
   v8HeapBytes = 4 * 1024 ** 3;
+  /** The `madvise` of its next process, if it has one. */
+  releasePages: ReleasePages | undefined = undefined;
   readonly #world: ServerWorld;
   #actor = new Actor();
   /** The heartbeat thread of its process. */
@@ -285,6 +287,7 @@ export class SimulatedServer implements Clock {
       files: this.files,
       network: network.of(this.machine, actor),
       process,
+      releasePages: this.releasePages,
       lifecycle,
       afterWaitingEvents: (callback) => void time.schedule(0, actor, callback),
     };

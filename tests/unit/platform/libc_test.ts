@@ -1,4 +1,4 @@
-/** The call that is bound from libc, in processes of their own, since binding revokes a permission. */
+/** The calls that are bound from libc, in processes of their own, since binding revokes a permission. */
 
 import { strict as assert } from "node:assert";
 import { temporaryDirectory } from "../../_support/temporary.ts";
@@ -29,9 +29,23 @@ const PROGRAM = `
   }));
 `;
 
-async function run(permission: string): Promise<unknown> {
+const RELEASE_PROGRAM = `
+  import { releasePages } from "${SOURCE}libc.ts";
+  const PAGE = 65536;
+  const { buffer } = new WebAssembly.Memory({ initial: 40_000 });
+  const outcomes = [0, 39_000 * PAGE].map((base) => {
+    const bytes = new Uint8Array(buffer, base, 4 * PAGE).fill(1);
+    const results = [[1, PAGE + 1], [0, PAGE + 4096], [PAGE, 3 * PAGE]].map(([from, to]) => {
+      try { return releasePages?.(bytes.subarray(from, to)); } catch (error) { return error.name; }
+    });
+    return [...results, bytes.indexOf(0), bytes.lastIndexOf(0) + 1];
+  });
+  console.log(JSON.stringify(outcomes));
+`;
+
+async function run(permission: string, program = PROGRAM): Promise<unknown> {
   const cwd = await temporaryDirectory();
-  await Deno.writeTextFile(`${cwd}/program.ts`, PROGRAM);
+  await Deno.writeTextFile(`${cwd}/program.ts`, program);
   // A file of this name in the data directory must not be loaded.
   await Deno.writeTextFile(`${cwd}/libc.so.6`, "not a library");
   const { stdout, stderr, success } = await new Deno.Command(Deno.execPath(), {
@@ -70,6 +84,26 @@ Deno.test("without the FFI permission, files have no reads from the page cache",
     reads: [null, null, null, null],
     denied: [true, true],
   });
+});
+
+Deno.test({
+  name: "exactly the given pages are released, and part of a page is refused",
+  ignore: Deno.build.os !== "linux",
+  async fn() {
+    const outcome = ["RangeError", "RangeError", true, 65536, 3 * 65536];
+    assert.deepEqual(await run("--allow-ffi", RELEASE_PROGRAM), [
+      outcome,
+      outcome,
+    ]);
+  },
+});
+
+Deno.test("without the FFI permission, no pages are released", async () => {
+  const outcome = [null, null, null, -1, 0];
+  assert.deepEqual(await run("--deny-ffi", RELEASE_PROGRAM), [
+    outcome,
+    outcome,
+  ]);
 });
 
 Deno.test("the server imports the module that revokes FFI before any other", () => {

@@ -1,0 +1,117 @@
+/**
+ * Returns unused memory to the operating system
+ * (docs/internals/decisions/0066-releasing-memory.md).
+ */
+
+import type { ReleasePages } from "../base/interfaces.ts";
+import type { MemoryReleaseControl } from "../commands/services.ts";
+import { type Core, type DecayingHeap, releaseDue } from "../core/mod.ts";
+
+/** An age that makes every dirty page due. */
+const PURGE_SECONDS = 0xffff;
+/** Garbage in V8's heap below this size is left to V8. */
+const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
+/**
+ * A collection blocks the server, so the cron forces one only while there are so few
+ * commands per second, so little live data, and both for so many seconds.
+ */
+const IDLE_COMMANDS_MAX = 5;
+const LIVE_BYTES_MAX = 8 * 1024 * 1024;
+const GARBAGE_SECONDS = 10;
+
+/** Parts of the server that hold memory. */
+export interface MemoryReleaseParts {
+  readonly core: Core;
+  readonly stats: { readonly commandsProcessed: number };
+  readonly process: { collectGarbage(): void };
+  readonly engine:
+    | { readonly keys: { readonly store: { readonly heap: DecayingHeap } } }
+    | undefined;
+}
+
+/** Releases the free pages of the WASM heaps, and V8's garbage after large deletions. */
+export class MemoryRelease implements MemoryReleaseControl {
+  readonly #parts: MemoryReleaseParts;
+  readonly #releasePages: ReleasePages | undefined;
+  /** The monotonic clock at the last decay, in whole seconds. */
+  #second = 0;
+  /** The most data that V8's heap has held since the last forced collection. */
+  #outsidePeakBytes = 0;
+  #garbageSeconds = 0;
+  /** The count of commands at the last decay. */
+  #commands = 0;
+
+  constructor(parts: MemoryReleaseParts, releasePages?: ReleasePages) {
+    this.#parts = parts;
+    this.#releasePages = releasePages;
+  }
+
+  get canReleasePages(): boolean {
+    return this.#releasePages !== undefined;
+  }
+
+  /** One slice of the cron; true if more pages are due. */
+  work(monotonicMs: number, isTimeUp: () => boolean): boolean {
+    const seconds = Math.floor(monotonicMs / 1000) - this.#second;
+    if (seconds > 0) {
+      this.#second += seconds;
+      this.#decay(Math.min(seconds, PURGE_SECONDS));
+      this.#collectIfIdle(seconds);
+    }
+    return this.#release(isTimeUp);
+  }
+
+  purge(): void {
+    this.#decay(PURGE_SECONDS);
+    this.#release(() => false);
+    if (this.#hasGarbage()) this.#collectGarbage();
+  }
+
+  /** The data that `used_memory` counts in V8's heap. */
+  get #outsideBytes(): number {
+    return Number(this.#parts.core.x.externalBytes());
+  }
+
+  #heaps(): DecayingHeap[] {
+    const { core, engine } = this.#parts;
+    return engine === undefined ? [core] : [core, engine.keys.store.heap];
+  }
+
+  #decay(seconds: number): void {
+    if (!this.canReleasePages) return;
+    const { core } = this.#parts;
+    // These two buffers otherwise stay large until their next use.
+    core.scratch(0);
+    core.x.emittedReset();
+    for (const { x } of this.#heaps()) x.memoryDecay(seconds);
+  }
+
+  #release(isTimeUp: () => boolean): boolean {
+    const releasePages = this.#releasePages;
+    return releasePages !== undefined &&
+      this.#heaps().some((heap) => releaseDue(heap, releasePages, isTimeUp));
+  }
+
+  /** Samples the data in V8's heap; true if much of it has been deleted. */
+  #hasGarbage(): boolean {
+    const bytes = this.#outsideBytes;
+    this.#outsidePeakBytes = Math.max(this.#outsidePeakBytes, bytes);
+    return this.#outsidePeakBytes - bytes >= GARBAGE_BYTES_MIN;
+  }
+
+  #collectIfIdle(seconds: number): void {
+    const { commandsProcessed } = this.#parts.stats;
+    const isWanted = this.#hasGarbage() &&
+      this.#outsideBytes <= LIVE_BYTES_MAX &&
+      commandsProcessed - this.#commands <= IDLE_COMMANDS_MAX * seconds;
+    this.#commands = commandsProcessed;
+    this.#garbageSeconds = isWanted ? this.#garbageSeconds + seconds : 0;
+    if (this.#garbageSeconds >= GARBAGE_SECONDS) this.#collectGarbage();
+  }
+
+  #collectGarbage(): void {
+    this.#parts.process.collectGarbage();
+    this.#outsidePeakBytes = 0;
+    this.#garbageSeconds = 0;
+  }
+}
