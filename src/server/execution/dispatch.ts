@@ -67,6 +67,7 @@ export interface DispatchParts extends RejectionParts {
 interface SlowStore {
   readonly prefetch: {
     readonly isOn: boolean;
+    readonly isWanted: boolean;
     beforeQueuing(client: Client, entry: CommandEntry): void;
     before(client: Client, entry: CommandEntry): Promise<unknown> | undefined;
   };
