@@ -72,6 +72,7 @@ export {
 } from "./keyspace/cold_value";
 export { PAGE_KEY_BYTES, SPACE_OF_PAGES } from "./paged/checkpoint";
 export { PAGE_CORRUPT, PAGE_NO_MEMORY } from "./paged/host";
+export { DEFRAG_DONE, DEFRAG_MORE } from "./keyspace/defrag";
 export { NODE_BYTES as EXPIRY_NODE_BYTES } from "./keyspace/expires";
 export {
   FORMAT_COMMANDS,

@@ -344,6 +344,16 @@ export {
   coldTakeUnread,
   coldWants,
 } from "./keyspace/cold_fetch";
+export {
+  defragBegin,
+  defragEnd,
+  defragHits,
+  defragKeyHits,
+  defragKeyMisses,
+  defragMisses,
+  defragStatsReset,
+  defragStep,
+} from "./keyspace/defrag";
 export { pagingRun } from "./keyspace/paging";
 export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
 export { pagingProbe, pagingProbed } from "./keyspace/paging_probe";

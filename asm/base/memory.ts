@@ -443,7 +443,7 @@ function slabNew(cls: u32, size: u32): u32 {
   return page;
 }
 
-function slabListPush(cls: u32, page: u32): void {
+export function slabListPush(cls: u32, page: u32): void {
   const head = classHeads + (cls << 2);
   const next = load<u32>(head);
   store<u16>(info(page), <u16>next, 8);

@@ -136,7 +136,7 @@ export function slotKeysSum(keys: u32, figure: (dict: u32) => f64): f64 {
 }
 
 /** Has the word of a slot say what its dict says. */
-function follow(keys: u32, slot: u32, dict: u32): void {
+export function follow(keys: u32, slot: u32, dict: u32): void {
   const at = load<u32>(keys) + (slot << 2);
   const word = dictResizing(dict) ? WORD_RESIZING : table(dict) | bits(dict);
   const before = load<u32>(at);

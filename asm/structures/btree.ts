@@ -378,7 +378,7 @@ export function treeRescored(root: u32): bool {
 // ----------------------------------------------------------- keeping in order
 
 /** Writes what an inner node says of a child's least element. */
-function refreshLeast(node: u32, index: u32): void {
+export function refreshLeast(node: u32, index: u32): void {
   const entry = entryAt(node, 1, index);
   const child = load<u32>(entry, 12);
   if (nodeLevel(child) == 0) {

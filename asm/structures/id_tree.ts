@@ -18,6 +18,7 @@
  * adding and removing are O(log n), going to the next thing O(1).
  */
 import { free, usableSize } from "../base/memory";
+import { DefragCursor, relocateAt, workCount, workIsOver } from "../base/relocation";
 import {
   put16,
   put32,
@@ -553,6 +554,54 @@ function usage(block: u32): f64 {
   }
   for (let i: u32 = 0; i < slots; i++) bytes += usage(childAt(block, i));
   return bytes;
+}
+
+// -------------------------------------------------------------- defragmenting
+
+/** The address at which the tree points to a thing that it has. */
+export function idHolder(tree: u32, thing: u32): u32 {
+  if (idAtOrAfter(tree, thingMs(thing), thingSeq(thing)) != thing) unreachable();
+  return cursorLeaf + HEADER_BYTES + (cursorAt << 2);
+}
+
+/** Relocates the blocks from the root down to the leaf of a thing, and returns that leaf. */
+function relocatePath(tree: u32, thing: u32): u32 {
+  let block = relocateAt(tree);
+  while (level(block) != 0) {
+    block = relocateAt(innerSlot(block, innerIndex(block, thingMs(thing), thingSeq(thing))) + 16);
+  }
+  return block;
+}
+
+/**
+ * Relocates the tree's blocks from the cursor's ID on; true while more remain. `visit` may
+ * move the thing whose address is stored at `holder`. It returns true when the work is over
+ * before it is done with the thing, and gets the same thing in the next step.
+ */
+export function idDefrag(
+  tree: u32,
+  cursor: DefragCursor,
+  visit: (holder: u32, owner: u32, cursor: DefragCursor) => bool,
+  owner: u32,
+): bool {
+  do {
+    workCount();
+    const thing = idAtOrAfter(tree, cursor.ms, cursor.seq);
+    if (thing == 0) {
+      cursor.ms = 0;
+      cursor.seq = 0;
+      return false;
+    }
+    cursor.ms = thingMs(thing);
+    cursor.seq = thingSeq(thing);
+    const leaf = cursorAt == 0 ? relocatePath(tree, thing) : cursorLeaf;
+    const isUnfinished = visit(leaf + HEADER_BYTES + (cursorAt << 2), owner, cursor);
+    version++;
+    if (isUnfinished) return true;
+    // The greatest ID wraps around to a cursor that is ready for the next tree.
+    if (++cursor.seq == 0 && ++cursor.ms == 0) return false;
+  } while (!workIsOver());
+  return true;
 }
 
 // ------------------------------------------------------------------- checking

@@ -19,6 +19,7 @@
  * `rdbType`, `save` and `rewrite` can run in the middle of another command, so they must
  * leave shared walks and views alone (rdb/out.ts).
  */
+import { DefragCursor } from "../base/relocation";
 import { entryType, tagIsEscaped } from "../keyspace/entry";
 import { MODULE_VERSION_BITS, moduleId } from "../rdb/module_id";
 
@@ -67,6 +68,12 @@ export class TypeOperations {
   sortLoad: ((entry: u32) => bool) | null;
   /** Optional: the dict of the value's members, or 0, for the fast lane to prefetch from. */
   memberDict: ((encoding: u32, value: u32) => u32) | null;
+  /**
+   * Optional: relocates the blocks that the value points to, until `workIsOver` (base/relocation.ts);
+   * true while more remain. The caller moves the block at `value`, to which only the entry
+   * may point. It is not called for paged values. Without it, all blocks of the value stay.
+   */
+  defrag: ((encoding: u32, value: u32, cursor: DefragCursor) => bool) | null;
 
   /** Whether commands name the member at argument 2 even if more arguments follow. */
   isMemberFirst: bool;

@@ -302,13 +302,6 @@ const VALKEY_OPTIONS = [
       isImmutable: true,
     },
   ),
-  number(
-    "active-defrag-cycle-us",
-    500n,
-    [0n, 100000n],
-    "Microseconds of one defragmentation cycle.",
-    valkey("AiKv does not defragment memory."),
-  ),
   string("debug-context", "", "For tests: text to include in crash reports.", {
     ...valkey("Crash reports do not include it."),
     isHidden: true,

@@ -1,7 +1,6 @@
 import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
 import { bool, number, oneOf } from "./option_types.ts";
 
-const NO_DEFRAGMENTATION = "AiKv does not defragment memory.";
 const NO_LAZY_FREE =
   "Large values are always freed incrementally on the main thread.";
 const ONLY_UNLINK =
@@ -114,53 +113,49 @@ export const MEMORY_OPTIONS = [
   bool("jemalloc-bg-thread", true, "Let jemalloc purge in the background.", {
     noop: "AiKv does not use jemalloc.",
   }),
-  bool("activedefrag", false, "Defragment memory while running.", {
-    noop: NO_DEFRAGMENTATION,
-  }),
+  bool("activedefrag", false, "Defragment memory while running."),
   number(
     "active-defrag-ignore-bytes",
     100n << 20n,
     [1n, LONG_MAX],
     "Minimum amount of fragmented memory that starts defragmentation.",
-    { form: "memory", isUnsigned: true, noop: NO_DEFRAGMENTATION },
+    { form: "memory", isUnsigned: true },
   ),
   number(
     "active-defrag-threshold-lower",
     10n,
     [0n, 1000n],
     "Minimum percentage of fragmentation that starts defragmentation.",
-    { noop: NO_DEFRAGMENTATION },
   ),
   number(
     "active-defrag-threshold-upper",
     100n,
     [0n, 1000n],
     "Percentage of fragmentation at which defragmentation uses maximum effort.",
-    { noop: NO_DEFRAGMENTATION },
   ),
   number(
     "active-defrag-cycle-min",
     1n,
     [1n, 99n],
     "Minimum CPU percentage for defragmentation.",
-    {
-      noop: NO_DEFRAGMENTATION,
-    },
   ),
   number(
     "active-defrag-cycle-max",
     25n,
     [1n, 99n],
     "Maximum CPU percentage for defragmentation.",
-    {
-      noop: NO_DEFRAGMENTATION,
-    },
+  ),
+  number(
+    "active-defrag-cycle-us",
+    500n,
+    [0n, 100000n],
+    "Microseconds of one defragmentation cycle.",
+    { since: "valkey" },
   ),
   number(
     "active-defrag-max-scan-fields",
     1000n,
     [1n, LONG_MAX],
     "Number of fields above which a value is defragmented separately.",
-    { noop: NO_DEFRAGMENTATION },
   ),
 ] as const;

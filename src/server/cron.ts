@@ -1,7 +1,7 @@
 /**
  * Background work, `hz` times a second and in between: expiring, evicting,
- * resizing tables, freeing, backfills, closing idle clients, sampling rates. All of
- * it in slices of a millisecond, so that no command waits for it.
+ * resizing tables, freeing, defragmenting, backfills, closing idle clients, sampling
+ * rates. All of it in slices of a millisecond, so that no command waits for it.
  */
 
 import type { Clock } from "../base/interfaces.ts";
@@ -27,6 +27,7 @@ import type { Registry } from "./clients/registry.ts";
 import type { AppendOnly } from "../persistence/node/append_only.ts";
 import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
 import type { ServerPersistence } from "../persistence/node/persistence.ts";
+import { Defragmenter, type DefragmenterParts } from "./defragmenter.ts";
 import type { Pause } from "./execution/pause.ts";
 import type { Turns } from "./execution/turns.ts";
 import type { MemoryRelease } from "./memory_release.ts";
@@ -47,7 +48,7 @@ export interface AskedEnd {
 }
 
 /** Parts of the server that need work in the background. */
-export interface CronParts {
+export interface CronParts extends DefragmenterParts {
   readonly core: Core;
   readonly config: Config;
   readonly clock: Clock;
@@ -96,6 +97,8 @@ export interface CronParts {
 export class Cron {
   readonly #parts: CronParts;
   readonly #end: AskedEnd;
+  readonly #defragmenter: Defragmenter;
+  #defragTimer: ReturnType<typeof setTimeout> | undefined = undefined;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   /** Time for which the timer was set, on the monotonic clock. */
   #dueMs = 0;
@@ -107,6 +110,7 @@ export class Cron {
   constructor(parts: CronParts, end: AskedEnd) {
     this.#parts = parts;
     this.#end = end;
+    this.#defragmenter = new Defragmenter(parts);
   }
 
   start(): void {
@@ -116,6 +120,7 @@ export class Cron {
   close(): void {
     this.#isStopped = true;
     if (this.#timer !== undefined) clearTimeout(this.#timer);
+    if (this.#defragTimer !== undefined) clearTimeout(this.#defragTimer);
   }
 
   #schedule(): void {
@@ -161,7 +166,23 @@ export class Cron {
       this.#slice();
       parts.keySizes.goOn();
       parts.persistence.cron();
+      this.#defragmenter.check();
+      this.#defragment();
     }
+  }
+
+  /** Runs a cycle of defragmentation if one is due, and sets the timer for the next. */
+  #defragment(): void {
+    if (this.#defragTimer !== undefined) clearTimeout(this.#defragTimer);
+    this.#defragTimer = undefined;
+    const { debug } = this.#parts;
+    if (this.#isStopped || debug.cronPaused || this.#mustWait()) return;
+    const delayMs = this.#defragmenter.cycle();
+    if (delayMs === undefined) return;
+    this.#defragTimer = setTimeout(
+      () => this.#defragment(),
+      Math.ceil(delayMs),
+    );
   }
 
   /** Ends the server when no script and no key that moves elsewhere is under way. */

@@ -46,6 +46,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/commands/bless",
   "unit/commands/info",
   "unit/types/json/json_limits",
+  "unit/types/suite/defrag",
   "unit/types/suite/lsm",
   "unit/types/suite/paged",
   "unit/types/suite/replication",

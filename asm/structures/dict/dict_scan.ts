@@ -109,7 +109,7 @@ function reverse32(value: u32): u32 {
 
 // @ts-ignore: decorator
 @inline
-function nextCursor(cursor: u32, mask: u32): u32 {
+export function nextCursor(cursor: u32, mask: u32): u32 {
   return reverse32(reverse32(cursor | ~mask) + 1);
 }
 

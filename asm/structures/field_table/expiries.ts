@@ -27,7 +27,7 @@ const CHUNK_NODES: u32 = 1 << CHUNK_SHIFT;
 const FIRST_NODES: u32 = 8;
 const FIRST_DIRECTORY: u32 = 4;
 
-const DIRECTORY: u32 = 4;
+export const DIRECTORY: u32 = 4;
 const COUNT: u32 = 8;
 const ROOM: u32 = 12;
 const DIRECTORY_ROOM: u32 = 16;

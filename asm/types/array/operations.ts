@@ -7,6 +7,7 @@ import { RDB_ARRAY } from "../../rdb/layout";
 import { registerRdbType, registerType } from "../table";
 import { arrayCheck } from "./check";
 import { arrayDigest } from "./commands/digest";
+import { arrayDefrag } from "./defrag";
 import { arrayCopy, arrayFreeSome, arrayLengthOf, arrayUsage } from "./mod";
 import { pagedRewrite, pagedSaveFrom, pagedSavePiece } from "./paged_transfer";
 import {
@@ -71,7 +72,8 @@ export class ArrayOperations {
 }
 
 export function registerArray(): void {
-  registerType<ArrayOperations>(TYPE_ARRAY);
+  const type = registerType<ArrayOperations>(TYPE_ARRAY);
+  type.defrag = arrayDefrag;
   registerRdbType(TYPE_ARRAY, RDB_ARRAY);
   const paged = pagedOperations(TYPE_ARRAY);
   paged.weight = arrayWeight;

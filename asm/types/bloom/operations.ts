@@ -6,6 +6,7 @@ import { ENCODING_RAW } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { RDB_MODULE_2 } from "../../rdb/layout";
 import { loaded, registerModule, registerType } from "../table";
+import { filterDefrag } from "./defrag";
 import { append, filterFree, filterNew } from "./filter";
 import { headerBytes, writeHeader } from "./header";
 import { laneBfAdd, laneBfExists } from "./lane";
@@ -101,7 +102,8 @@ export class BloomOperations {
 }
 
 export function registerBloom(): void {
-  registerType<BloomOperations>(TYPE_BLOOM);
+  const type = registerType<BloomOperations>(TYPE_BLOOM);
+  type.defrag = filterDefrag;
   registerModule(TYPE_BLOOM, MODULE_TYPE, VERSIONS_READ);
   addReadingKernel("bf.exists", laneBfExists);
   addWritingKernel("bf.add", laneBfAdd);

@@ -25,6 +25,7 @@ import {
 import { tableDict } from "../../structures/field_table/table";
 import { loaded, registerRdbType, registerType } from "../table";
 import { hashCheck } from "./check";
+import { hashDefrag } from "./defrag";
 import { hashDigest } from "./digest";
 import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./mod";
 import { decodeHash, hashEncoding } from "./rdb_decode";
@@ -99,6 +100,7 @@ function memberDict(encoding: u32, value: u32): u32 {
 
 export function registerHash(): void {
   const type = registerType<HashOperations>(TYPE_HASH);
+  type.defrag = hashDefrag;
   type.hasSizeClasses = true;
   type.olderRdbType = olderHashType;
   type.savedFits = savedHashFits;

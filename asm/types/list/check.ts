@@ -6,6 +6,7 @@ import { pagedCheck } from "../../paged/check";
 import { pagedTree, treeLength } from "../../paged/layout";
 import { lpBytes, lpCount, lpValidate } from "../../structures/listpack";
 import {
+  LIST_BOOKMARK,
   listCount,
   listHead,
   listNodes,
@@ -66,14 +67,16 @@ export function listCheck(entry: u32): u32 {
   let prev: u32 = 0;
   let count: u32 = 0;
   let nodes: u32 = 0;
+  let bookmark = load<u32>(ptr, LIST_BOOKMARK);
   for (let node = listHead(ptr); node != 0; node = nodeNext(node)) {
     if (nodePrev(node) != prev) return BAD_LINKS;
     const problem = checkNode(node);
     if (problem != 0) return problem;
     count += nodeCount(node);
     nodes++;
+    if (node == bookmark) bookmark = 0;
     prev = node;
   }
-  if (listTail(ptr) != prev || listNodes(ptr) != nodes) return BAD_LINKS;
+  if (listTail(ptr) != prev || listNodes(ptr) != nodes || bookmark != 0) return BAD_LINKS;
   return count == listCount(ptr) ? 0 : BAD_COUNT;
 }

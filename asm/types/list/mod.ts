@@ -5,6 +5,7 @@ import { pagedTree, treeLength } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
 import { lpBytes, lpCount } from "../../structures/listpack";
 import {
+  LIST_BOOKMARK,
   LIST_BYTES,
   listCount,
   listHead,
@@ -76,6 +77,7 @@ export function listCopy(encoding: u32, ptr: u32): u32 {
   const list = copyBlock(ptr, LIST_BYTES);
   if (list == 0) return 0;
   store<u32>(list, 0);
+  store<u32>(list, 0, LIST_BOOKMARK);
   let last: u32 = 0;
   for (let node = listHead(ptr); node != 0; node = nodeNext(node)) {
     const copy = copyNode(node);

@@ -8,6 +8,7 @@
  *   +12 u32  nodes
  *   +16 i16  fill    `list-max-listpack-size` when the list was made
  *   +18 u16  depth   `list-compress-depth` when the list was made
+ *   +20 u32  bookmark  the node at which defragmentation resumes, or 0 (defrag.ts)
  *
  *   node, 32 bytes
  *   +0  u32  prev
@@ -44,6 +45,7 @@ import {
 } from "../../keyspace/undo";
 
 export const LIST_BYTES: u32 = 24;
+export const LIST_BOOKMARK: u32 = 20;
 export const NODE_BYTES: u32 = 32;
 
 /** The data is one element, no listpack. */
@@ -267,6 +269,8 @@ export function nodeRemove(list: u32, node: u32): void {
   put32(next != 0 ? next : list + 4, prev);
   put32(list + 12, listNodes(list) - 1);
   listAddCount(list, 0 - nodeCount(node));
+  // A rollback need not restore the bookmark.
+  if (load<u32>(list, LIST_BOOKMARK) == node) store<u32>(list, 0, LIST_BOOKMARK);
   nodeFree(node);
 }
 

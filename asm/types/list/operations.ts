@@ -10,6 +10,7 @@ import {
 } from "../../rdb/layout";
 import { loaded, registerRdbType, registerType } from "../table";
 import { listCheck } from "./check";
+import { listDefrag } from "./defrag";
 import { listDigest } from "./digest";
 import {
   listWalk,
@@ -93,6 +94,7 @@ function absorb(paged: u32, entry: u32): bool {
 
 export function registerList(): void {
   const type = registerType<ListOperations>(TYPE_LIST);
+  type.defrag = listDefrag;
   type.hasSizeClasses = true;
   type.sortLoad = sortElements;
   const paged = pagedOperations(TYPE_LIST);

@@ -17,6 +17,7 @@ import {
 } from "../../rdb/layout";
 import { loaded, registerRdbType, registerType } from "../table";
 import { setCheck } from "./check";
+import { setDefrag } from "./defrag";
 import { setDigest } from "./digest";
 import { eachBegin, eachNext } from "./each";
 import { setFreeSome, viewAsText, viewLength, viewPtr } from "./member";
@@ -110,6 +111,7 @@ function absorb(paged: u32, entry: u32): bool {
 
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
+  type.defrag = setDefrag;
   type.hasSizeClasses = true;
   type.savedFits = savedSetFits;
   type.sortLoad = sortElements;

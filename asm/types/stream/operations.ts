@@ -12,6 +12,7 @@ import {
 } from "../../rdb/layout";
 import { registerRdbType, registerType } from "../table";
 import { streamCheck } from "./check";
+import { streamDefrag } from "./defrag";
 import { streamDigest } from "./digest";
 import { streamOf } from "./layout";
 import { streamCopy, streamFreeSome, streamLength, streamUsage } from "./mod";
@@ -90,6 +91,7 @@ function loadAux(encoding: u32, value: u32): void {
 
 export function registerStream(): void {
   const type = registerType<StreamOperations>(TYPE_STREAM);
+  type.defrag = streamDefrag;
   type.olderRdbType = olderStreamType;
   type.saveAux = saveAux;
   type.loadAux = loadAux;

@@ -15,6 +15,7 @@ import {
 } from "../../rdb/layout";
 import { loaded, registerRdbType, registerType } from "../table";
 import { zsetCheck } from "./check";
+import { zsetDefrag } from "./defrag";
 import { zsetDigest } from "./digest";
 import { largeDict, largeWeight } from "./large";
 import { zsetCopy, zsetFreeSome, zsetLength, zsetUsage } from "./mod";
@@ -98,6 +99,7 @@ function registerPaging(): void {
 
 export function registerZset(): void {
   const type = registerType<ZsetOperations>(TYPE_ZSET);
+  type.defrag = zsetDefrag;
   type.hasSizeClasses = true;
   type.sortLoad = sortElements;
   type.memberDict = memberDict;

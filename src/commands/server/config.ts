@@ -134,6 +134,7 @@ function configResetstatHandler(call: Call): void {
   keyspace.stats.lazyFreedKeys = 0;
   call.services.cluster?.usage.forget(() => false);
   call.x.statsReset();
+  call.x.defragStatsReset();
   call.x.rdbVerifiedReset();
   call.reply.ok();
 }

@@ -34,7 +34,7 @@ export function memoryLines(services: Services): string[] {
     `mem_aof_buffer:${services.aof.figures.bufferedBytes}`,
     `mem_allocator:${ALLOCATOR}`,
     `mem_overhead_db_hashtable_rehashing:${memory.rehashing}`,
-    "active_defrag_running:0",
+    `active_defrag_running:${stats.defrag.percent}`,
     `lazyfree_pending_objects:${services.core.x.retiredCount()}`,
     `lazyfreed_objects:${services.keyspace.stats.lazyFreedKeys}`,
   ];

@@ -37,6 +37,7 @@ export function statsLines(services: Services): string[] {
     `pubsub_patterns:${services.pubsub.patternCount}`,
     `pubsubshard_channels:${services.pubsub.shardChannelCount}`,
     ...absentLines(services),
+    ...defragLines(services),
     `tracking_total_keys:${services.tracking.keyCount}`,
     `tracking_total_items:${services.tracking.itemCount}`,
     `tracking_total_prefixes:${services.tracking.prefixCount}`,
@@ -112,10 +113,7 @@ function removalLines(services: Services): string[] {
   ];
 }
 
-/**
- * Figures that are Redis's own, of defragmentation and forks. What Redis forks for
- * is counted nevertheless.
- */
+/** Figures that are Redis's own, of forks. What Redis forks for is counted nevertheless. */
 function absentLines(
   { migration, replication, stats }: Services,
 ): string[] {
@@ -124,12 +122,19 @@ function absentLines(
     `total_forks:${stats.backgroundSaves}`,
     `migrate_cached_sockets:${migration.connectionCount}`,
     `slave_expires_tracked_keys:${replication.ownExpiries}`,
-    "active_defrag_hits:0",
-    "active_defrag_misses:0",
-    "active_defrag_key_hits:0",
-    "active_defrag_key_misses:0",
-    "total_active_defrag_time:0",
-    "current_active_defrag_time:0",
+  ];
+}
+
+function defragLines({ core: { x }, clock, stats }: Services): string[] {
+  const { percent, sinceMs, totalMs } = stats.defrag;
+  const currentMs = percent === 0 ? 0 : clock.monotonicMs() - sinceMs;
+  return [
+    `active_defrag_hits:${x.defragHits()}`,
+    `active_defrag_misses:${x.defragMisses()}`,
+    `active_defrag_key_hits:${x.defragKeyHits()}`,
+    `active_defrag_key_misses:${x.defragKeyMisses()}`,
+    `total_active_defrag_time:${Math.floor(totalMs + currentMs)}`,
+    `current_active_defrag_time:${Math.floor(currentMs)}`,
   ];
 }
 

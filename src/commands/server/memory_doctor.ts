@@ -97,7 +97,7 @@ function findingsOf(
     findings.push(
       `Fragmentation: ${
         humanBytes(active - used)
-      } is unused within allocated pages. This is normal after many keys were deleted or resized, and the space is reused for data of the same size classes. See MEMORY MALLOC-STATS for details.`,
+      } is unused within allocated pages. This is normal after many keys were deleted or resized, and the space is reused for data of the same size classes. With 'activedefrag yes' the server frees such pages. See MEMORY MALLOC-STATS for details.`,
     );
   }
   if (reserved > active * 1.1 && reserved - active > NOTABLE_BYTES) {

@@ -114,8 +114,8 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     bytesPerKey: keys === 0 ? 0 : Math.floor(net / keys),
     datasetPercent: dataset * 100 / net,
     peakPercent: used * 100 / peak,
-    active: x.memoryActive(),
-    reserved: x.memoryActive() + x.memoryDirty(),
+    active: x.memoryActive() + stream,
+    reserved: x.memoryActive() + stream + x.memoryDirty(),
     resident: process.residentBytes(),
   };
 }

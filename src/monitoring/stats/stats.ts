@@ -89,6 +89,11 @@ export class ServerStats {
   /** Milliseconds spent expiring keys in the background. */
   expireCycleMs = 0;
   expireTimeCapReached = 0;
+  /**
+   * Active defragmentation: the CPU percentage of the running pass, or 0; its start on
+   * the monotonic clock; and the duration of the passes that have ended.
+   */
+  readonly defrag = { percent: 0, sinceMs: 0, totalMs: 0 };
   outputLimitDisconnections = 0;
   queryLimitDisconnections = 0;
   /** Denials of access control. */
@@ -257,6 +262,7 @@ export class ServerStats {
     this.evictionExceededSinceMs = undefined;
     this.expireCycleMs = 0;
     this.expireTimeCapReached = 0;
+    this.defrag.totalMs = 0;
     this.outputLimitDisconnections = 0;
     this.queryLimitDisconnections = 0;
     this.cronRuns = 0;

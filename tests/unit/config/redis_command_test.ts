@@ -18,8 +18,7 @@ const LOCAL = { isLocalClient: true, isLoading: false } as const;
 const EXPLAINED: Readonly<Record<string, string>> = {
   loglevel: "7.4 has the level 'nothing'",
   "maxmemory-samples": "7.4 accepts at most 64",
-  activedefrag:
-    "Redis refuses or applies it by its allocator; AiKv does nothing",
+  activedefrag: "Redis refuses it if it was built without its own jemalloc",
   "propagation-error-behavior": "AiKv has 'stop' as well, and as its default",
 };
 
