@@ -2,7 +2,7 @@
  * Measures the memory of a cache after its values have changed size:
  *
  *   deno run --allow-all bench/value_shift.ts [--server PATH] [--reference PATH]
- *     [--maxmemory-mib N] [--ignore-bytes SIZE]
+ *     [--maxmemory-mib N] [--activedefrag no,yes] [--ignore-bytes SIZE]
  *
  * Under `allkeys-lru`, a server is filled beyond `maxmemory` with values of 100 bytes.
  * New keys with values of 2,000 bytes follow, as many as fit into `maxmemory`, so most
@@ -22,6 +22,7 @@ const { values } = parseArgs({
     server: { ...text, default: DEFAULT_SERVER },
     reference: { ...text, default: "redis-server" },
     "maxmemory-mib": { ...text, default: "300" },
+    activedefrag: { ...text, default: "no,yes" },
     "ignore-bytes": { ...text, default: "100mb" },
   },
 });
@@ -98,7 +99,7 @@ console.log(markdownTable([[
   "blocks moved",
   "writes refused",
 ]]));
-for (const activedefrag of ["no", "yes"]) {
+for (const activedefrag of values.activedefrag.split(",")) {
   console.log(markdownRow(await measure("AiKv", values.server, activedefrag)));
   console.log(
     markdownRow(await measure("Redis", values.reference, activedefrag)),

@@ -62,6 +62,10 @@ export class Defragmenter {
 
   /** Starts a pass if one is needed, and adjusts its effort. To be called by the cron. */
   check(): void {
+    this.#check(this.#parts.config.values.activeDefragIgnoreBytes);
+  }
+
+  #check(ignoreBytes: number): void {
     const { config: { values }, core: { x }, stats } = this.#parts;
     if (!values.activedefrag) {
       this.#remainderBytes = 0;
@@ -69,7 +73,10 @@ export class Defragmenter {
     }
     const bytes = this.#fragmentedBytes;
     const percent = bytes * 100 / x.memoryUsed();
-    if (!this.#isRunning && !this.#start(bytes, percent)) return;
+    if (!this.#isRunning) {
+      this.#remainderBytes = Math.min(this.#remainderBytes, bytes);
+      if (bytes < ignoreBytes || !this.#start(bytes, percent)) return;
+    }
     const lower = values.activeDefragThresholdLower;
     const upper = values.activeDefragThresholdUpper;
     const effort = percent >= upper
@@ -84,9 +91,7 @@ export class Defragmenter {
 
   #start(bytes: number, percent: number): boolean {
     const { config: { values }, core: { x }, clock, log, stats } = this.#parts;
-    this.#remainderBytes = Math.min(this.#remainderBytes, bytes);
     if (
-      bytes < values.activeDefragIgnoreBytes ||
       percent < values.activeDefragThresholdLower ||
       bytes <= this.#remainderBytes * (1 + PROGRESS_SHARE)
     ) return false;
@@ -154,8 +159,8 @@ export class Defragmenter {
       `Active defrag done, freed_bytes=${this.#freedBytes}, frag_bytes=${bytes}`,
     );
     this.#stop();
-    // The next pass follows without a gap in which INFO would report that none is running.
-    this.check();
+    // `active-defrag-ignore-bytes` applies to the first of a series of passes.
+    if (hasHelped) this.#check(0);
   }
 
   #stop(): void {

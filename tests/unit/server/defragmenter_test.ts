@@ -118,6 +118,25 @@ Deno.test("a pass starts only above both thresholds, with an effort between the 
     assert.equal(await figure(server, "active_defrag_hits"), 0);
   }));
 
+Deno.test("a further pass removes what arose during the first, even below active-defrag-ignore-bytes", () =>
+  simulate(async (world) => {
+    const server = await fragmented(world);
+    const { core, json } = server.server!;
+    const snapshot = new Snapshots(core, json, 16).begin("rdb", "none");
+    await server.call("CONFIG", "SET", "activedefrag", "yes");
+    await untilRunning(world, server, true);
+    await server.call("CONFIG", "SET", "active-defrag-ignore-bytes", "100mb");
+    const { run } = nodeOf(server);
+    for (let i = 0; i < 30_000; i++) run("SET", `s:${i}`, "v".repeat(600));
+    for (let i = 0; i < 30_000; i += 2) run("DEL", `s:${i}`);
+    snapshot.close();
+    await untilRunning(world, server, false);
+    // Either group of keys has left more than 6 MiB unused.
+    const bytes = await figure(server, "allocator_frag_bytes");
+    assert(bytes < 5 << 20, `${bytes} bytes are fragmented`);
+    await assertIdle(world, server);
+  }));
+
 Deno.test("the duration of a pass follows its share of the simulated time", async () => {
   const durations: number[] = [];
   for (const percent of [2, 20]) {
