@@ -22,13 +22,17 @@ const core = await Core.start(
 const { x } = core;
 const json = new JsonDocuments(core, 2 ** 31);
 
-const small = json.store(0, core.putText("small"), 5, json.parse(bytes));
+const small = json.store(0, core.putText("small"), 5, {
+  root: json.parse(bytes),
+});
+// The next document would evict a tree that has not been used.
+json.of(small);
 const members = Array.from({ length: MEMBERS }, (_, i) => `"key:${i}":${i}`);
 const large = json.store(
   0,
   core.putText("large"),
   5,
-  json.parse(new TextEncoder().encode(`{${members.join(",")}}`)),
+  { root: json.parse(new TextEncoder().encode(`{${members.join(",")}}`)) },
 );
 const root = json.of(large).root as JsonObject;
 const stock = compilePath("$.stock");
@@ -38,7 +42,7 @@ Deno.bench("read a text of 150 bytes", () => {
 });
 
 Deno.bench("write a text of 150 bytes", () => {
-  json.text(small);
+  json.writer.write(json.of(small).root);
 });
 
 Deno.bench("find a place by a remembered path", () => {
@@ -65,3 +69,10 @@ Deno.bench(
     json.settle();
   },
 );
+
+// Last, because it turns the cache off.
+Deno.bench("expand a text of 150 bytes, change a number, and pack it", () => {
+  json.trees.configure(0, 0);
+  json.begin(false);
+  json.edit(0, small, (edit) => edit.replaceAt(["stock"], 26));
+});

@@ -1,11 +1,13 @@
 /** Admission control for writes that add data, by the room that the heap has left. */
 import {
+  CAP_DATA,
   memoryCap,
   memoryDataFree,
   memoryHeadroom,
   memoryNoteFailure,
 } from "../base/memory";
 import { argLength, frameArgc } from "../resp/frame";
+import { unpackedBytes } from "../types/json/json";
 import { effectsLength } from "./effects_log";
 
 /**
@@ -26,6 +28,8 @@ export function admitWrite(cap: u32, copies: u32): bool {
     for (let i: u32 = 0; i < frameArgc; i++) bytes += <f64>argLength(i);
     bytes *= <f64>copies;
   }
+  // A replica or a restart holds edited JSON documents as texts in the heap.
+  if (cap == CAP_DATA) bytes += unpackedBytes;
   const allowed = memoryHeadroom() * (1 + OVERDRAFT_SHARE - <f64>cap / 2);
   const missing = bytes - memoryDataFree() - allowed;
   if (missing > 0 && allowed > 0) {

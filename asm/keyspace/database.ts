@@ -80,6 +80,11 @@ export function sparesForget(): void {
   hasSpares = false;
 }
 
+/** The number of databases, including the spare ones. */
+export function databasesAll(): u32 {
+  return hasSpares ? 2 * databaseCount : databaseCount;
+}
+
 export function databasesCount(): u32 {
   return databaseCount;
 }
@@ -185,7 +190,7 @@ export function databaseResizeStep(db: u32, steps: u32): bool {
  * ones included, for some of them more than once. False, some not visited, when out of memory.
  */
 export function databasesVisit(visit: (entry: u32) => void): bool {
-  const count: u32 = hasSpares ? 2 * databaseCount : databaseCount;
+  const count = databasesAll();
   for (let db: u32 = 0; db < count; db++) {
     let at: u64 = 0;
     do {

@@ -18,8 +18,8 @@
  * In a cluster a snapshot may be of some slots only (`chosen`). Entries of others are
  * marked as if it had them.
  *
- * What is serialised gathers in the buffer of rdb/out.ts. Documents wait for the
- * host to write their text (snapshot_documents.ts).
+ * What is serialised gathers in the buffer of rdb/out.ts. Edited documents wait for
+ * the host to write their text (snapshot_documents.ts).
  */
 import { keySlot, SLOT_COUNT } from "../base/crc16";
 import {
@@ -41,8 +41,8 @@ import { spillAllow } from "../rdb/spill";
 import { goOnAt } from "../rewrite/progress";
 import {
   commandsBegin,
-  commandsDocument,
   commandsPiece,
+  commandsText,
   commandsWrite,
 } from "../rewrite/record";
 import {
@@ -61,10 +61,12 @@ import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
 import { memberKey, memberKeyLength } from "../structures/dict/element";
 import {
   entryEpoch,
+  entryExpires,
   entryKey,
   entryKeyLength,
   entryLru,
   entrySetEpoch,
+  entryWhen,
   newEpoch,
 } from "./entry";
 import { entryUsage } from "./entry_value";
@@ -83,6 +85,7 @@ import {
   documentsWait,
   documentWhen,
 } from "./snapshot_documents";
+import { jsonText, jsonTextLength } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
 
 /** Formats in which keys are serialised. */
@@ -222,7 +225,11 @@ function serialise(db: u32, entry: u32): void {
     const access = format == FORMAT_STORE
       ? entryLru(entry)
       : recordAccess(entry);
-    if (!documentAdd(db, entry, access)) broken = true;
+    const text = jsonText(entry);
+    if (text != 0) {
+      const whenMs = entryExpires(entry) ? entryWhen(entry) : 0;
+      writeDocument(db, whenMs, access, entryKey(entry), entryKeyLength(entry), text, jsonTextLength(text));
+    } else if (!documentAdd(db, entry, access)) broken = true;
     return;
   }
   const start = rdbOutLength();
@@ -260,25 +267,37 @@ export function snapshotDocument(): u32 {
 
 /** The text that `snapshotDocument` asked for. */
 export function snapshotDocumentText(text: u32, length: u32): void {
-  const start = rdbOutLength();
   const waiting = documentFirst();
+  writeDocument(
+    documentDb(waiting),
+    documentWhen(waiting),
+    documentAccess(waiting),
+    documentKey(waiting),
+    documentKeyLength(waiting),
+    text,
+    length,
+  );
+  documentDone();
+}
+
+function writeDocument(
+  db: u32,
+  whenMs: i64,
+  access: u32,
+  key: u32,
+  keyLength: u32,
+  text: u32,
+  length: u32,
+): void {
+  const start = rdbOutLength();
   if (format == FORMAT_RDB) {
     spillAllow(true);
-    recordDocument(waiting, text, length);
+    recordDocument(db, whenMs, access, key, keyLength, text, length);
     spillAllow(false);
   } else if (format == FORMAT_STORE) {
-    coldWriteDocument(
-      spaceAt(documentDb(waiting)),
-      documentWhen(waiting),
-      documentAccess(waiting),
-      documentKey(waiting),
-      documentKeyLength(waiting),
-      text,
-      length,
-    );
-  } else commandsDocument(waiting, text, length);
+    coldWriteDocument(spaceAt(db), whenMs, access, key, keyLength, text, length);
+  } else commandsText(db, key, keyLength, text, length, whenMs);
   breakIfFailed(start);
-  documentDone();
 }
 
 /** The host cannot write what the snapshot wants: it will never be whole. */

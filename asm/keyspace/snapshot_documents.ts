@@ -1,5 +1,5 @@
 /**
- * Documents that a snapshot has, but for their text, which only the host can
+ * Edited documents that a snapshot has, but for their text, which only the host can
  * write: it asks for them before it changes or gives up any document, so each is
  * written as it was when it came here. Their keys may be gone by then.
  *

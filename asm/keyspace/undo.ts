@@ -52,7 +52,7 @@ export const UNDO_VALUE_DEFERRED: u8 = 22;
 
 /** The hash `a` has a field that expires at `c` again. */
 export const UNDO_FIELD_EXPIRY: u8 = 23;
-/** The host edited the JSON document `a`, which took `c` bytes more. */
+/** The host edited the JSON document `a`, which had the text `b` or none, and took `c` bytes more. */
 export const UNDO_JSON: u8 = 24;
 /** The key of the empty entry `a` was in the LSM store only, and unreadable. */
 export const UNDO_DISCARDED: u8 = 25;

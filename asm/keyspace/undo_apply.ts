@@ -122,7 +122,7 @@ export function undoCommit(): void {
         break;
       }
       case UNDO_JSON:
-        jsonCommit();
+        jsonCommit(load<u32>(at, 12));
         break;
       case UNDO_PAGE:
         pageCommit(a, load<u32>(at, 12), offset + 1);
@@ -232,7 +232,7 @@ function undoOne(at: u32): bool {
     return true;
   }
   if (load<u8>(at) == UNDO_JSON) {
-    jsonUndo(a, <f64>c);
+    jsonUndo(a, b, <f64>c);
     return true;
   }
   return undoMemory(load<u8>(at), a, b, c);

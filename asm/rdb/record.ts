@@ -7,13 +7,6 @@ import {
   entryWhen,
 } from "../keyspace/entry";
 import {
-  documentAccess,
-  documentDb,
-  documentKey,
-  documentKeyLength,
-  documentWhen,
-} from "../keyspace/snapshot_documents";
-import {
   OPCODE_EXPIRETIME_MS,
   OPCODE_FREQ,
   OPCODE_IDLE,
@@ -154,15 +147,16 @@ export function recordWrite(db: u32, entry: u32): void {
   operations.save(entry, type);
 }
 
-/** `recordWrite` of a document that waited for its text. */
-export function recordDocument(waiting: u32, text: u32, length: u32): void {
-  recordHead(
-    documentDb(waiting),
-    documentWhen(waiting),
-    documentAccess(waiting),
-    documentType(form),
-    documentKey(waiting),
-    documentKeyLength(waiting),
-  );
+/** `recordWrite` of a document of this text. */
+export function recordDocument(
+  db: u32,
+  whenMs: i64,
+  accessed: u32,
+  key: u32,
+  keyLength: u32,
+  text: u32,
+  length: u32,
+): void {
+  recordHead(db, whenMs, accessed, documentType(form), key, keyLength);
   putDocument(text, length);
 }

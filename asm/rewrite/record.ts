@@ -11,12 +11,6 @@ import {
   entryKeyLength,
   entryWhen,
 } from "../keyspace/entry";
-import {
-  documentDb,
-  documentKey,
-  documentKeyLength,
-  documentWhen,
-} from "../keyspace/snapshot_documents";
 import { bulk, bulkInteger, bulkWord, command } from "./out";
 import { goOnAt, part, place } from "./progress";
 import { entryOperations } from "../types/table";
@@ -37,18 +31,6 @@ function select(db: u32): void {
   bulkWord("SELECT");
   bulkInteger(db);
   lastDb = db;
-}
-
-/** As `commandsWrite`, of a document that waited for its text. */
-export function commandsDocument(waiting: u32, text: u32, length: u32): void {
-  commandsText(
-    documentDb(waiting),
-    documentKey(waiting),
-    documentKeyLength(waiting),
-    text,
-    length,
-    documentWhen(waiting),
-  );
 }
 
 /** Writes the commands that make a document of a text; `whenMs` is 0 if it stays. */

@@ -43,7 +43,7 @@ export function warningsOf(info: Info): string[] {
       "maxmemory",
     );}
   warnOfMemory(
-    "JSON documents are",
+    "Expanded JSON documents are",
     shareOf("aikv_json_memory", "aikv_json_maxmemory"),
     "their limit",
   );

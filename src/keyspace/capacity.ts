@@ -7,9 +7,9 @@ const SLACK_SHARE = 0.5;
 /** Eviction keeps JSON documents within this share of their limit. */
 const JSON_SHARE = 0.9;
 
-/** The sizes of the core's heap and of the share of V8's heap that holds JSON documents. */
+/** The sizes of the core's heap and of the share of V8's heap that holds edited JSON documents. */
 export class Capacity {
-  /** Bytes that JSON documents may take. */
+  /** Bytes that the trees of JSON documents may take. */
   jsonBytesMax = Infinity;
   readonly #core: Core;
 

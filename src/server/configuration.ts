@@ -15,6 +15,8 @@ import type { ClientEviction } from "./clients/client_eviction.ts";
 import { ensureMemoryLimit } from "../persistence/node/lsm_engine.ts";
 import type { Access } from "./execution/access.ts";
 import type { CommandSizes } from "./execution/command_sizes.ts";
+import type { JsonDocuments } from "../types/json/documents/mod.ts";
+import { JSON_OPTIONS } from "../types/json/options.ts";
 import { DATA_TYPES } from "../types/registry.ts";
 
 /** Parts of the server that options change. */
@@ -26,6 +28,7 @@ export interface ConfiguredParts {
   readonly access: Access;
   readonly clientEviction: ClientEviction;
   readonly keyspace: Keyspace;
+  readonly json: JsonDocuments;
   readonly notifications: Notifications;
   readonly latency: LatencyMonitor;
   readonly commandLogs: CommandLogs;
@@ -68,6 +71,7 @@ export function followConfiguration(parts: ConfiguredParts): void {
     () => parts.updateLane(),
   );
   followCommandLogs(parts, follow);
+  followJsonCache(parts, follow);
   follow([
     "hotkeys-top-k",
     "hotkeys-sampling-percentage",
@@ -139,6 +143,18 @@ function logLimit(
   const text = limitText(maxmemory, capacity);
   if (maxmemory > capacity.heapBytesMax) log.server.warning(text);
   else if (maxmemory > capacity.jsonBytesMax) log.server.notice(text);
+}
+
+function followJsonCache(
+  { config, json }: ConfiguredParts,
+  follow: Follow,
+): void {
+  const apply = (): void => {
+    const { jsonCacheSize } = config.valuesOf(JSON_OPTIONS);
+    json.trees.configure(jsonCacheSize, config.values.maxmemory);
+  };
+  follow("maxmemory", apply);
+  config.follow(JSON_OPTIONS, apply);
 }
 
 function followCommandLogs(parts: ConfiguredParts, follow: Follow): void {

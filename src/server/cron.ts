@@ -213,7 +213,7 @@ export class Cron {
     // Room that a command of very many arguments has left behind.
     parts.core.x.frameTrim();
     let isBehind = this.#free(isTimeUp);
-    parts.json.settle();
+    isBehind = parts.json.cron(startMs, isTimeUp) || isBehind;
     const isPaused = parts.pause.mode !== undefined;
     if (parts.debug.activeExpire && !isPaused) {
       isBehind = this.#expire(isTimeUp) || isBehind;

@@ -18,7 +18,10 @@ import {
   keysTo,
   valueBytes,
 } from "../../src/types/json/documents/mod.ts";
-import { parseJson } from "../../src/types/json/documents/parse.ts";
+import {
+  parseJson,
+  parseJsonChecked,
+} from "../../src/types/json/documents/parse.ts";
 import { JsonWriter } from "../../src/types/json/documents/serialize.ts";
 
 const writer = new JsonWriter();
@@ -26,6 +29,16 @@ const decoder = new TextDecoder();
 
 function textOf(value: JsonValue): string {
   return decoder.decode(writer.write(value));
+}
+
+/** Declares a test with the default cache of trees, and one that packs before every command. */
+function testSpaces(name: string, test: (space: JsonSpace) => void): void {
+  Deno.test(name, async () => test(await JsonSpace.create()));
+  Deno.test(`${name}, without a cache`, async () => {
+    const space = await JsonSpace.create();
+    space.json.trees.configure(0, 0);
+    test(space);
+  });
 }
 
 /** Keys that a plain object keeps in order. */
@@ -179,19 +192,21 @@ class Model {
   }
 }
 
-Deno.test("random edits do what a plain model does, and count what they should", async () => {
-  const space = await JsonSpace.create();
-  fc.assert(
-    fc.property(plain, fc.array(step, { maxLength: 40 }), (root, steps) => {
-      const model = new Model(space, "doc", root as Plain);
-      for (const each of steps) model.apply(each);
-      model.check();
-    }),
-    { numRuns: scaled(300) },
-  );
-  space.json.settle();
-  assert.equal(space.json.count, 1);
-});
+testSpaces(
+  "random edits do what a plain model does, and count what they should",
+  (space) => {
+    fc.assert(
+      fc.property(plain, fc.array(step, { maxLength: 40 }), (root, steps) => {
+        const model = new Model(space, "doc", root as Plain);
+        for (const each of steps) model.apply(each);
+        model.check();
+      }),
+      { numRuns: scaled(300) },
+    );
+    space.json.settle();
+    assert.equal(space.json.count, 1);
+  },
+);
 
 /** Anything that a script might do to documents, undoing included. */
 function doAnything(space: JsonSpace, steps: readonly Step[]): void {
@@ -220,7 +235,12 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
     else if (kind === 5 && marks.length > 0) {
       assert.equal(x.undoRollback(marks.pop()!), 1);
     } else if (kind === 6 && at % 10 === 0) x.databaseFlush(0);
-    else {
+    else if (kind === 6) {
+      space.json.begin(false);
+      space.json.replace(0, entry, {
+        root: space.value(JSON.stringify(value)),
+      });
+    } else {
       space.edit(name, (edit) => {
         const nodes = compilePath("$..*").find(edit.document.root);
         const node = nodes[at % (nodes.length + 1)];
@@ -241,35 +261,36 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
   }
 }
 
-Deno.test("whatever is done to documents in an undo log, rolling back restores it all", async () => {
-  const space = await JsonSpace.create();
-  const { x } = space.core;
-  const steps = fc.array(step, { maxLength: 40 });
-  fc.assert(
-    fc.property(steps, steps, (before, within) => {
-      for (let db = 0; db < 2; db++) x.databaseFlush(db);
-      while (x.retiredFree(1000) !== 0);
-      doAnything(space, before.filter(({ kind }) => kind < 4 || kind > 5));
-      const contents = space.contents();
-      space.json.settle();
-      const total = x.jsonTotalBytes();
-      const { count } = space.json;
-      x.undoBegin();
-      doAnything(space, within);
-      assert.equal(x.undoRollback(0), 1);
-      assert.equal(x.jsonTotalBytes(), total);
-      assert.deepEqual(space.contents(), contents);
-      space.json.settle();
-      assert.equal(space.json.count, count);
-      // The census of blocks agrees with what is counted, trees included.
-      assert.equal(x.memoryCheck(), 0);
-    }),
-    { numRuns: scaled(300) },
-  );
-});
+testSpaces(
+  "whatever is done to documents in an undo log, rolling back restores it all",
+  (space) => {
+    const { x } = space.core;
+    const steps = fc.array(step, { maxLength: 40 });
+    fc.assert(
+      fc.property(steps, steps, (before, within) => {
+        for (let db = 0; db < 2; db++) x.databaseFlush(db);
+        while (x.retiredFree(1000) !== 0);
+        doAnything(space, before.filter(({ kind }) => kind < 4 || kind > 5));
+        const contents = space.contents();
+        space.json.begin(false);
+        const total = x.jsonTotalBytes();
+        const { count } = space.json;
+        x.undoBegin();
+        doAnything(space, within);
+        assert.equal(x.undoRollback(0), 1);
+        assert.equal(x.jsonTotalBytes(), total);
+        assert.deepEqual(space.contents(), contents);
+        space.json.settle();
+        assert.equal(space.json.count, count);
+        // The census of blocks agrees with what is counted, trees included.
+        assert.equal(x.memoryCheck(), 0);
+      }),
+      { numRuns: scaled(300) },
+    );
+  },
+);
 
-Deno.test("what is committed stays, and nothing leaks", async () => {
-  const space = await JsonSpace.create();
+testSpaces("what is committed stays, and nothing leaks", (space) => {
   const { x } = space.core;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
@@ -283,6 +304,9 @@ Deno.test("what is committed stays, and nothing leaks", async () => {
       space.json.settle();
       assert.equal(space.json.count, 0);
       assert.equal(x.jsonTotalBytes(), 0);
+      assert.equal(x.jsonTreeBytes(), 0);
+      assert.equal(x.jsonUnpackedBytes(), 0);
+      assert.equal(space.json.trees.count, 0);
     }),
     { numRuns: scaled(200) },
   );
@@ -330,6 +354,15 @@ Deno.test("the parser accepts exactly what JSON.parse does, and reads the same",
         assert.ok(native !== undefined, `accepted ${JSON.stringify(text)}`);
         assert.deepEqual(JSON.parse(textOf(value)), native.value);
         assert.equal(textOf(parseJson(utf8(textOf(value)))), textOf(value));
+        const limits = { depthMax: Infinity, bytesMax: Infinity };
+        const { isCanonical } = parseJsonChecked(bytes, limits, false);
+        if (isCanonical || !text.includes("\\u")) {
+          assert.equal(isCanonical, text === textOf(value), text);
+        }
+        const steps = writer.writeInSteps(value);
+        let step = steps.next();
+        while (!step.done) step = steps.next();
+        assert.equal(decoder.decode(step.value), textOf(value));
       } catch (error) {
         if (!(error instanceof JsonSyntaxError)) throw error;
         if (STRICTER.test(error.message)) return;

@@ -1,29 +1,34 @@
 /** JSON documents (json.ts) that the host stores under keys, and edits. */
-import { free } from "../../base/memory";
 import { collectionStore } from "../../keyspace/collection";
 import { ENCODING_RAW, valuePtr } from "../../keyspace/entry";
+import { replaceValue } from "../../keyspace/entry_value";
 import { documentsWait } from "../../keyspace/snapshot_documents";
 import { touched } from "../../keyspace/touched";
 import { UNDO_JSON, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
 import {
-  documentGrow,
-  documentNew,
+  documentChange,
+  documentOf,
+  jsonFree,
   jsonNote,
+  jsonTextFree,
   retiredDocuments,
   undoneEdits,
 } from "./json";
 import { TYPE_JSON } from "./tag";
 
-/** The key holds a document, whatever it held before: its entry, or 0 when out of memory. */
+/** Undo records that `replaceValue` takes. */
+const REPLACE_RECORDS: u32 = 4;
+
+/**
+ * The key holds a new document, whatever it held before: its entry. When out of
+ * memory it returns 0, and the document is freed.
+ */
 export function jsonStore(
   db: u32,
   key: u32,
   keyLength: u32,
-  handle: u32,
-  bytes: f64,
+  document: u32,
 ): u32 {
-  const document = documentNew(handle, bytes);
-  if (document == 0) return 0;
   const entry = collectionStore(
     db,
     key,
@@ -32,26 +37,36 @@ export function jsonStore(
     ENCODING_RAW,
     document,
   );
-  if (entry == 0) {
-    // The handle is the host's again.
-    documentGrow(document, -bytes);
-    free(document);
-  }
+  if (entry == 0) jsonFree(document);
   return entry;
 }
 
 /**
- * The host has edited a document, which takes `bytes` more: one change. False
- * when out of memory for the undo record: then the host takes the edit back.
+ * A new document takes the place of an entry's: one change. When out of memory it
+ * returns false, and the new one is freed.
+ */
+export function jsonReplace(db: u32, entry: u32, document: u32): bool {
+  if (!undoReserve(REPLACE_RECORDS)) {
+    jsonFree(document);
+    return false;
+  }
+  replaceValue(entry, ENCODING_RAW, document);
+  touched(db, entry, 1);
+  return true;
+}
+
+/**
+ * The host has edited a document, which takes `bytes` more and loses its text: one
+ * change. False when out of memory for the undo record: then the host takes the edit back.
  */
 export function jsonEdited(db: u32, entry: u32, bytes: f64): bool {
   if (!undoReserve(1)) return false;
-  const document = valuePtr(entry);
+  const document = documentOf(entry);
   if (undoOpen) {
-    undoRecord(UNDO_JSON, db, document, 0, <i64>bytes);
+    undoRecord(UNDO_JSON, db, valuePtr(entry), document.text, <i64>bytes);
     jsonNote();
-  }
-  documentGrow(document, bytes);
+  } else jsonTextFree(document.text);
+  documentChange(document, document.handle, 0, bytes);
   touched(db, entry, 1);
   return true;
 }

@@ -1,8 +1,8 @@
-/** The operations of JSON documents (types/table.ts). The trees are in the host. */
+/** The operations of JSON documents (types/table.ts). */
 import { ENCODING_RAW } from "../../keyspace/entry";
 import { RDB_JSON } from "../../rdb/layout";
 import { loaded, registerModule, registerRdbType, registerType } from "../table";
-import { jsonBytes, jsonCopy, jsonFree, jsonHandle, jsonUsage } from "./json";
+import { jsonBytes, jsonCopy, jsonFree, jsonHandle, jsonText, jsonUsage } from "./json";
 import { decodeDocument } from "./rdb_decode";
 import {
   JSON_MODULE,
@@ -36,7 +36,7 @@ export class JsonOperations {
     return RDB_JSON;
   }
 
-  /** The host supplies the text, for `putDocument`. */
+  /** Callers pass the text to `putDocument`, because the host may have to supply it. */
   save(_entry: u32, _rdbType: u32): void {
     unreachable();
   }
@@ -46,7 +46,7 @@ export class JsonOperations {
     return loaded(ENCODING_RAW, 0);
   }
 
-  /** The host supplies the text, for `commandsText`. */
+  /** Callers pass the text to `commandsText`. */
   rewrite(_entry: u32): bool {
     return unreachable();
   }
@@ -57,7 +57,7 @@ export class JsonOperations {
   }
 
   check(_db: u32, entry: u32): u32 {
-    return jsonHandle(entry) != 0 && jsonBytes(entry) >= 0 ? 0 : 1;
+    return (jsonHandle(entry) != 0 || jsonText(entry) != 0) && jsonBytes(entry) >= 0 ? 0 : 1;
   }
 }
 

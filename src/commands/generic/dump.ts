@@ -258,7 +258,7 @@ function store(
       frequency,
     ) !== 0;
   }
-  const entry = json.store(db, keyPtr, keyLength, decoded.root);
+  const entry = json.store(db, keyPtr, keyLength, decoded);
   return x.restoreDocument(db, entry, whenMs, idleSeconds, frequency) !== 0;
 }
 
@@ -295,8 +295,9 @@ function parse(call: Call): Decoded | undefined {
   try {
     const text = core.view(x.rdbText(), x.rdbTextLength());
     const encoding = x.decodedIsCbor() === 0 ? "json" : "cbor";
-    const root = services.json.tryParseOwn(text, encoding);
-    if (root !== undefined) return { root };
+    const document = services.json.tryParseOwn(text, encoding);
+    // The text is a view, which would not outlast the allocations before `store`.
+    if (document !== undefined) return { root: document.root };
     x.documentRefuse();
     return undefined;
   } finally {

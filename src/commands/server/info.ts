@@ -97,8 +97,13 @@ function lsmLines({ lsm }: Services): string[] {
 }
 
 /** JSON documents in memory, which other servers may not be able to take over. */
-function jsonLines({ json }: Services): string[] {
-  return [`json_documents:${json.count}`];
+function jsonLines({ core, json }: Services): string[] {
+  return [
+    `json_documents:${json.count}`,
+    `json_expanded_documents:${json.trees.count}`,
+    `json_expanded_bytes:${core.x.jsonTreeBytes()}`,
+    `json_expansions:${json.trees.expansions}`,
+  ];
 }
 
 /** The fields of some sections, named in lower case; all values are byte strings. */

@@ -56,7 +56,7 @@ function limitFindings({ config, keyspace: { capacity } }: Services): string[] {
   }
   if (jsonBytesMax - jsonBytes < jsonBytesMax * LOW_SHARE) {
     findings.push(
-      `JSON: documents use ${humanBytes(jsonBytes)} of their ${
+      `JSON: expanded documents use ${humanBytes(jsonBytes)} of their ${
         humanBytes(jsonBytesMax)
       } limit, which is independent of maxmemory. To raise it, set V8's --max-old-space-size in AIKV_V8_FLAGS.`,
     );
@@ -72,7 +72,7 @@ export function limitText(maxmemory: number, capacity: Capacity): string {
     humanBytes(capacity.heapBytesMax)
   } of data in memory, and ${
     humanBytes(capacity.jsonBytesMax)
-  } of JSON documents. maxmemory-policy applies at whichever limit is reached first.`;
+  } of expanded JSON documents. maxmemory-policy applies at whichever limit is reached first.`;
 }
 
 function findingsOf(

@@ -67,12 +67,12 @@ function addLimitMetrics(
   );
   text.gauge(
     "aikv_json_memory_bytes",
-    "Bytes used by JSON documents.",
+    "Bytes used by JSON documents that are not packed.",
     capacity.jsonBytes,
   );
   text.gauge(
     "aikv_json_memory_limit_bytes",
-    "Maximum bytes that JSON documents can use.",
+    "Maximum bytes that JSON documents can use while they are not packed.",
     capacity.jsonBytesMax,
   );
 }

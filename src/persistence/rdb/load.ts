@@ -217,6 +217,7 @@ export class RdbLoad {
     this.#isWaiting = false;
     if (this.#version === 0 && !this.#readMagic()) return true;
     const { x } = this.#core;
+    this.#options.documents.vacateHeap?.();
     const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
     do {
       if (this.#isBehindRecords) return !this.#readChecksum();

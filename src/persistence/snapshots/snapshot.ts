@@ -60,6 +60,8 @@ export const FORMS: Readonly<Record<RdbForm, number>> = {
 export interface Documents {
   /** Writes those that the snapshot waits for, which is broken if that cannot be. */
   settle(): void;
+  /** Moves documents out of the core's heap if loading has overfilled it. */
+  vacateHeap?(): void;
   /**
    * The key holds the document of a text, or of CBOR, whatever it held before. Returns
    * its entry, or undefined if the bytes are none. Throws `OutOfMemory`.

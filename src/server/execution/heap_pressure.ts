@@ -27,6 +27,10 @@ export interface HeapPressureParts {
   readonly log: Logs;
   readonly keyspace: Keyspace;
   readonly memoryCheck: MemoryCheck;
+  readonly json: {
+    writeBack(isShort: () => boolean): boolean;
+    vacateHeap(failedBytes: number): boolean;
+  };
   readonly effects: { close(): void };
   settleTouched(current: undefined): void;
   afterWaitingEvents(callback: () => void): void;
@@ -61,6 +65,21 @@ export class HeapPressure {
     keyspace.freeAllRetired(0);
     keyspace.stats.lazyFreedKeys += before - x.retiredCount();
     return x.retiredCount() < before;
+  }
+
+  /**
+   * Packs edited JSON documents, for which clients' writes must leave space, or expands
+   * packed ones for a replayed write, which must not fail. True if there were any.
+   */
+  moveDocuments(isReplay: boolean): boolean {
+    const { core: { x }, json, memoryCheck } = this.#parts;
+    if (isReplay && !memoryCheck.mayEvict && x.jsonCount() !== 0) {
+      const failedBytes = x.memoryTakeFailure();
+      if (failedBytes > 0 && json.vacateHeap(failedBytes)) return true;
+      x.memoryNoteFailure(failedBytes);
+      return false;
+    }
+    return json.writeBack(() => x.jsonUnpackedBytes() > x.memoryDataFree());
   }
 
   /**

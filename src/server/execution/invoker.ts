@@ -199,6 +199,10 @@ export class Invoker {
       again(true);
       return true;
     }
+    if (heapPressure.moveDocuments(call.isReplay)) {
+      again(hasFreed);
+      return true;
+    }
     const stepBytes = heapPressure.stepBytes();
     if (stepBytes === 0) return false;
     if (beforeWaiting === undefined) {

@@ -4,6 +4,7 @@ import type { Clock } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
 import {
+  bytesOver,
   evict,
   type EvictionResult,
   isEvicting,
@@ -16,6 +17,7 @@ export interface MemoryCheckParts {
   readonly config: Config;
   readonly clock: Clock;
   readonly effects: Effects;
+  readonly json: { writeBack(isShort: () => boolean): boolean };
   readonly pause: { readonly mode: string | undefined };
   readonly scripting: { readonly isBusy: boolean };
   readonly persistence: { readonly isLoading: boolean };
@@ -67,7 +69,10 @@ export class MemoryCheck {
     this.isStalled = false;
     if (!this.isAllowed) return false;
     const startMs = clock.monotonicMs();
-    const result = evict(keyspace, config.values, () => clock.monotonicMs());
+    let result = evict(keyspace, config.values, () => clock.monotonicMs());
+    if (result === "fail" && this.#packDocuments()) {
+      result = evict(keyspace, config.values, () => clock.monotonicMs());
+    }
     parts.noteEviction(result, startMs);
     // No part of the command's transaction.
     parts.effects.close();
@@ -75,5 +80,12 @@ export class MemoryCheck {
       parts.engine?.throttle.isHolding === true;
     this.isOutOfMemory = result === "fail";
     return this.isOutOfMemory;
+  }
+
+  /** Edited JSON documents count several times their text until they are packed. */
+  #packDocuments(): boolean {
+    const { config, json, keyspace } = this.#parts;
+    const maxmemory = keyspace.engine?.memoryMax ?? config.values.maxmemory;
+    return json.writeBack(() => bytesOver(keyspace, maxmemory) > 0);
   }
 }

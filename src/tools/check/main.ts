@@ -41,7 +41,7 @@ function documentsOf(core: Core): Documents {
     storeText: (db, keyPtr, keyLength, text, encoding) =>
       documents.tryParseOwn(text, encoding) === undefined
         ? undefined
-        : documents.store(db, keyPtr, keyLength, null),
+        : documents.store(db, keyPtr, keyLength, { root: null }),
   };
 }
 

@@ -1,4 +1,4 @@
-/** JSON documents, whose trees are kept in JavaScript. */
+/** JSON documents, which are texts in the core and trees in JavaScript while in use. */
 
 import { TYPE_JSON } from "../../core/mod.ts";
 import type { DataType } from "../data_type.ts";

@@ -2,6 +2,7 @@
 
 import { type Config, option } from "../../config/mod.ts";
 import type { Exports } from "../../core/mod.ts";
+import { CACHE_BYTES } from "./documents/limits.ts";
 
 export const EXPORT_FORMAT = option.oneOf(
   "json-export-format",
@@ -11,7 +12,15 @@ export const EXPORT_FORMAT = option.oneOf(
   { since: "aikv" },
 );
 
-export const JSON_OPTIONS = [EXPORT_FORMAT] as const;
+const CACHE_SIZE = option.number(
+  "json-cache-size",
+  BigInt(CACHE_BYTES),
+  [0n, BigInt(Number.MAX_SAFE_INTEGER)],
+  "Memory for small JSON documents that stay expanded after a path has read or edited them, up to a sixteenth of `maxmemory`. Large documents have a separate budget. With 0, every command parses its documents again.",
+  { form: "memory", since: "aikv" },
+);
+
+export const JSON_OPTIONS = [EXPORT_FORMAT, CACHE_SIZE] as const;
 
 /** Passes the options to the core, now and after each change. */
 export function followJsonOptions(config: Config, x: Exports): void {

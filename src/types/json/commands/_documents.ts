@@ -10,6 +10,7 @@ import {
   JsonPathError,
   type JsonValue,
   keysTo,
+  type NewDocument,
   PATH_LENGTH_MAX,
   valueBytes,
 } from "../documents/mod.ts";
@@ -28,8 +29,13 @@ export function readDocument(
   call: Call,
   index: number,
 ): JsonDocument | undefined {
-  const entry = checked(call, call.lookupRead(index));
+  const entry = readEntry(call, index);
   return entry === 0 ? undefined : call.services.json.of(entry);
+}
+
+/** The entry of a document that a command reads; 0 if the key is not there. */
+export function readEntry(call: Call, index: number): number {
+  return checked(call, call.lookupRead(index));
 }
 
 /** The entry of a document that a command writes; 0 if the key is not there. */
@@ -89,6 +95,12 @@ export function valueAt(
   return call.isReplay
     ? json.parseReplayed(bytes, otherBytes)
     : json.parse(bytes, otherBytes);
+}
+
+/** `valueAt` of a whole document, which must be stored before the core allocates anything. */
+export function documentAt(call: Call, index: number): NewDocument {
+  const bytes = call.core.view(call.argPtr(index), call.argLength(index));
+  return call.services.json.parseDocument(bytes, call.isReplay);
 }
 
 /** The JSON values from an argument on. */

@@ -5,6 +5,7 @@ import {
   type JsonFormat,
   type JsonNumber,
   JsonObject,
+  type JsonPath,
   JsonTooLarge,
   type JsonValue,
   TEXT_LENGTH_A_STEP,
@@ -24,6 +25,9 @@ export function isResp3(call: Call): boolean {
 /** Longer strings become bytes at once, not a byte string first. */
 const SHORT_TEXT_LENGTH_MAX = 1024;
 
+const OPEN_BRACKET = 0x5b;
+const CLOSE_BRACKET = 0x5d;
+
 const encoder = new TextEncoder();
 
 /** JSON text as a bulk string. */
@@ -34,6 +38,33 @@ export function replyJson(
 ): void {
   const { writer, work } = call.services.json;
   replyBytes(call, writer.write(value, format, work));
+}
+
+/**
+ * Replies with the text that the core has of an entry's document, as the value at a path
+ * to the root; false if it has none.
+ *
+ * @throws JsonTooLarge
+ */
+export function replyPacked(
+  call: Call,
+  entry: number,
+  { isLegacy }: JsonPath,
+): boolean {
+  const { core, x } = call;
+  const text = x.jsonText(entry) >>> 0;
+  if (text === 0) return false;
+  const length = x.jsonTextLength(text);
+  const bracketBytes = isLegacy ? 0 : 1;
+  checkReply(call, length + 2 * bracketBytes);
+  const ptr = x.replyBulkRoom(length + 2 * bracketBytes) >>> 0;
+  if (ptr === 0) return true;
+  core.u8.copyWithin(ptr + bracketBytes, text, text + length);
+  if (!isLegacy) {
+    core.u8[ptr] = OPEN_BRACKET;
+    core.u8[ptr + 1 + length] = CLOSE_BRACKET;
+  }
+  return true;
 }
 
 /** A bulk string. @throws JsonTooLarge */

@@ -25,7 +25,7 @@ import {
   DEFAULT_PATH,
   pathAt,
   pathText,
-  readDocument,
+  readEntry,
   shortText,
 } from "./_documents.ts";
 import {
@@ -41,6 +41,7 @@ import {
   replyExpanded,
   type ReplyFormat,
   replyJson,
+  replyPacked,
 } from "./_replies.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
 
@@ -133,10 +134,15 @@ function optionsOf(call: Call): GetOptions {
 
 function getHandler(call: Call): void {
   const { format, replyFormat, paths } = optionsOf(call);
-  const document = readDocument(call, 1);
-  if (document === undefined) return call.reply.null();
-  const { work } = call.services.json;
+  const entry = readEntry(call, 1);
+  if (entry === 0) return call.reply.null();
+  const { json } = call.services;
+  const { work } = json;
   const compiled = paths.map((path) => compilePath(path, work));
+  const isWhole = compiled.length === 1 && compiled[0].isRoot &&
+    replyFormat === "STRING" && format === COMPACT;
+  if (isWhole && replyPacked(call, entry, compiled[0])) return;
+  const document = json.of(entry);
   if (replyFormat !== "STRING") {
     replyValues(call, document, compiled, replyFormat);
   } else if (compiled.length === 1) {
@@ -203,10 +209,12 @@ function mgetHandler(call: Call): void {
   reply.array(last - 1);
   for (let i = 1; i < last; i++) {
     const entry = call.lookupRead(i);
-    const value =
-      path !== undefined && entry !== 0 && x.entryType(entry) === TYPE_JSON
-        ? valueIfAny(json.of(entry), path, json.work)
-        : undefined;
+    const isDocument = path !== undefined && entry !== 0 &&
+      x.entryType(entry) === TYPE_JSON;
+    if (isDocument && path.isRoot && replyPacked(call, entry, path)) continue;
+    const value = isDocument
+      ? valueIfAny(json.of(entry), path, json.work)
+      : undefined;
     if (value === undefined) reply.null();
     else replyJson(call, value);
   }

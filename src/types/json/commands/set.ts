@@ -11,6 +11,7 @@ import {
   type JsonValue,
   type JsonWork,
   keysTo,
+  type NewDocument,
   roundArrays,
   type Rounding,
   valueBytes,
@@ -31,6 +32,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import {
+  documentAt,
   documentEntry,
   pathText,
   shortText,
@@ -193,10 +195,10 @@ function applyUpdates(
   return isChanged;
 }
 
-function storeNew(call: Call, index: number, value: JsonValue): void {
+function storeNew(call: Call, index: number, document: NewDocument): void {
   const { services: { json }, db } = call;
-  if (!json.fits(value)) throw new JsonUnstorable();
-  json.store(db, call.argPtr(index), call.argLength(index), value);
+  if (!json.fits(document.root)) throw new JsonUnstorable();
+  json.store(db, call.argPtr(index), call.argLength(index), document);
 }
 
 /** Replies whether a value was stored, and tells listeners. */
@@ -213,19 +215,26 @@ function setHandler(call: Call): void {
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const value = valueAt(call, 3);
+  const isStoredAsText = isRoot && rounding === undefined &&
+    (entry === 0 || json.isPacked(entry));
+  const document = isStoredAsText
+    ? documentAt(call, 3)
+    : { root: valueAt(call, 3) };
+  const value = document.root;
   if (rounding !== undefined && !roundArrays(value, rounding)) {
     throw new JsonError("ERR value out of range for the FPHA type");
   }
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
-    storeNew(call, 1, value);
+    storeNew(call, 1, document);
     return replyStored(call, true, true);
   }
-  if (isRoot && condition === "nx") return replyStored(call, false);
+  if (isRoot) {
+    if (condition !== "nx") json.replace(db, entry, document);
+    return replyStored(call, condition !== "nx");
+  }
   const isStored = json.edit(db, entry, (edit) => {
-    if (isRoot) return edit.replaceAt([], value);
     const { root } = edit.document;
     const updates = findUpdates(
       compilePath(text, json.work),
@@ -277,15 +286,17 @@ function act(call: Call, { index, value, updates }: Action): Outcome {
   const { services: { json }, db } = call;
   const entry = documentEntry(call, index);
   if (entry === 0) {
-    storeNew(call, index, value);
+    storeNew(call, index, { root: value });
     return "new";
+  }
+  if (updates === undefined) {
+    json.replace(db, entry, { root: value });
+    return "changed";
   }
   const isStored = json.edit(db, entry, (edit) => {
     const replace = (location: JsonLocation, each: JsonValue) =>
       edit.replaceAt(location, each);
-    return updates === undefined
-      ? replace([], value)
-      : applyUpdates(edit, updates, new ValueSource([value]), replace);
+    return applyUpdates(edit, updates, new ValueSource([value]), replace);
   });
   return isStored ? "changed" : "unchanged";
 }
@@ -340,7 +351,7 @@ function mergeHandler(call: Call): void {
   const value = valueAt(call, 3);
   if (entry === 0) {
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
-    storeNew(call, 1, value);
+    storeNew(call, 1, { root: value });
     return replyStored(call, true, true);
   }
   const isMerged = json.edit(db, entry, (edit) => {

@@ -7,6 +7,7 @@ import {
   STRING_LENGTH_MAX,
   TEXT_DEPTH_MAX,
 } from "./limits.ts";
+import type { LruList, LruMember } from "./lru_list.ts";
 import { childOf, type JsonNode } from "./path/mod.ts";
 import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
 import { keyBytes, slotsBytes, valueBytes } from "./size.ts";
@@ -20,16 +21,32 @@ import {
   utf8Length,
 } from "./value.ts";
 
-/** A JSON value under a key. */
-export class JsonDocument {
+/** The tree of a JSON value under a key, and its state in the `TreeCache`. */
+export class JsonDocument implements LruMember<JsonDocument> {
   root: JsonValue;
+  /** The size of the tree. */
+  bytes: number;
+  /** The number by which the core knows the tree. */
+  readonly handle: number;
+  /** The address of the document in the core; 0 once the tree is released. */
+  block = 0;
+  /** Edits that can still be rolled back, and so keep the tree from being evicted. */
+  pins = 0;
+  usedSeconds = 0;
+  /** The length of a text for which the core had no space; 0 if there is none. */
+  missingBytes = 0;
+  list: LruList<JsonDocument> | undefined = undefined;
+  older: JsonDocument | undefined = undefined;
+  newer: JsonDocument | undefined = undefined;
   /** Number of the last command that looked at it (`JsonWork.allow`). */
   lookedAtBy = 0;
   /** An upper bound on the length of its text; kept only while it is large and limited. */
   textBytesMax = Infinity;
 
-  constructor(root: JsonValue) {
+  constructor(root: JsonValue, bytes: number, handle: number) {
     this.root = root;
+    this.bytes = bytes;
+    this.handle = handle;
   }
 }
 

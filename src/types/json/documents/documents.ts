@@ -1,7 +1,6 @@
 /**
- * The documents of a server. The trees are JavaScript's; the core has a small
- * block for each in the key space, with the handle by which it is found here,
- * and with its share of `used_memory`.
+ * The documents of a server. The core keeps them as texts; those that commands
+ * query or edit are expanded into trees (tree_cache.ts).
  *
  * The core never calls back. What it has done meanwhile (edits undone, documents
  * gone, or wanted by a snapshot) is looked at before anything else happens to
@@ -11,20 +10,41 @@
 import { type Core, TYPE_JSON } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { parseCbor } from "./cbor.ts";
-import { JsonDocument, JsonEdit } from "./document.ts";
-import { DOCUMENT_DEPTH_MAX, TEXT_DEPTH_MAX } from "./limits.ts";
-import { parseJson, parseJsonPrefix, type ParseLimits } from "./parse.ts";
+import { type JsonDocument, JsonEdit } from "./document.ts";
+import {
+  DOCUMENT_DEPTH_MAX,
+  TEXT_BYTES_PER_BYTE,
+  TEXT_DEPTH_MAX,
+} from "./limits.ts";
+import {
+  parseJson,
+  parseJsonChecked,
+  parseJsonPrefix,
+  type ParseLimits,
+} from "./parse.ts";
 import { JsonSyntaxError, JsonTooLarge, JsonUnstorable } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
 import { DOCUMENT_BYTES, valueBytes } from "./size.ts";
+import { TreeCache } from "./tree_cache.ts";
 import { cloneValue, type JsonValue } from "./value.ts";
 import { JsonWork } from "./work.ts";
 
 /** Memory a command may take besides that of documents, as a share of theirs. */
 const WORK_SHARE = 0.25;
 
-/** A byte of a document takes at most so many in its text, as `\u0001` does. */
-const TEXT_BYTES_PER_BYTE = 6;
+/** Share by which edited trees may exceed their limit, so that values can still be deleted. */
+const OVERDRAFT_SHARE = 1 / 16;
+
+/** The share of the heap's headroom by which `vacateHeap` proceeds. */
+const VACATED_SHARE = 1 / 4;
+const SCAN_COUNT = 100;
+
+/** The value of a new document. */
+export interface NewDocument {
+  readonly root: JsonValue;
+  /** Its canonical text, if it came as that. A view of the core must be used at once. */
+  readonly text?: Uint8Array | undefined;
+}
 
 /** Encodings in which a whole document is stored. */
 export type DocumentEncoding = "json" | "cbor";
@@ -34,25 +54,25 @@ export class JsonDocuments {
   readonly writer = new JsonWriter();
   /** Budget that is left to the running command. */
   readonly work: JsonWork;
+  readonly trees: TreeCache;
   /** The size that the running command may give a document, in memory and as text. */
   #documentBytesMax = Infinity;
   /** For texts of snapshots, which may be written in the midst of another text. */
   readonly #snapshotWriter = new JsonWriter();
   readonly #core: Core;
-  /** Bytes all documents may take: V8 ends the process rather than refuse memory. */
+  /** Bytes all trees may take: V8 ends the process rather than refuse memory. */
   readonly #bytesMax: number;
   readonly #nowMs: (() => number) | undefined;
-  /** By handle; handles begin at 1. */
-  readonly #documents: (JsonDocument | undefined)[] = [undefined];
-  readonly #freeHandles: number[] = [];
   /** Edits recorded in the core's undo log, in order. */
   readonly #undoable: JsonEdit[] = [];
 
   /** Bytes of what those edits have removed. */
   #keptBytes = 0;
+  /** The free space, 0 or less, that the last `vacateHeap` left. */
+  #vacatedAtBytes = 0;
 
   /**
-   * @param bytesMax bytes that all documents may take of V8's heap
+   * @param bytesMax bytes that all trees may take of V8's heap
    * @param nowMs a clock, see `JsonWork`
    */
   constructor(core: Core, bytesMax: number, nowMs?: () => number) {
@@ -60,19 +80,76 @@ export class JsonDocuments {
     this.#bytesMax = bytesMax;
     this.#nowMs = nowMs;
     this.work = new JsonWork(bytesMax, nowMs);
+    this.trees = new TreeCache(core, bytesMax);
   }
 
   /** Another command begins that may use documents. */
   begin(isReplay: boolean, documentBytesMax = Infinity): void {
     this.settle();
+    this.trees.trim();
     this.#documentBytesMax = documentBytesMax;
-    const bytesMax = this.#room + this.#bytesMax * WORK_SHARE;
-    this.work.begin(isReplay, bytesMax);
+    this.work.begin(isReplay, this.#workBytes);
   }
 
-  /** Documents that are kept, those that nobody can reach any more included. */
+  /** Packs idle documents until the time is up; true if more remain. */
+  cron(nowMs: number, isTimeUp: () => boolean): boolean {
+    this.settle();
+    return this.trees.work(nowMs, isTimeUp);
+  }
+
+  /** Makes some edited documents count as their texts while `isShort`; true if any do. */
+  writeBack(isShort: () => boolean): boolean {
+    if (this.#core.x.jsonUnpackedBytes() === 0) return false;
+    this.settle();
+    return this.trees.writeBack(isShort);
+  }
+
+  /**
+   * Makes space in the core's heap for data that must be accepted, by turning texts into
+   * trees. A release that keeps all documents as trees can have written more than the
+   * heap holds. It acts after a failed allocation of `failedBytes`, or when a share of
+   * the headroom is in use. True if any text was freed.
+   */
+  vacateHeap(failedBytes: number = 0): boolean {
+    const { x } = this.#core;
+    if (x.jsonCount() === 0) return false;
+    const freeBytes = x.memoryDataFree();
+    const stepBytes = x.memoryHeadroom() * VACATED_SHARE;
+    if (freeBytes >= 0) this.#vacatedAtBytes = 0;
+    if (failedBytes === 0 && freeBytes > this.#vacatedAtBytes - stepBytes) {
+      return false;
+    }
+    const goalBytes = Math.max(0, freeBytes + failedBytes + stepBytes);
+    this.settle();
+    let hasFreed = false;
+    for (const entry of this.#entries()) {
+      if (x.jsonText(entry) === 0) continue;
+      if (x.memoryDataFree() >= goalBytes) break;
+      if (x.jsonBytes(entry) > this.#room) break;
+      this.trees.unpack(entry);
+      hasFreed = true;
+    }
+    this.#vacatedAtBytes = Math.min(0, x.memoryDataFree());
+    return hasFreed;
+  }
+
+  /** The entries of all documents in memory. No key may change meanwhile. */
+  *#entries(): Generator<number> {
+    const { x } = this.#core;
+    for (let db = 0; db < x.databasesAll(); db++) {
+      let cursor = 0;
+      do {
+        cursor = x.scanRun(db, cursor, SCAN_COUNT, 0);
+        for (let i = 0; i < x.emittedTotal(); i++) {
+          if (this.holds(x.emittedAt(i))) yield x.emittedAt(i);
+        }
+      } while (cursor !== 0);
+    }
+  }
+
+  /** Documents in memory, including those of flushed databases that are not freed yet. */
   get count(): number {
-    return this.#documents.length - 1 - this.#freeHandles.length;
+    return this.#core.x.jsonCount();
   }
 
   /**
@@ -86,6 +163,7 @@ export class JsonDocuments {
       for (let undone = x.jsonUndone(); undone > 0; undone--) {
         const edit = this.#undoable.pop()!;
         this.#keptBytes -= edit.keptBytes;
+        this.trees.changed(edit.document, -edit.bytes, -1);
         edit.rollback();
       }
       this.#writeWanted();
@@ -94,11 +172,14 @@ export class JsonDocuments {
         handle !== 0;
         handle = x.jsonRetired()
       ) {
-        this.#release(handle);
+        this.trees.release(handle);
       }
     }
     if (this.#undoable.length > 0 && x.jsonRecorded() === 0) {
-      for (const edit of this.#undoable) edit.settle();
+      for (const edit of this.#undoable) {
+        edit.settle();
+        this.trees.changed(edit.document, 0, -1);
+      }
       this.#undoable.length = 0;
       this.#keptBytes = 0;
     }
@@ -110,7 +191,7 @@ export class JsonDocuments {
     let handle = x.snapshotDocument();
     if (handle === 0) return;
     for (; handle !== 0; handle = x.snapshotDocument()) {
-      if (!this.#handOver(this.#documents[handle]!)) x.snapshotBreak();
+      if (!this.#handOver(this.trees.at(handle))) x.snapshotBreak();
     }
     // Gives the room of a large text back.
     this.#snapshotWriter.begin(COMPACT);
@@ -133,26 +214,23 @@ export class JsonDocuments {
     }
   }
 
-  #keep(document: JsonDocument): number {
-    const handle = this.#freeHandles.pop() ?? this.#documents.length;
-    this.#documents[handle] = document;
-    return handle;
-  }
-
-  #release(handle: number): void {
-    this.#documents[handle] = undefined;
-    this.#freeHandles.push(handle);
-  }
-
-  /** Bytes that may be added. */
+  /** Bytes that may be added to the trees. */
   get #room(): number {
-    const bytes = this.#core.x.jsonTotalBytes() + this.#keptBytes;
-    return Math.max(0, this.#bytesMax - bytes);
+    return Math.max(0, this.trees.freeBytes - this.#keptBytes);
   }
 
-  /** @throws OutOfMemory if the documents would take too much. */
-  #needRoom(bytes: number): void {
-    if (bytes > this.#room) throw new OutOfMemory();
+  /** Bytes that a command may take until it ends. */
+  get #workBytes(): number {
+    return this.#room + this.#bytesMax * WORK_SHARE;
+  }
+
+  /** The limits on a client's text, or on one that was accepted before. */
+  #limits(isAccepted: boolean, otherBytes = 0): ParseLimits {
+    const bytes = isAccepted ? this.#workBytes : this.#room;
+    return {
+      depthMax: isAccepted ? DOCUMENT_DEPTH_MAX : TEXT_DEPTH_MAX,
+      bytesMax: Math.max(0, bytes - otherBytes),
+    };
   }
 
   /**
@@ -162,7 +240,8 @@ export class JsonDocuments {
    * @throws JsonSyntaxError, OutOfMemory
    */
   parse(bytes: Uint8Array, otherBytes = 0): JsonValue {
-    return this.#parse(parseJson, bytes, TEXT_DEPTH_MAX, otherBytes);
+    const limits = this.#limits(false, otherBytes);
+    return orOutOfMemory(() => parseJson(bytes, limits));
   }
 
   /**
@@ -170,31 +249,29 @@ export class JsonDocuments {
    * the value is ignored, as RedisJSON 2 did when it accepted the command.
    */
   parseReplayed(bytes: Uint8Array, otherBytes = 0): JsonValue {
-    return this.#parse(parseJsonPrefix, bytes, DOCUMENT_DEPTH_MAX, otherBytes);
+    const limits = this.#limits(true, otherBytes);
+    return orOutOfMemory(() => parseJsonPrefix(bytes, limits));
+  }
+
+  /** `parse` or `parseReplayed` of a whole document. */
+  parseDocument(bytes: Uint8Array, isReplay: boolean): NewDocument {
+    return parseWhole(bytes, this.#limits(isReplay), isReplay);
   }
 
   /** A stored document; undefined if the bytes are none. @throws OutOfMemory */
   tryParseOwn(
     bytes: Uint8Array,
     encoding: DocumentEncoding = "json",
-  ): JsonValue | undefined {
-    const parse = encoding === "json" ? parseJson : parseCbor;
+  ): NewDocument | undefined {
+    const limits = this.#limits(true);
     try {
-      return this.#parse(parse, bytes, DOCUMENT_DEPTH_MAX, 0);
+      return encoding === "json"
+        ? parseWhole(bytes, limits, false)
+        : { root: orOutOfMemory(() => parseCbor(bytes, limits)) };
     } catch (error) {
       if (error instanceof JsonSyntaxError) return undefined;
       throw error;
     }
-  }
-
-  #parse(
-    parse: (bytes: Uint8Array, limits: ParseLimits) => JsonValue,
-    bytes: Uint8Array,
-    depthMax: number,
-    otherBytes: number,
-  ): JsonValue {
-    const bytesMax = Math.max(0, this.#room - otherBytes);
-    return orOutOfMemory(() => parse(bytes, { depthMax, bytesMax }));
   }
 
   /** Whether the value of an entry is a document. */
@@ -204,19 +281,30 @@ export class JsonDocuments {
 
   /** A budget for reading one entry's document, apart from that of the running command. */
   newWork(entry: number): JsonWork {
-    const bytesMax = this.#room + this.#bytesMax * WORK_SHARE;
-    const work = new JsonWork(bytesMax, this.#nowMs);
+    const work = new JsonWork(this.#workBytes, this.#nowMs);
     work.allow({ lookedAtBy: -1 }, this.#core.x.jsonBytes(entry));
     return work;
   }
 
-  /** The document of an entry of type TYPE_JSON. */
+  /** The tree of an entry of type TYPE_JSON. */
   of(entry: number): JsonDocument {
     this.settle();
-    const { x } = this.#core;
-    const document = this.#documents[x.jsonHandle(entry)]!;
-    this.work.allow(document, x.jsonBytes(entry));
+    const document = this.trees.of(entry);
+    this.work.allow(document, document.bytes);
     return document;
+  }
+
+  /** Whether the document of an entry has no tree. */
+  isPacked(entry: number): boolean {
+    return this.#core.x.jsonHandle(entry) === 0;
+  }
+
+  #create({ root, text }: NewDocument): number {
+    // Settling can grow the core's memory, which would detach `text`.
+    const document = this.trees.create(root, this.#room, text);
+    this.settle();
+    this.trees.admit(document);
+    return document.block;
   }
 
   /** The key holds a new document, whatever it held before. Returns its entry. */
@@ -224,16 +312,12 @@ export class JsonDocuments {
     db: number,
     keyPtr: number,
     keyLength: number,
-    root: JsonValue,
+    document: NewDocument,
   ): number {
-    this.settle();
-    const bytes = DOCUMENT_BYTES + valueBytes(root);
-    this.#needRoom(bytes);
-    const handle = this.#keep(new JsonDocument(root));
-    const entry = this.#core.x.jsonStore(db, keyPtr, keyLength, handle, bytes);
-    if (entry !== 0) return entry;
-    this.#release(handle);
-    throw new OutOfMemory();
+    const block = this.#create(document);
+    const entry = this.#core.x.jsonStore(db, keyPtr, keyLength, block);
+    if (entry === 0) throw new OutOfMemory();
+    return entry;
   }
 
   /**
@@ -247,10 +331,23 @@ export class JsonDocuments {
     text: Uint8Array,
     encoding?: DocumentEncoding,
   ): number | undefined {
-    const root = this.tryParseOwn(text, encoding);
-    return root === undefined
+    const document = this.tryParseOwn(text, encoding);
+    return document === undefined
       ? undefined
-      : this.store(db, keyPtr, keyLength, root);
+      : this.store(db, keyPtr, keyLength, document);
+  }
+
+  /** Replaces the whole value of an entry's document, without expanding the old one. */
+  replace(db: number, entry: number, document: NewDocument): void {
+    if (!this.isPacked(entry)) {
+      this.edit(db, entry, (edit) => edit.replaceAt([], document.root));
+      return;
+    }
+    if (!this.fits(document.root)) throw new JsonUnstorable();
+    const block = this.#create(document);
+    if (this.#core.x.jsonReplace(db, entry, block) === 0) {
+      throw new OutOfMemory();
+    }
   }
 
   /**
@@ -258,12 +355,15 @@ export class JsonDocuments {
    * it throws. Counts as one change if there was any.
    */
   edit<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T {
-    const edit = new JsonEdit(this.of(entry), this.work, this.#room);
+    const document = this.of(entry);
+    const room = this.#room;
+    if (room === 0) this.#checkOverdraft(entry);
+    const edit = new JsonEdit(document, this.work, room);
     let result: T;
     try {
       result = change(edit);
       if (edit.isEmpty) return result;
-      this.#checkSize(edit, this.#core.x.jsonBytes(entry) + edit.bytes);
+      this.#checkSize(edit, document.bytes + edit.bytes);
       if (this.#core.x.jsonEdited(db, entry, edit.bytes) === 0) {
         throw new OutOfMemory();
       }
@@ -272,11 +372,21 @@ export class JsonDocuments {
       if (error instanceof JsonTooLarge) throw new OutOfMemory();
       throw error;
     }
-    if (this.#core.x.undoIsOpen() !== 0) {
+    const isUndoable = this.#core.x.undoIsOpen() !== 0;
+    this.trees.changed(document, edit.bytes, isUndoable ? 1 : 0);
+    if (isUndoable) {
       this.#undoable.push(edit);
       this.#keptBytes += edit.keptBytes;
     } else edit.settle();
     return result;
+  }
+
+  /** An edit keeps a tree that could have been dropped, even if it adds nothing. @throws OutOfMemory */
+  #checkOverdraft(entry: number): void {
+    if (
+      this.#core.x.jsonText(entry) !== 0 &&
+      this.trees.freeBytes < -this.#bytesMax * OVERDRAFT_SHARE
+    ) throw new OutOfMemory();
   }
 
   /** @throws JsonUnstorable if an edit grows its document, now of `bytes`, beyond the limit. */
@@ -316,24 +426,30 @@ export class JsonDocuments {
   }
 
   /**
-   * Makes the copy that the core wants when it copies the entry next. After
+   * Makes the copy that the core wants if it copies an edited document next. After
    * that, `withdraw` takes back a copy that it did not want.
    */
   offer(entry: number): void {
-    const document = this.of(entry);
-    this.#needRoom(this.#core.x.jsonBytes(entry));
-    this.#core.x.jsonOffer(
-      this.#keep(new JsonDocument(cloneValue(document.root))),
-    );
+    const { x } = this.#core;
+    if (x.jsonText(entry) !== 0) return;
+    const { root, bytes } = this.of(entry);
+    if (bytes > Math.max(this.#room, this.trees.packableBytesMax)) {
+      throw new OutOfMemory();
+    }
+    x.jsonOffer(this.#create({ root: cloneValue(root) }));
   }
 
   withdraw(): void {
-    const handle = this.#core.x.jsonWithdraw();
-    if (handle !== 0) this.#release(handle);
+    this.#core.x.jsonWithdraw();
   }
 
   /** The text of an entry's document; valid until the next text is written. @throws OutOfMemory */
   text(entry: number): Uint8Array {
+    const core = this.#core;
+    const text = core.x.jsonText(entry);
+    if (text !== 0) {
+      return this.writer.copy(core.view(text, core.x.jsonTextLength(text)));
+    }
     const { root } = this.of(entry);
     return orOutOfMemory(() => this.writer.write(root));
   }
@@ -365,9 +481,22 @@ export class JsonDocuments {
    * @throws OutOfMemory
    */
   digestText(entry: number): Uint8Array {
-    const { root } = this.of(entry);
+    const root = this.isPacked(entry)
+      ? this.trees.parse(entry)
+      : this.of(entry).root;
     return orOutOfMemory(() => this.writer.writeSorted(root));
   }
+}
+
+function parseWhole(
+  bytes: Uint8Array,
+  limits: ParseLimits,
+  isPrefix: boolean,
+): NewDocument {
+  const { root, isCanonical } = orOutOfMemory(() =>
+    parseJsonChecked(bytes, limits, isPrefix)
+  );
+  return { root, text: isCanonical ? bytes : undefined };
 }
 
 /** The result of `work`; a text or value that is too large to exist counts as missing memory. */

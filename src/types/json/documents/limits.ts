@@ -19,6 +19,13 @@ export const PENDING_VALUES_MAX = 2 ** 26;
 /** Bytes of a string, as Redis's `proto-max-bulk-len` has it; V8 holds no more. */
 export const STRING_LENGTH_MAX = 2 ** 29 - 25;
 
+/** The largest document that is packed, as a tree and as text. */
+export const PACKED_BYTES_MAX = 64 * 1024 * 1024;
+/** The default of `json-cache-size`. */
+export const CACHE_BYTES = 32 * 1024 * 1024;
+/** A byte of a tree takes at most so many in its text, as `\u0001` does. */
+export const TEXT_BYTES_PER_BYTE = 6;
+
 /** Compiled paths that are remembered, and the longest text of one that is. */
 export const CACHED_PATHS_MAX = 1024;
 export const CACHED_PATH_LENGTH_MAX = 256;

@@ -6,7 +6,7 @@ export {
   JsonEdit,
   type JsonLocation,
 } from "./document.ts";
-export { JsonDocuments } from "./documents.ts";
+export { JsonDocuments, type NewDocument } from "./documents.ts";
 export { FLOAT_FORMATS, roundArrays, type Rounding } from "./float_formats.ts";
 export {
   calculate,

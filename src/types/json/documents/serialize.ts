@@ -21,6 +21,10 @@ const FIRST_BYTES = 64 * 1024;
 
 const encoder = new TextEncoder();
 
+function isLongString(value: JsonValue): boolean {
+  return typeof value === "string" && value.length > PIECE_LENGTH;
+}
+
 /**
  * Writes JSON text into a buffer of bytes, which grows outside of V8's heap: a
  * large document does not become a large string first.
@@ -45,6 +49,44 @@ export class JsonWriter {
     this.begin(format, work);
     this.#value(value, 0);
     return this.end();
+  }
+
+  /** `write` as a generator that yields after each piece. The value must not change meanwhile. */
+  *writeInSteps(value: JsonValue): Generator<void, Uint8Array> {
+    this.begin(COMPACT);
+    yield* this.#steps(value);
+    return this.end();
+  }
+
+  *#steps(value: JsonValue): Generator<void, void> {
+    if (isLongString(value)) return yield* this.#longString(value as string);
+    if (!isContainer(value)) return this.#scalar(value);
+    const isObject = value instanceof JsonObject;
+    const slots = isObject ? value.slots : value.length;
+    let separator = "";
+    this.#text += isObject ? "{" : "[";
+    for (let slot = 0; slot < slots; slot++) {
+      const key = isObject ? value.keyAt(slot) : "";
+      if (key === undefined) continue;
+      this.#text += separator;
+      separator = ",";
+      if (isObject) this.#key(key);
+      const member = isObject ? value.valueAt(slot) : value[slot];
+      // A generator for each scalar would cost more than its text.
+      if (isContainer(member) || isLongString(member)) {
+        yield* this.#steps(member);
+      } else this.#scalar(member);
+      if (this.#text.length > PIECE_LENGTH) yield this.#flush();
+    }
+    this.#text += isObject ? "}" : "]";
+  }
+
+  /** A copy of a text; valid until the writer is used again. */
+  copy(text: Uint8Array): Uint8Array {
+    this.begin(COMPACT);
+    this.#makeRoom(text.length);
+    this.#bytes.set(text);
+    return this.#bytes.subarray(0, text.length);
   }
 
   /** A text that does not depend on the order of keys. */
@@ -128,11 +170,11 @@ export class JsonWriter {
 
   #string(text: string): void {
     if (text.length <= PIECE_LENGTH) this.#text += JSON.stringify(text);
-    else this.#longString(text);
+    else Array.from(this.#longString(text));
   }
 
   /** Piece by piece: the text of a long string may be six times as long. */
-  #longString(text: string): void {
+  *#longString(text: string): Generator<void, void> {
     this.#text += '"';
     for (let start = 0; start < text.length;) {
       let end = Math.min(start + PIECE_LENGTH, text.length);
@@ -141,7 +183,7 @@ export class JsonWriter {
         end--;
       }
       this.#text += JSON.stringify(text.slice(start, end)).slice(1, -1);
-      this.#flush();
+      yield this.#flush();
       start = end;
     }
     this.#text += '"';

@@ -78,8 +78,8 @@ for (const preamble of ["yes", "no"]) {
     assert.equal(await next.client.send("DEBUG DIGEST"), digest);
     assert.equal(await next.client.send("FCALL f 0"), ":7\r\n");
     assert.equal(
-      next.server.server.core.x.jsonTotalBytes(),
-      server.server.core.x.jsonTotalBytes(),
+      next.server.server.json.count,
+      server.server.json.count,
     );
     assert.equal(await client.send("DEBUG LOADAOF"), "+OK\r\n");
     assert.equal(

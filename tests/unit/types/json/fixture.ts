@@ -112,6 +112,7 @@ export const fixture: Fixture = {
     `JSON.DEBUG MEMORY ${key}`,
   ],
 
+  lowThresholds: { "json-cache-size": "0" },
   acceptsOtherTypes: ["json.mget"],
   wrongTypeError: /^Existing key has wrong Redis type$/,
   show: (run, key) => run("JSON.GET", key),

@@ -48,8 +48,9 @@ export class JsonSpace {
   }
 
   store(key: string, text: string, db = 0): number {
-    const value = this.value(text);
-    return this.json.store(db, this.core.putText(key), key.length, value);
+    this.json.begin(false);
+    const document = this.json.parseDocument(utf8(text), false);
+    return this.json.store(db, this.core.putText(key), key.length, document);
   }
 
   edit<T>(key: string, change: (edit: JsonEdit) => T): T {

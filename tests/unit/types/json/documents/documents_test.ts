@@ -153,7 +153,9 @@ Deno.test("values that would nest too deep are refused, wherever they are put", 
   assert.equal(after, before);
   // What this server wrote, it can read, whatever the limit on clients' texts.
   assert.equal(
-    JSON.stringify(space.json.tryParseOwn(new TextEncoder().encode(after))),
+    JSON.stringify(
+      space.json.tryParseOwn(new TextEncoder().encode(after))?.root,
+    ),
     after,
   );
 });
@@ -223,5 +225,5 @@ Deno.test("what a document counts is the sum of what its values count", async ()
   );
   const { root } = space.json.of(entry);
   assert.equal(space.core.x.jsonBytes(entry), 64 + valueBytes(root));
-  assert.equal(space.core.x.jsonTotalBytes(), 64 + valueBytes(root));
+  assert.equal(space.core.x.jsonTreeBytes(), 64 + valueBytes(root));
 });
