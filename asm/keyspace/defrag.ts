@@ -26,6 +26,8 @@ import {
   workDone,
 } from "../base/relocation";
 import { dictDefragAt } from "../structures/dict/dict_defrag";
+import { jsonDefrag } from "../types/json/json";
+import { entryIsDocument } from "../types/json/tag";
 import { entryOperations } from "../types/table";
 import { databaseDict, databaseExpires, databaseKeys, databasesCount } from "./database";
 import { keysLocate } from "./database_keys";
@@ -98,6 +100,10 @@ function defragValue(entry: u32, cursor: u32): bool {
   if (entryIsPaged(entry)) return false;
   if (entryIsString(entry)) {
     if (isLongString(entry)) relocateAt(entryBody(entry));
+    return false;
+  }
+  if (entryIsDocument(entry)) {
+    jsonDefrag(entry);
     return false;
   }
   const defrag = entryOperations(entry).defrag;

@@ -45,6 +45,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/persistence/node/aof",
   "unit/commands/bless",
   "unit/commands/info",
+  "unit/types/json/json_full_memory",
   "unit/types/json/json_limits",
   "unit/types/suite/defrag",
   "unit/types/suite/lsm",

@@ -5,7 +5,7 @@
  *   expanded   text and tree; the host may drop the tree, which `memoryUsed` omits
  *   edited     tree only, which counts in the memory used
  *
- *   document, 16 bytes; it never moves, so the host may keep its address
+ *   document, 16 bytes; it does not move while the host has a tree, and so its address
  *   +0 u32 handle, by which the host knows the tree; 0 if there is none
  *   +4 u32 text, 0 if there is none; of a retired document, the next one
  *   +8 f64 bytes the tree takes in the host, or would take
@@ -32,7 +32,8 @@ import {
   memoryUncap,
   usableSize,
 } from "../../base/memory";
-import { valuePtr } from "../../keyspace/entry";
+import { relocate, relocateAt } from "../../base/relocation";
+import { entryBody, valuePtr } from "../../keyspace/entry";
 
 @unmanaged
 export class Document {
@@ -280,6 +281,14 @@ export function jsonUsage(block: u32): f64 {
   const document = changetype<Document>(block);
   return <f64>usableSize(block) +
     (document.text == 0 ? document.treeBytes : <f64>usableSize(document.text - TEXT_HEADER_BYTES));
+}
+
+/** Relocates the text of an entry's document, and the document if it is packed. */
+export function jsonDefrag(entry: u32): void {
+  if (jsonHandle(entry) == 0) relocateAt(entryBody(entry));
+  const document = documentOf(entry);
+  if (document.text == 0) return;
+  document.text = relocate(document.text - TEXT_HEADER_BYTES) + TEXT_HEADER_BYTES;
 }
 
 /** Frees a document. One with a tree is retired: its block is freed when the host has heard of it. */

@@ -17,7 +17,7 @@ import {
 } from "./_simulated.ts";
 
 /** Types without the operation, and samples with blocks that it leaves in place. */
-const UNMOVED = /^(?:json|vector_set) |^stream with /;
+const UNMOVED = /^vector_set |^stream with /;
 /** The bytes of the copies that are made of a sample, before most are deleted. */
 const COPIES_BYTES = 4 << 20;
 
