@@ -10,6 +10,8 @@ import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const POISON = 0xa5;
+/** Defragmentation empties slabs all the time. */
+const DEFRAG = "activedefrag yes\nactive-defrag-ignore-bytes 1\n";
 const ENGINES: Readonly<Record<string, string>> = {
   memory: "appendonly yes\nsave ''\n",
   lsm: "storage-engine lsm\nmaxmemory 64mb\nsave ''\n",
@@ -67,7 +69,7 @@ function randomCommands(random: SeededRandom): string[][] {
 for (const [engine, settings] of Object.entries(ENGINES)) {
   Deno.test(`${engine}: releasing pages changes no data, log or replication stream`, () =>
     inWorlds(async (world) => {
-      const { node, released } = await startReleasing(world, settings);
+      const { node, released } = await startReleasing(world, settings + DEFRAG);
       const replica = await world.start("replica", "save ''\n");
       await replica.call("REPLICAOF", node.host, node.port);
       const client = await node.connect();
@@ -119,6 +121,24 @@ for (const [name, command] of Object.entries(REMOVALS)) {
       assert(Number(await node.info("allocator_resident")) < 8 * MIB);
     }, 1));
 }
+
+Deno.test("the cron releases the pages that defragmentation has emptied", () =>
+  inWorlds(async (world) => {
+    const { node } = await startReleasing(world, "save ''\n");
+    await node.call("DEBUG", "POPULATE", 20_000, "key", 900);
+    const thin = "for i = 0, 19999, 2 do redis.call('DEL', 'key:' .. i) end";
+    await node.call("EVAL", thin, 0);
+    const expected = await node.digest();
+    const resident = async (): Promise<number> => {
+      await world.run(20_000);
+      return Number(await node.info("allocator_resident"));
+    };
+    const before = await resident();
+    await node.call("CONFIG", "SET", "active-defrag-ignore-bytes", 1);
+    await node.call("CONFIG", "SET", "activedefrag", "yes");
+    assert(await resident() < before - 8 * MIB);
+    assert.equal(await node.digest(), expected);
+  }, 1));
 
 Deno.test("without madvise, free pages count as resident, and the doctor says why", () =>
   inWorlds(async (world) => {

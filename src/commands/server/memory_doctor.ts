@@ -51,7 +51,7 @@ function limitFindings({ config, keyspace: { capacity } }: Services): string[] {
     findings.push(
       `Heap: only ${humanBytes(heapFreeBytes)} of ${
         humanBytes(heapBytesMax)
-      } is left in free pages. When they run out, writes that fit no free slot are rejected, or evict keys if maxmemory and an eviction policy are set. Use a cluster or 'storage-engine lsm' to store more, or restart to remove fragmentation.`,
+      } is left in free pages. When they run out, writes that fit no free slot are rejected, or evict keys if maxmemory and an eviction policy are set. Use a cluster or 'storage-engine lsm' to store more, or 'activedefrag yes' to remove fragmentation.`,
     );
   }
   if (jsonBytesMax - jsonBytes < jsonBytesMax * LOW_SHARE) {
