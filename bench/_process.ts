@@ -115,6 +115,11 @@ export class BenchServer {
     return statusBytes(this.pid, "VmRSS");
   }
 
+  /** The resident memory that no file backs, in bytes. */
+  anonymousBytes(): number {
+    return statusBytes(this.pid, "RssAnon");
+  }
+
   /** The most resident memory it ever had, in bytes. */
   residentPeakBytes(): number {
     return statusBytes(this.pid, "VmHWM");

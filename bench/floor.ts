@@ -4,7 +4,7 @@
  * costs; compare with `redis-benchmark -t ping_mbulk -p 7600` and the times in
  * `/proc/PID/stat`.
  *
- *   deno run --v8-flags=--min-semi-space-size=16 --allow-net bench/floor.ts [port]
+ *   deno run --v8-flags=--min-semi-space-size=4 --allow-net bench/floor.ts [port]
  */
 import { DenoNetwork } from "../src/platform/deno/network.ts";
 import type { Stream } from "../src/base/interfaces.ts";

@@ -2,7 +2,7 @@
  * CPU time of the executing thread for a request with `io-threads`, while it always has
  * something to do: a second thread has clients that cost nothing (`_ring_load.ts`).
  *
- *   deno run -A --v8-flags=--min-semi-space-size=16 bench/io_threads.ts [--rounds N]
+ *   deno run -A --v8-flags=--min-semi-space-size=4 bench/io_threads.ts [--rounds N]
  */
 
 import { threadCpuUsage } from "node:process";
