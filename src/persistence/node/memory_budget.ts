@@ -25,11 +25,6 @@ const CACHE_BYTES_MAX = 3072 * MIB;
  * neighboring keys, and a block that reuses memory in the CPU's cache is loaded faster.
  */
 const DATA_BLOCKS_BYTES = 256 * 1024;
-/**
- * Evicting keys frees few whole pages, so the block cache's share is set aside before it
- * is in use, except for this much.
- */
-const CACHE_UNRESERVED_BYTES = 64 * MIB;
 
 /** The options that the budget follows. */
 export interface BudgetSettings {
@@ -76,7 +71,8 @@ export function dataBytes(
   heapBytesMax: number,
 ): number {
   const { maxmemory } = settings;
-  const reserved = cacheLimits(settings).cacheBytes - CACHE_UNRESERVED_BYTES;
+  // Evicting keys frees few whole pages, so the cache's share is set aside before it is in use.
+  const reserved = cacheLimits(settings).cacheBytes;
   const taken = PROCESS_BYTES + Math.max(storeBytes, reserved) +
     BATCHES_ON_THE_WAY * batchBytes(maxmemory);
   const least = Math.min(maxmemory * DATA_SHARE_MIN, DATA_SHARE_BYTES_MAX);
