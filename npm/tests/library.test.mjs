@@ -152,9 +152,14 @@ test("a store of the LSM engine is where its directory is", async () => {
   assert.equal(await ask(again.port, "DBSIZE"), ":30001\r\n");
   assert.equal(await ask(again.port, "ZRANK board player20000"), ":19999\r\n");
   assert.equal(await ask(again.port, "KEYS b*"), "*1\r\n$5\r\nboard\r\n");
-  assert.equal(await ask(again.port, "DEL board"), ":1\r\n");
-  assert.equal(await ask(again.port, "LSM CHECKPOINT"), "+OK\r\n");
-  assert.equal(await ask(again.port, "LSM COMPACT"), "+OK\r\n");
+  const isCompacted = async () =>
+    /lsm_level6_tables:[1-9]/.test(await ask(again.port, "INFO lsm"));
+  for (let tries = 0; !await isCompacted(); tries++) {
+    assert.ok(tries < 600, "no table was compacted");
+    // The first checkpoint may not have ended yet.
+    await ask(again.port, "LSM COMPACT");
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
   await again.stop();
   await rm(dir, { recursive: true });
 });
