@@ -1,6 +1,6 @@
 /**
  * Effects that gather in the writer's buffer during a sync can be tens of megabytes. They
- * are written in pieces, one per turn, so that no single write holds up all clients.
+ * are written in pieces, two at a time, so that no single write holds up all clients.
  */
 
 /** A piece ends with the first turn that has made it this large. */

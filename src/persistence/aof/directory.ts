@@ -311,19 +311,15 @@ export class AofDirectory {
     } catch {
       // There is no manifest yet, or the file system has no links.
     }
-    const removeOld = (): Promise<void> =>
-      files.removeInBackground(old).catch((error) =>
-        this.#noteNotRemoved(old, error)
-      );
     try {
       files.rename(path, this.#manifestPath);
     } catch (error) {
-      removeOld();
+      this.#removeInBackground(old);
       throw error;
     }
     this.manifest = manifest;
     return files.syncDirectoryInBackground(this.#settings.appenddirname)
-      .finally(removeOld);
+      .finally(() => this.#removeInBackground(old));
   }
 
   /** Bytes of a file; -1 if it is not there. */
@@ -354,9 +350,7 @@ export class AofDirectory {
     }
     for (const { name } of manifest.history) {
       this.#log.notice(`Removing the history file ${name} in the background`);
-      await this.files.removeInBackground(this.path(name)).catch((error) =>
-        this.#noteNotRemoved(this.path(name), error)
-      );
+      await this.#removeInBackground(this.path(name));
     }
     const next = manifest.withoutHistory();
     try {
@@ -380,6 +374,13 @@ export class AofDirectory {
     } catch (error) {
       this.#noteNotRemoved(path, error);
     }
+  }
+
+  /** `remove` while the process goes on. */
+  #removeInBackground(path: string): Promise<void> {
+    return this.files.removeInBackground(path).catch((error) =>
+      this.#noteNotRemoved(path, error)
+    );
   }
 
   #noteNotRemoved(path: string, error: unknown): void {
