@@ -27,7 +27,7 @@ checkFacts("HEXPIRE takes its condition before the fields, or behind them", [
   ...HASH_AND_TEXT,
   ["HEXPIRE h 100 FIELDS 1 a NX", "*1 :1"],
   ["HEXPIRE h 100 NX FIELDS 2 a b", "*2 :0 :1"],
-  ["HEXPIRE h 100 GT FIELDS 1 a GT", "*1 :0"],
+  ["HEXPIRE h 50 GT FIELDS 1 a GT", "*1 :0"],
   ["HPEXPIREAT h 33177117420000 FIELDS 2 a c xx", "*2 :1 :0"],
   ["HEXPIRE h 100 FIELDS 2 a nx LT", "*2 :1 :-2"],
   ["HEXPIRE none 100 FIELDS 1 a XX", "*1 :-2"],
