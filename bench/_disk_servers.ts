@@ -67,7 +67,7 @@ export function fillPageCache(directory: string): void {
 }
 
 /** The bytes that a server has read from devices; NaN where the kernel does not say. */
-function deviceBytesOf(server: BenchServer): number {
+export function deviceBytesOf(server: BenchServer): number {
   try {
     const text = Deno.readTextFileSync(`/proc/${server.pid}/io`);
     return Number(/^read_bytes: (\d+)/m.exec(text)?.[1]);

@@ -30,7 +30,11 @@ export function uniform(keys: number): Choice {
  * Zipf's distribution, its ranks scattered over the keys. Source: Gray et al.,
  * Quickly generating billion-record synthetic databases, as in YCSB.
  */
-export function zipf(keys: number, theta: number): Choice {
+export function zipf(
+  keys: number,
+  theta: number,
+  random: () => number = Math.random,
+): Choice {
   let zeta = 0;
   for (let i = 1; i <= keys; i++) zeta += 1 / i ** theta;
   const alpha = 1 / (1 - theta);
@@ -38,7 +42,7 @@ export function zipf(keys: number, theta: number): Choice {
   // A prime that does not divide the number of keys reaches each of them.
   const step = keys % 1_000_003 === 0 ? 1_000_033 : 1_000_003;
   return () => {
-    const u = Math.random();
+    const u = random();
     const at = u * zeta;
     const rank = at < 1
       ? 0
