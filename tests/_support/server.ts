@@ -80,6 +80,7 @@ export interface StartOptions {
 
 const READY_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 10_000;
+const LOG_TIMEOUT_MS = 60_000;
 const POLL_MS = 20;
 const START_ATTEMPTS = 3;
 const SETTLE_ROUNDS = 3;
@@ -157,6 +158,17 @@ export class TestServer {
     }
   }
 
+  /** Resolves when the output matches. A line may arrive after the reply that follows it. */
+  async waitForLog(pattern: RegExp): Promise<void> {
+    const deadlineMs = performance.now() + LOG_TIMEOUT_MS;
+    while (!pattern.test(this.logs)) {
+      if (performance.now() > deadlineMs) {
+        throw new Error(`no ${pattern} in the output:\n${this.logs}`);
+      }
+      await sleep(POLL_MS);
+    }
+  }
+
   /** Sends a signal to this server and nothing else. */
   signal(signal: Deno.Signal): void {
     if (this.#exit === undefined) this.#child.kill(signal);
@@ -213,19 +225,37 @@ export class TestServer {
       }); its output:\n${this.logs}`,
     );
   }
+
+  /**
+   * AiKv answers before it has loaded its data, opened its console and written its pid
+   * file. If it logs to its output, this waits up to `timeoutMs` for all of that.
+   */
+  async waitUntilStarted(timeoutMs: number): Promise<void> {
+    const deadlineMs = performance.now() + timeoutMs;
+    while (
+      this.logs.includes("AiKv is starting") &&
+      !this.logs.includes("Ready to accept connections") &&
+      this.#exit === undefined && performance.now() < deadlineMs
+    ) await sleep(POLL_MS);
+  }
 }
 
 /**
- * Starts a server and waits until it answers.
+ * Starts a server and waits until it answers and has finished starting. With
+ * `key-load-delay` it returns while the server is still loading.
  * @throws {ServerStartError} with everything the server wrote.
  */
 export async function startServer(
   options: StartOptions = {},
 ): Promise<TestServer> {
+  const timeoutMs = options.readyTimeoutMs ?? READY_TIMEOUT_MS;
+  const isLoadingSlowed = `${options.options} ${options.config}`
+    .includes("key-load-delay");
   for (let attempt = 1;; attempt++) {
     const server = await spawnServer(options);
     try {
-      await server.waitUntilReady(options.readyTimeoutMs ?? READY_TIMEOUT_MS);
+      await server.waitUntilReady(timeoutMs);
+      if (!isLoadingSlowed) await server.waitUntilStarted(timeoutMs);
       return server;
     } catch (error) {
       await server.stop();
