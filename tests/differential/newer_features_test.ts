@@ -4,6 +4,7 @@
  */
 
 import assert from "node:assert/strict";
+import { until } from "../_support/contents.ts";
 import {
   type PlainValue,
   type RespClient,
@@ -152,9 +153,6 @@ Deno.test("fields of hashes past their time are removed by the cron", async () =
   await client.call("HPEXPIRE", "h", 30, "FIELDS", 1, "a");
   await client.call("HPEXPIRE", "gone", 30, "FIELDS", 1, "a");
   // Nothing asks for the fields themselves.
-  for (let i = 0; i < 100 && await client.call("DBSIZE") !== 1; i++) {
-    await sleep(20);
-  }
-  assert.equal(await client.call("DBSIZE"), 1);
+  await until("one key is left", async () => await client.call("DBSIZE") === 1);
   assert.equal(await client.call("HLEN", "h"), 1);
 });

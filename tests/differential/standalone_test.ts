@@ -4,6 +4,7 @@
  */
 
 import assert from "node:assert/strict";
+import { infoField, until } from "../_support/contents.ts";
 import {
   bytesToLatin1,
   isErrorValue,
@@ -203,7 +204,10 @@ Deno.test("WAITAOF that waits when the append-only file is turned off gets an er
     async (client, other) => {
       await client.call("SET", "k", "v");
       const waiting = client.send("WAITAOF", "1", "0", "0");
-      await sleep(50);
+      await until(
+        "WAITAOF waits",
+        async () => await infoField(other, "blocked_clients") === "1",
+      );
       await other.call("CONFIG", "SET", "appendonly", "no");
       assert.match(
         bytesToLatin1((await waiting).raw),

@@ -114,7 +114,7 @@ const STEPS: Steps = {
     bench,
   ) => {
     const queue = bench.queue("delayed");
-    await queue.add("c", {}, { delay: 1000 });
+    const c = await queue.add("c", {}, { delay: 1_800_000 });
     await queue.add("a", {}, { delay: 100 });
     const b = await queue.add("b", {}, { delay: 3_600_000 });
     const promoted = await queue.add("now", {}, { delay: 3_600_000 });
@@ -125,6 +125,7 @@ const STEPS: Steps = {
     );
     await promoted.promote();
     await b.changeDelay(250);
+    await c.changeDelay(1000);
     const started: Record<string, number> = {};
     const worker = bench.worker("delayed", (job) => {
       started[job.name] = Date.now();

@@ -14,7 +14,7 @@ async function openConsole(
 ): Promise<string> {
   const port = findFreePort();
   await client.call("CONFIG", "SET", "console-port", port);
-  assert.match(server.logs, new RegExp(`http://127.0.0.1:${port}`));
+  await server.waitForLog(new RegExp(`http://127.0.0.1:${port}`));
   return `127.0.0.1:${port}`;
 }
 

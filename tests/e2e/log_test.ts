@@ -64,6 +64,7 @@ Deno.test("a server whose log directory is removed serves on, and logs again whe
   await Deno.mkdir(directory);
   await using server = await startServer({ options: ["--logfile", path] });
   using client = await server.connect();
+  await until(() => Deno.readTextFileSync(path).includes("Ready to accept"));
   await Deno.remove(directory, { recursive: true });
   assert.equal(await client.call("DEBUG", "LOG", "lost"), "OK");
   server.signal("SIGHUP");

@@ -67,8 +67,9 @@ class Pair {
     this.replica = make("replica", [...replica, ...more]);
   }
 
-  startReplica(): Promise<void> {
-    return this.replica.start("--replicaof", `127.0.0.1 ${this.master.port}`);
+  startReplica(...more: string[]): Promise<void> {
+    const master = `127.0.0.1 ${this.master.port}`;
+    return this.replica.start("--replicaof", master, ...more);
   }
 
   /** Both have the same data, after as many syncs of each kind since the master's start. */
@@ -186,7 +187,8 @@ for (const way of ["disabled", "swapdb"]) {
       await write(client, 0, KILLED_KEYS);
       const bytes = KILLED_KEYS * VALUE_BYTES;
       for (const share of [0.3, 0.8]) {
-        await pair.startReplica();
+        // Without a delay, loading may end between two polls.
+        await pair.startReplica("--key-load-delay", "1000");
         await hasLoaded(pair.replica, share * bytes);
         await pair.replica.kill();
       }

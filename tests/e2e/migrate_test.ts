@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { writeTlsFiles } from "../_support/certificates.ts";
+import { infoField, until } from "../_support/contents.ts";
 import {
   aikvBinary,
   encodeCommand,
@@ -116,19 +117,25 @@ Deno.test("a server that is told to end deletes first what has moved elsewhere",
   using here = await source.connect();
   using there = await target.connect();
   await here.call("SET", "k", "v");
-  await there.write(encodeCommand(["DEBUG", "SLEEP", "0.7"]));
+  await there.call("CLIENT", "PAUSE", 60_000, "WRITE");
   await here.write(
-    encodeCommand(["MIGRATE", "127.0.0.1", target.port, "k", 0, 5000]),
+    encodeCommand(["MIGRATE", "127.0.0.1", target.port, "k", 0, 60_000]),
   );
-  await sleep(100);
+  await until(
+    "the target holds the key back",
+    async () => await infoField(there, "blocked_clients") === "1",
+  );
   source.signal("SIGTERM");
+  await source.waitForLog(/Received SIGTERM/);
+  // Time for a server that would not wait to end.
+  await sleep(500);
+  await there.call("CLIENT", "UNPAUSE");
   assert.equal((await source.waitForExit()).code, 0);
   const folder = `${source.directory}/appendonlydir`;
   const [log] = [...Deno.readDirSync(folder)]
     .filter(({ name }) => name.endsWith(".incr.aof"));
   const text = await Deno.readTextFile(`${folder}/${log.name}`);
   assert.match(text, /DEL\r\n\$1\r\nk\r\n/);
-  await there.readReply();
   assert.equal(await there.call("GET", "k"), "v");
 });
 

@@ -1,6 +1,7 @@
 /** Moving a running Redis to AiKv and back by `bin/aikv-follow`, while clients write. */
 
 import { strict as assert } from "node:assert";
+import { until } from "../_support/contents.ts";
 import {
   redisBinary,
   redisTest,
@@ -129,11 +130,9 @@ redisTest(
       assert.match(there.text, /Switched: AiKv .* is the master/);
       assert(!there.text.includes(PASSWORD), "the password was printed");
       const before = writers.acknowledged.slice();
-      await sleep(200);
-      assert.notDeepEqual(
-        writers.acknowledged,
-        before,
-        "nobody writes any more",
+      await until(
+        "a write is acknowledged after the switch",
+        () => Promise.resolve(`${writers.acknowledged}` !== `${before}`),
       );
 
       const back = await follow(

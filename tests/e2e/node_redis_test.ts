@@ -214,8 +214,9 @@ Deno.test("node-redis reconnects after its connection was killed", async () => {
   await using client = await open(server);
   await using admin = await open(server);
   const id = await client.clientId();
+  const reconnected = new Promise((resolve) => client.once("ready", resolve));
   assert.equal(await admin.sendCommand(["CLIENT", "KILL", "ID", `${id}`]), 1);
-  await sleep(100);
+  await reconnected;
   assert.equal(await client.set("k", "after"), "OK");
   assert.notEqual(await client.clientId(), id);
 });

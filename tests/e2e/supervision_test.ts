@@ -143,8 +143,7 @@ Deno.test("a manager that is not there is logged, and the server runs", async ()
     options: ["--supervised", "systemd"],
     environment: { NOTIFY_SOCKET: "" },
   });
-  assert.match(
-    alone.logs,
+  await alone.waitForLog(
     /systemd supervision error: NOTIFY_SOCKET not found/,
   );
   assert.equal(await supervisorOf(alone), "no");
@@ -152,9 +151,7 @@ Deno.test("a manager that is not there is logged, and the server runs", async ()
     options: ["--supervised", "systemd"],
     environment: { NOTIFY_SOCKET: "/nowhere/notify" },
   });
-  await deserted.settle();
-  assert.match(
-    deserted.logs,
+  await deserted.waitForLog(
     /systemd supervision error: .*nowhere|os error 2/,
   );
 });

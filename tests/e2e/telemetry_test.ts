@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { sleep, startServer } from "../_support/mod.ts";
+import { goCold } from "../suites/_engines.ts";
 import { Collector } from "./_collector.ts";
 
 async function until(isDone: () => boolean, what: () => unknown) {
@@ -91,8 +92,7 @@ Deno.test("compactions of the LSM store are spans", async () => {
   using client = await server.connect();
   for (const key of ["a", "b"]) {
     await client.call("SET", key, "value");
-    await client.call("LSM", "CHECKPOINT");
-    await sleep(300);
+    await goCold({ client, isLsm: true });
   }
   await client.call("LSM", "COMPACT");
   await until(

@@ -164,7 +164,7 @@ Deno.test("over TLS a replica that does not believe its master, or that the mast
       const figures = String(await client.call("INFO", "replication"));
       assert.match(figures, /master_link_status:down/);
     }
-    assert.match(server.logs, refusal);
+    await server.waitForLog(refusal);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }

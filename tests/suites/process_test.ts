@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { EXIT_BUG } from "../../src/base/exit_code.ts";
+import { until } from "../_support/contents.ts";
 import {
   type Address,
   aikvBinary,
@@ -136,7 +137,7 @@ Deno.test("SHUTDOWN ABORT cancels the end that a signal has asked for", async ()
   server.signal("SIGTERM");
   while (!server.logs.includes("SIGTERM scheduling")) await sleep(5);
   assert.equal(await client.call("SHUTDOWN", "ABORT"), "OK");
-  assert.match(server.logs, /\* Shutdown manually aborted\./);
+  await server.waitForLog(/\* Shutdown manually aborted\./);
   await client.call("DEBUG", "PAUSE-CRON", "0");
   await sleep(300);
   assert.equal(await client.call("PING"), "PONG");
@@ -274,7 +275,11 @@ Deno.test("the log goes to the log file, and to a new one after it was moved", a
   await using server = await startServer({ options: ["--logfile", "a.log"] });
   using client = await server.connect();
   const path = `${server.directory}/a.log`;
-  assert.match(await Deno.readTextFile(path), /Ready to accept connections/);
+  await until(
+    "the file says that the server is ready",
+    async () =>
+      /Ready to accept connections/.test(await Deno.readTextFile(path)),
+  );
   await Deno.rename(path, `${path}.1`);
   server.signal("SIGHUP");
   await client.call("DEBUG", "LOG", "after rotation");

@@ -13,8 +13,13 @@ async function withServer(
 
 Deno.test("a slow command is a spike, with its histogram, graph and report", async () => {
   await withServer(async (client) => {
-    await client.call("CONFIG", "SET", "latency-monitor-threshold", "20");
-    await client.call("DEBUG", "SLEEP", "0.04");
+    // On a busy machine, any other command may take 20 ms too.
+    await client.pipeline([
+      ["CONFIG", "SET", "latency-monitor-threshold", "20"],
+      ["LATENCY", "RESET"],
+      ["DEBUG", "SLEEP", "0.04"],
+      ["CONFIG", "SET", "latency-monitor-threshold", "60000"],
+    ]);
     const [[event, time, latest, max]] = await client.call(
       "LATENCY",
       "LATEST",

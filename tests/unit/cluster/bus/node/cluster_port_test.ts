@@ -79,9 +79,10 @@ async function start(options: readonly [Options, Options]) {
 /** Sends a message from the first node to the second; undefined if it does not arrive. */
 function greet(
   [one, other]: readonly ClusterPort[],
+  waitMs = 60_000,
 ): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(undefined), 1500);
+    const timer = setTimeout(() => resolve(undefined), waitMs);
     new Channel<string>(other.links, "greetings").receive((text) => {
       clearTimeout(timer);
       resolve(text);
@@ -147,13 +148,13 @@ Deno.test("with tls-cluster they speak TLS, and only to nodes with a certificate
     {
       const own = await identity(authority);
       await using pair = await start([await identity(stranger), own]);
-      assert.equal(await greet(pair.nodes), undefined);
+      assert.equal(await greet(pair.nodes, 1500), undefined);
       assert.match(pair.lines.join("\n"), /certificate/i);
     }
     {
       const own = await identity(authority);
       await using pair = await start([{}, own]);
-      assert.equal(await greet(pair.nodes), undefined);
+      assert.equal(await greet(pair.nodes, 1500), undefined);
     }
   } finally {
     await Deno.remove(directory, { recursive: true });
