@@ -42,7 +42,7 @@ export { OUTPUT_OVER_LIMIT, SEND_FAILED } from "./resp/output";
 
 // The key space.
 export { SLOT_COUNT } from "./base/crc16";
-export { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT } from "./commands/keys";
+export { SCAN_FIRST_TIER, SCAN_NEW, SCAN_SHOWN, SCAN_SLOT } from "./commands/keys";
 export {
   ENCODING_EMBSTR,
   ENCODING_HASHTABLE,
@@ -195,3 +195,6 @@ export {
   PROPERTIES_BYTES as LSM_PROPERTIES_BYTES,
   TABLE_MAGIC as LSM_TABLE_MAGIC,
 } from "./lsm/table_writer";
+
+// The second tier.
+export { TIER_ARENA_PAGES, TIER_PAGE_BYTES } from "./tier/pages";

@@ -498,3 +498,4 @@ export {
 } from "./commands/script_run";
 export { rdbVerified, rdbVerifiedReset } from "./rdb/packs";
 export { undoRelease } from "./keyspace/undo_apply";
+export * from "./tier/exports";

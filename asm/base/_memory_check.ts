@@ -23,8 +23,7 @@ import {
   runHeads,
   slabCapacity,
   slabPages,
-  externalBytes,
-  usedBytes,
+  heapBytes,
   wilderness,
 } from "./memory";
 
@@ -149,7 +148,7 @@ export function memoryCheck(): i32 {
   markedPages = 0;
   let code = checkPages();
   if (code == 0) code = checkLists();
-  if (code == 0 && bytesInUse + externalBytes() != usedBytes()) code = 40;
+  if (code == 0 && <f64>bytesInUse != heapBytes()) code = 40;
   if (code == 0 && idleSlabs != emptySlabs) code = 41;
   if (code == 0 && idlePages != freePages) code = 42;
   if (code == 0 && markedPages != dirtyPages) code = 43;

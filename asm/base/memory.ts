@@ -100,6 +100,8 @@ export let runHeads: u32 = 0;
 let used: u64 = 0;
 /** Bytes of data that are kept outside of this memory, by the host. */
 let external: u64 = 0;
+/** Bytes of the blocks of the second tier. */
+let tiered: u64 = 0;
 let usedPeak: u64 = 0;
 
 // @ts-ignore: decorator
@@ -128,6 +130,10 @@ export function memoryInit(): void {
 export function memoryLimitPages(pages: u32): void {
   pagesMax = min<u32>(pages, PAGES_MAX - RESERVE_PAGES);
   headroomPages = headroomFor(0);
+}
+
+export function memoryIsLowered(): bool {
+  return pagesMax != PAGES_MAX - RESERVE_PAGES;
 }
 
 /** Allocations of writes that still succeed; negative while no fault is injected. */
@@ -257,6 +263,21 @@ export function externalBytes(): u64 {
   return external;
 }
 
+/** The second tier has grown, or shrunk, by so many bytes. */
+export function memoryTiered(bytes: i64): void {
+  tiered += <u64>bytes;
+  used += <u64>bytes;
+}
+
+export function tieredBytes(): f64 {
+  return <f64>tiered;
+}
+
+/** Bytes in the blocks of this memory. */
+export function heapBytes(): f64 {
+  return <f64>(used - external - tiered);
+}
+
 /** Bytes in blocks handed out, and outside. An f64: exact, and cheap to return to JS. */
 export function memoryUsed(): f64 {
   return <f64>used;
@@ -274,12 +295,12 @@ export function memoryPeak(): f64 {
 
 /** Bytes of pages that were ever handed out, and outside. */
 export function memoryReserved(): f64 {
-  return <f64>((<u64>wilderness << PAGE_SHIFT) + external);
+  return <f64>((<u64>wilderness << PAGE_SHIFT) + external + tiered);
 }
 
 /** Bytes of the pages that are in use, the page table's included, and outside. */
 export function memoryActive(): f64 {
-  return <f64>((<u64>(wilderness - freePages) << PAGE_SHIFT) + external);
+  return <f64>((<u64>(wilderness - freePages) << PAGE_SHIFT) + external + tiered);
 }
 
 // @ts-ignore: decorator

@@ -3,7 +3,7 @@ import { SLOT_COUNT } from "../base/crc16";
 import { globMatch } from "../base/glob";
 import { isKnown } from "../keyspace/cold";
 import { databaseDict } from "../keyspace/database";
-import { keysScan, keysScanSlot } from "../keyspace/database_keys";
+import { keysScan } from "../keyspace/database_keys";
 import {
   emittedAt,
   emittedCount,
@@ -15,22 +15,23 @@ import {
 import { entryKey, entryKeyLength, entryType } from "../keyspace/entry";
 import { isExpired } from "../keyspace/expiry";
 import { hasSlots } from "../keyspace/key_hash";
-import { nextBelow } from "../keyspace/slot_keys";
 import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";
 import { replyBulk } from "../resp/reply";
 import { patternSlot } from "./slots";
+import { tiersScan, tiersScanSlot, tiersSlotWithKeys } from "../tier/scan";
 
-/** `keysScan` without the keys of hidden slots (slot_states.ts). */
+/** `tiersScan` without the keys of hidden slots (slot_states.ts). */
 function scanShown(table: u32, cursor: u64): u64 {
-  if (!hiddenOn || !isHidden(cursor)) return keysScan(table, cursor);
-  const slot = <u32>cursor & SLOT_COUNT - 1;
-  const next = nextBelow(table, slot + 1, SLOT_HIDDEN);
+  if (!hiddenOn || !isHidden(cursor)) return tiersScan(table, cursor);
+  let next = <u32>cursor & SLOT_COUNT - 1;
+  do next = tiersSlotWithKeys(table, next + 1);
+  while (next != SLOT_COUNT && isHidden(next));
   return next == SLOT_COUNT ? 0 : <u64>next;
 }
 
-/** `keysScanSlot` without the keys of a hidden slot. */
+/** `tiersScanSlot` without the keys of a hidden slot. */
 function scanShownSlot(table: u32, cursor: u64): u64 {
-  return hiddenOn && isHidden(cursor) ? 0 : keysScanSlot(table, cursor);
+  return hiddenOn && isHidden(cursor) ? 0 : tiersScanSlot(table, cursor);
 }
 
 /** Whether the slot is hidden that a cursor has reached. */
@@ -85,8 +86,10 @@ export const SCAN_NEW: u32 = 1;
 export const SCAN_SLOT: u32 = 2;
 /** `scanRun`: leaves out hidden slots (slot_states.ts). */
 export const SCAN_SHOWN: u32 = 4;
+/** `scanRun`, without other flags: leaves out the second tier. */
+export const SCAN_FIRST_TIER: u32 = 8;
 
-/** `scanSome` of a database's keys. `flags` are SCAN_*. */
+/** `scanSome` of a database's keys; of the second tier it emits records (tier/record.ts). `flags` are SCAN_*. */
 export function scanRun(db: u32, cursor: f64, count: f64, flags: u32): f64 {
   emittedReset();
   const keys = databaseDict(db);
@@ -101,10 +104,11 @@ function scanWanted(table: u32, cursor: u64, flags: u32): u64 {
 }
 
 function scanOnce(table: u32, cursor: u64, flags: u32): u64 {
+  if (flags == SCAN_FIRST_TIER) return keysScan(table, cursor);
   if ((flags & SCAN_SHOWN) == 0) {
     return (flags & SCAN_SLOT) != 0
-      ? keysScanSlot(table, cursor)
-      : keysScan(table, cursor);
+      ? tiersScanSlot(table, cursor)
+      : tiersScan(table, cursor);
   }
   return (flags & SCAN_SLOT) != 0
     ? scanShownSlot(table, cursor)

@@ -140,6 +140,8 @@ import {
   kernelsEnd,
   runTypeKernel,
 } from "./type_kernels";
+import { tierBalance } from "../tier/balance";
+import { tierOn } from "../tier/state";
 
 export const LANE_READS: u32 = 1;
 export const LANE_WRITES: u32 = 2;
@@ -424,7 +426,7 @@ export function laneRun(kernel: u32): bool {
       return false;
     }
   }
-  if (coldOn) {
+  if (coldOn || tierOn) {
     kernelReplyStart = outputWritten();
     kernelHits = hits;
     kernelMisses = misses;
@@ -448,7 +450,7 @@ export function laneNext(): i32 {
 }
 
 /**
- * A look-up in the LSM store has thrown through a kernel, of `laneNext` or of a
+ * A look-up in a lower tier has thrown through a kernel, of `laneNext` or of a
  * script. The kernel has changed nothing, so it bails after all: returns the id of
  * its command, whose handler is to run.
  */
@@ -465,6 +467,7 @@ function advance(): i32 {
   let written = outputWritten();
   while (left != 0) {
     if (written > outputMax) return NEXT_OUTPUT_FULL;
+    tierBalance();
     if ((mode & LANE_LOG) != 0) {
       const first = load<u8>(input);
       if (first == 0x23) return NEXT_ANNOTATION;

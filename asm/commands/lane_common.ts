@@ -20,6 +20,8 @@ import {
 } from "../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { unpackedBytes } from "../types/json/json";
+import { tierVolatileKeys } from "../tier/keys";
+import { tierOn } from "../tier/state";
 
 /** Longest argument a kernel takes: longer ones may take a noticeable time. */
 export const VALUE_BYTES_MAX: u32 = 65536;
@@ -156,7 +158,8 @@ export function findToRead(type: u32): u32 {
 export function anyExpired(first: u32, step: u32): bool {
   if (
     databaseVolatileKeys(laneDb) == 0 &&
-    (!coldOn || coldVolatileKeys(laneDb) == 0)
+    (!coldOn || coldVolatileKeys(laneDb) == 0) &&
+    (!tierOn || tierVolatileKeys(laneDb) == 0)
   ) return false;
   for (let i = first; i < frameArgc; i += step) {
     const entry = find(i);

@@ -23,6 +23,7 @@ import {
   laneDb,
   propagate,
 } from "./lane_common";
+import { tierOn } from "../tier/state";
 
 /** Whether none of the keys at arguments `first`, `first + step`… has expired; they are near then. */
 export function areLive(first: u32, step: u32): bool {
@@ -31,11 +32,11 @@ export function areLive(first: u32, step: u32): bool {
 }
 
 /**
- * `areLive` from argument 1 on, for a kernel that changes keys. With the LSM engine
+ * `areLive` from argument 1 on, for a kernel that changes keys. Above a lower tier
  * several are all fetched before the first is changed, since a fetch may throw.
  */
 export function areLiveToWrite(step: u32): bool {
-  if (!coldOn || frameArgc <= 1 + step) return areLive(1, step);
+  if (!coldOn && !tierOn || frameArgc <= 1 + step) return areLive(1, step);
   for (let i: u32 = 1; i < frameArgc; i += step) {
     const entry = find(i);
     if (entry != 0 && isExpired(entry)) return false;

@@ -7,10 +7,12 @@ import { dictScan, emittedAt, emittedCount, emittedReset } from "../structures/d
 import { entryUsage } from "../keyspace/entry_value";
 import { slotCount, slotDict } from "../keyspace/slot_keys";
 import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";
+import { tableOf, tierKeys, tierOf } from "../tier/keys";
 
 /** Keys of a slot in a database, in memory or not. */
 export function slotKeys(db: u32, slot: u32): f64 {
-  return <f64>slotCount(databaseDict(db), slot) + <f64>coldSlotKeys(db, slot);
+  const keys = databaseDict(db);
+  return <f64>(slotCount(keys, slot) + tableOf(tierOf(keys), slot).count + coldSlotKeys(db, slot));
 }
 
 /** Keys of hidden slots in a database (slot_states.ts). */
@@ -25,11 +27,10 @@ export function hiddenKeys(db: u32): f64 {
 
 /** Adds the keys of each slot in a database to a table of SLOT_COUNT u32. */
 export function slotKeysAddTo(db: u32, table: u32): void {
-  const keys = databaseDict(db);
-  if (dictCount(keys) == 0 && coldKeys(db) == 0) return;
+  if (dictCount(databaseDict(db)) == 0 && coldKeys(db) + tierKeys(db) == 0) return;
   for (let slot: u32 = 0; slot < SLOT_COUNT; slot++) {
     const at = table + (slot << 2);
-    const count = slotCount(keys, slot) + coldSlotKeys(db, slot);
+    const count = <u32>slotKeys(db, slot);
     if (count != 0) store<u32>(at, load<u32>(at) + count);
   }
 }
@@ -41,7 +42,8 @@ export function slotKeysAddTo(db: u32, table: u32): void {
 export function slotBytes(db: u32, slot: u32, samples: u32): f64 {
   const keys = databaseDict(db);
   const count = slotCount(keys, slot);
-  if (count == 0) return 0;
+  const second = <f64>tableOf(tierOf(keys), slot).valueBytes;
+  if (count == 0) return second;
   const dict = slotDict(keys, slot);
   let bytes: f64 = 0;
   let seen: u32 = 0;
@@ -53,7 +55,7 @@ export function slotBytes(db: u32, slot: u32, samples: u32): f64 {
     seen += emittedCount;
   } while (cursor != 0 && seen < samples);
   emittedReset();
-  return seen == 0 ? 0 : bytes * <f64>count / <f64>seen;
+  return second + (seen == 0 ? 0 : bytes * <f64>count / <f64>seen);
 }
 
 /**

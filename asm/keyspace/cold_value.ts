@@ -149,14 +149,10 @@ function putBytes(entry: u32): void {
   } else putRaw(load<u32>(body), load<u32>(body, 4));
 }
 
-/** The records of an entry that is no document. */
-export function coldWrite(space: u32, entry: u32): void {
-  const name = entryKey(entry);
-  const length = entryKeyLength(entry);
+/** The value of an entry that is no document, with its head. */
+export function coldWriteValue(entry: u32): void {
   const isString = entryIsString(entry);
   const whenMs = entryExpires(entry) ? entryWhen(entry) : 0;
-  const start = recordBegin();
-  putKey(space, name, length);
   const form = rdbTypeOf(entry);
   const isPaged = entryIsPaged(entry);
   const hasTimes = form == RDB_STREAM_2 && !isPaged;
@@ -175,8 +171,18 @@ export function coldWrite(space: u32, entry: u32): void {
     rdbCompress(compresses);
     if (hasTimes) encodeActiveTimes(valuePtr(entry));
   }
+}
+
+/** The records of an entry that is no document. */
+export function coldWrite(space: u32, entry: u32): void {
+  const name = entryKey(entry);
+  const length = entryKeyLength(entry);
+  const whenMs = entryExpires(entry) ? entryWhen(entry) : 0;
+  const start = recordBegin();
+  putKey(space, name, length);
+  coldWriteValue(entry);
   recordEnd(start, KEY_HEAD_BYTES + length, 0);
-  if (isPaged) {
+  if (entryIsPaged(entry)) {
     // Page 0 names the value's owner, so that pages without one can be collected.
     putPageKey(pagedId(valuePtr(entry)), 0, KEY_HEAD_BYTES + length, false);
     putKey(space, name, length);

@@ -24,6 +24,8 @@ import { observedReset, RESET_RESCAN } from "./observed";
 import { slotKeysRandomBelow } from "./slot_keys";
 import { hiddenOn, SLOT_HIDDEN } from "./slot_states";
 import { UNDO_SWAPPED, undoOpen, undoRecord, undoReserve } from "./undo";
+import { tierOf } from "../tier/keys";
+import { ANY_STATE, tierIsDrawn, tierSample } from "../tier/sample";
 
 const DATABASE_BYTES: u32 = 16;
 
@@ -130,7 +132,7 @@ export function databaseSetBlessed(db: u32, names: u32): void {
   store<u32>(databases + (db << 4), names, 12);
 }
 
-/** Keys in memory. */
+/** Keys in the core's heap. */
 export function databaseKeys(db: u32): u32 {
   return dictCount(databaseDict(db));
 }
@@ -140,11 +142,13 @@ export function databaseRandom(db: u32): u32 {
   return keysRandom(databaseDict(db));
 }
 
-/** The same without hidden slots (slot_states.ts). Only in a cluster. */
+/** The same of both tiers, and without hidden slots (slot_states.ts): an entry or a record. */
 export function databaseRandomShown(db: u32): u32 {
-  return hiddenOn
-    ? slotKeysRandomBelow(databaseDict(db), SLOT_HIDDEN)
-    : databaseRandom(db);
+  const state = hiddenOn ? SLOT_HIDDEN : ANY_STATE;
+  const isSecond = tierIsDrawn(databaseKeys(db), tierOf(databaseDict(db)).count);
+  let entry = isSecond ? tierSample(db, false, state) : 0;
+  if (entry == 0) entry = hiddenOn ? slotKeysRandomBelow(databaseDict(db), state) : databaseRandom(db);
+  return entry != 0 ? entry : tierSample(db, false, state);
 }
 
 export function databaseVolatileKeys(db: u32): u32 {

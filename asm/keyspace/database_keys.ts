@@ -1,7 +1,10 @@
 /**
  * The table of a database's keys, at `databaseDict`: a dict, or in a cluster a dict a
- * slot (slot_keys.ts). Hashes are those of key_hash.ts.
+ * slot (slot_keys.ts). Hashes are those of key_hash.ts. The word behind either leads to
+ * the database's keys in the second tier, which the functions here do not see.
  */
+import { alloc } from "../base/memory";
+import { TIER_OF_KEYS } from "../tier/state";
 import {
   bucketOf,
   chainFind,
@@ -10,7 +13,6 @@ import {
   dictCount,
   dictFree,
   dictMove,
-  dictNew,
   dictRemoveFound,
   dictShrinkIfSparse,
 } from "../structures/dict/dict";
@@ -23,7 +25,7 @@ import {
   slotKeysAdd,
   slotKeysDrain,
   slotKeysFree,
-  slotKeysNew,
+  slotKeysPrepare,
   slotKeysRandom,
   slotKeysRandomDict,
   slotKeysRemoveFound,
@@ -34,7 +36,12 @@ import {
 
 /** An empty table; 0 when out of memory. */
 export function keysNew(): u32 {
-  return hasSlots ? slotKeysNew() : dictNew(KIND_ENTRY);
+  const keys = alloc(TIER_OF_KEYS + 4);
+  if (keys == 0) return 0;
+  // All zeroes is an empty dict of entries.
+  memory.fill(keys, 0, TIER_OF_KEYS + 4);
+  if (hasSlots) slotKeysPrepare(keys);
+  return keys;
 }
 
 /** The bucket where a key with this hash would be; one without keys if there is none. */

@@ -9,6 +9,7 @@
  */
 import {
   databaseDict,
+  databasesAll,
   databasesArranged,
   databasesCount,
   databasesVisit,
@@ -24,6 +25,7 @@ import {
   setNewEpoch,
 } from "./entry";
 import { undoOpen } from "./undo";
+import { tierVisit, VISIT_CHANGED, visitIsLost } from "../tier/scan";
 
 /** With more numbers in use, they are freed. */
 const EPOCHS_MANY: u32 = INVARIANTS ? 4 : 12;
@@ -40,18 +42,38 @@ let leaving: u32 = 0;
 /** Where that is: database and cursor, and how databases were arranged meanwhile. */
 let renewDb: u32 = 0;
 let renewCursor: u64 = 0;
+let isInSecondTier: bool = false;
 let arranged: u32 = 0;
 
 function renew(entry: u32): void {
   entrySetEpoch(entry, newEpoch);
 }
 
+function renewRecord(record: u32): u32 {
+  if ((leaving >> entryEpoch(record) & 1) == 0) return 0;
+  renew(record);
+  return VISIT_CHANGED;
+}
+
+/** Renews an entry that changes tiers: the walk may have passed its new place and not yet its old one. */
+export function epochKeep(entry: u32): void {
+  if ((leaving >> entryEpoch(entry) & 1) != 0) renew(entry);
+}
+
 /** Gives all entries the same epoch at once; false when out of memory. */
 function sweep(): bool {
-  if (!databasesVisit(renew)) return false;
+  leaving = ~0;
+  let isWhole = databasesVisit(renew);
+  for (let db: u32 = 0; db < databasesAll() && isWhole; db++) {
+    let cursor: u64 = 0;
+    do cursor = tierVisit(databaseDict(db), cursor, 0, renewRecord);
+    while (cursor != 0 && !visitIsLost);
+    isWhole = !visitIsLost;
+  }
+  leaving = 0;
+  if (!isWhole) return false;
   inUse = 1 << newEpoch;
   spare = 0;
-  leaving = 0;
   return true;
 }
 
@@ -89,6 +111,7 @@ export function epochsRenew(positions: u32): bool {
     leaving = inUse & ~(1 << newEpoch);
     renewDb = 0;
     renewCursor = 0;
+    isInSecondTier = false;
   }
   // Entries that an undo log puts back later must not have been passed over by then.
   if (undoOpen) return true;
@@ -96,20 +119,25 @@ export function epochsRenew(positions: u32): bool {
     arranged = databasesArranged;
     renewDb = 0;
     renewCursor = 0;
+    isInSecondTier = false;
   }
   const count: u32 = sparesExist() ? 2 * databasesCount() : databasesCount();
   for (; renewDb < count; renewDb++) {
-    do {
+    while (!isInSecondTier) {
       if (positions-- == 0) return true;
       emittedReset();
       const next = keysScan(databaseDict(renewDb), renewCursor);
       if (emittedLost) return true;
-      for (let i: u32 = 0; i < emittedCount; i++) {
-        const entry = emittedAt(i);
-        if ((leaving >> entryEpoch(entry) & 1) != 0) renew(entry);
-      }
+      for (let i: u32 = 0; i < emittedCount; i++) epochKeep(emittedAt(i));
       renewCursor = next;
-    } while (renewCursor != 0);
+      isInSecondTier = next == 0;
+    }
+    while (isInSecondTier) {
+      renewCursor = tierVisit(databaseDict(renewDb), renewCursor, 0, renewRecord);
+      if (visitIsLost) return true;
+      isInSecondTier = renewCursor != 0;
+      if (isInSecondTier && positions-- == 0) return true;
+    }
   }
   emittedReset();
   inUse &= ~leaving;

@@ -6,7 +6,8 @@
  *   pool slot, 24 bytes: u64 score, u64 hash, u32 entry, u32 database
  *
  * A pool slot names its entry by pointer and hash; it is used only if that
- * bucket still holds that pointer, so a freed entry is never followed.
+ * bucket still holds that pointer, so a freed entry is never followed. A key of the
+ * second tier is named by its hash alone, and promoted to be evicted.
  */
 import { isBlessedEntry } from "./blessed";
 import { frequency, idleSeconds } from "./clock";
@@ -25,6 +26,10 @@ import { keyHash } from "./key_hash";
 import { random32 } from "./random";
 import { slotKeysRandomBelow } from "./slot_keys";
 import { isStill, SLOT_STILL, stillOn } from "./slot_states";
+import { tierOf } from "../tier/keys";
+import { PROMOTION_FAILED, tierPromoteHash, tierPromoteRecord } from "../tier/promote";
+import { ANY_STATE, tierIsDrawn, tierSample } from "../tier/sample";
+import { isRecord } from "../tier/record";
 
 export const EVICT_LRU: u32 = 0;
 export const EVICT_LFU: u32 = 1;
@@ -33,6 +38,9 @@ export const EVICT_RANDOM: u32 = 3;
 
 /** Keys drawn in vain: blessed ones, or of those that expire, ones whose slot has to stay as it is. */
 const DRAWS_MAX: u32 = 64;
+
+/** Draws that find nothing in one tier, after which the other is not tried again. */
+const TIER_DRAWS_MAX: u32 = 8;
 
 const SLOTS: u32 = 16;
 const SLOT_BYTES: u32 = 24;
@@ -52,6 +60,7 @@ let picksLeft: u32 = 0;
 let victimDb: u32 = 0;
 let nextDb: u32 = 0;
 let metBlessed: bool = false;
+let isPromotionFailing: bool = false;
 
 /** Database of the entry the last `evictPick` returned. */
 export function evictDb(): u32 {
@@ -76,6 +85,7 @@ function offer(db: u32, entry: u32, how: u32): void {
   while (at < pooled && load<u64>(pool + at * SLOT_BYTES) < value) at++;
   if (at == 0 && pooled == SLOTS) return;
   const hash = hashOf(entry);
+  if (isRecord(entry)) entry = 0;
   for (let i: u32 = 0; i < pooled; i++) {
     const slot = pool + i * SLOT_BYTES;
     if (load<u32>(slot, 16) == entry && load<u64>(slot, 8) == hash) return;
@@ -114,6 +124,10 @@ function offerNeighbors(db: u32, count: u32, how: u32): void {
 // @ts-ignore: decorator
 @inline
 function draw(db: u32, volatileOnly: bool, spares: bool): u32 {
+  if (tierIsDrawn(firstCandidates(db, volatileOnly), secondCandidates(db, volatileOnly))) {
+    return tierSample(db, volatileOnly, spares ? SLOT_STILL : ANY_STATE);
+  }
+  if (firstCandidates(db, volatileOnly) == 0) return 0;
   if (spares) return drawFree(db, volatileOnly);
   if (!volatileOnly) return databaseRandom(db);
   const heap = databaseExpires(db);
@@ -124,6 +138,7 @@ function draw(db: u32, volatileOnly: bool, spares: bool): u32 {
 function sample(db: u32, volatileOnly: bool, loses: bool): u32 {
   for (let draws: u32 = 0; draws < DRAWS_MAX; draws++) {
     const entry = draw(db, volatileOnly, loses && stillOn);
+    if (entry == 0 && secondCandidates(db, volatileOnly) != 0 && draws < TIER_DRAWS_MAX) continue;
     if (entry == 0 || !loses || !isBlessedEntry(db, entry)) return entry;
     metBlessed = true;
   }
@@ -141,8 +156,25 @@ function drawFree(db: u32, volatileOnly: bool): u32 {
   return 0;
 }
 
-function candidates(db: u32, volatileOnly: bool): u32 {
+function firstCandidates(db: u32, volatileOnly: bool): u32 {
   return volatileOnly ? databaseVolatileKeys(db) : databaseKeys(db);
+}
+
+function secondCandidates(db: u32, volatileOnly: bool): u32 {
+  if (isPromotionFailing) return 0;
+  const tier = tierOf(databaseDict(db));
+  return volatileOnly ? tier.volatileCount : tier.count;
+}
+
+function candidates(db: u32, volatileOnly: bool): u32 {
+  return <u32>min<u64>(<u64>firstCandidates(db, volatileOnly) + secondCandidates(db, volatileOnly), u32.MAX_VALUE);
+}
+
+/** The result of a promotion as an entry or 0. After a failure, this pick keeps to the first tier. */
+function promoted(entry: u32): u32 {
+  if (entry != PROMOTION_FAILED) return entry;
+  isPromotionFailing = true;
+  return 0;
 }
 
 /** Forgets all candidates: after a change of policy. */
@@ -155,7 +187,9 @@ function pickRandom(volatileOnly: bool, loses: bool): u32 {
   for (let i: u32 = 0; i < count; i++) {
     const db = nextDb++ % count;
     if (candidates(db, volatileOnly) == 0) continue;
-    const entry = sample(db, volatileOnly, loses);
+    let entry = sample(db, volatileOnly, loses);
+    if (entry != 0 && isRecord(entry)) entry = promoted(tierPromoteRecord(db, entry));
+    if (entry == 0 && isPromotionFailing) entry = sample(db, volatileOnly, loses);
     if (entry == 0) continue;
     victimDb = db;
     return entry;
@@ -169,7 +203,7 @@ function pickRandom(volatileOnly: bool, loses: bool): u32 {
  * (slot_states.ts) are spared, and blessed keys.
  */
 export function evictPick(how: u32, volatileOnly: bool, samples: u32): u32 {
-  metBlessed = false;
+  metBlessed = isPromotionFailing = false;
   return pick(how, volatileOnly, samples, true);
 }
 
@@ -216,9 +250,10 @@ function takeBest(volatileOnly: bool, loses: bool): u32 {
   while (pooled > 0) {
     pooled--;
     const slot = pool + pooled * SLOT_BYTES;
-    const entry = load<u32>(slot, 16);
     const db = load<u32>(slot, 20);
-    if (!keysLocate(databaseDict(db), entry, load<u64>(slot, 8))) continue;
+    let entry = load<u32>(slot, 16);
+    if (entry == 0) entry = promoted(tierPromoteHash(db, load<u64>(slot, 8)));
+    if (entry == 0 || !keysLocate(databaseDict(db), entry, load<u64>(slot, 8))) continue;
     if (volatileOnly && !entryExpires(entry)) continue;
     if (loses && (isStill(entry) || isBlessedEntry(db, entry))) continue;
     victimDb = db;

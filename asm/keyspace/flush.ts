@@ -26,6 +26,7 @@ import { observedReset, RESET_EMPTIED } from "./observed";
 import { snapshotHolds, snapshotLose } from "./snapshot";
 import { UNDO_FLUSHED, undoOpen, undoRecord, undoReserve } from "./undo";
 import { memberDictDrop } from "../types/set/mod";
+import { tierDrain, tierKeys, tierOf } from "../tier/keys";
 
 /** Detached dicts waiting to be freed: a list of 16-byte nodes. */
 let retired: u32 = 0;
@@ -39,7 +40,7 @@ export function databaseRetire(dict: u32, expires: u32): void {
     drainAll(dict);
     return;
   }
-  retiredEntries += <f64>dictCount(dict);
+  retiredEntries += <f64>dictCount(dict) + <f64>tierOf(dict).count;
   store<u32>(node, dict);
   store<u32>(node, 0, 4);
   store<u32>(node, retired, 8);
@@ -71,6 +72,7 @@ function freeEmitted(): void {
 
 function drainAll(dict: u32): void {
   snapshotLose(dict);
+  while (tierDrain(dict, 1024));
   let position: i32 = 0;
   do {
     position = keysDrain(dict, <u32>position, 1024);
@@ -88,6 +90,10 @@ export function retiredFree(limit: u32): bool {
   if (retired == 0) return false;
   const dict = load<u32>(retired);
   if (snapshotHolds(dict)) return false;
+  retiredEntries -= <f64>tierOf(dict).count;
+  const hasRecords = tierDrain(dict, limit);
+  retiredEntries += <f64>tierOf(dict).count;
+  if (hasRecords) return true;
   const position = keysDrain(dict, load<u32>(retired, 4), limit);
   retiredEntries -= <f64>emittedCount;
   freeEmitted();
@@ -112,7 +118,7 @@ export function retiredCount(): f64 {
  * keys it had, or -1 when out of memory (only while an undo log is open).
  */
 export function databaseFlush(db: u32): f64 {
-  const count = <f64>databaseKeys(db) + coldKeys(db);
+  const count = <f64>databaseKeys(db) + coldKeys(db) + tierKeys(db);
   if (count == 0) return 0;
   if (!undoReserve(1)) return -1;
   const oldCold = databaseCold(db);

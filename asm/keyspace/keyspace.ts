@@ -79,6 +79,9 @@ import {
   undoRecord,
   undoReserve,
 } from "./undo";
+import { PROMOTION_FAILED, tierFind, tierIsDue, tierPromoteDue, tierPromoteRecord } from "../tier/promote";
+import { isRecord } from "../tier/record";
+import { MARK_REFERENCED, tierOn } from "../tier/state";
 
 /** A look-up found a key whose time has passed. */
 export const EXPIRED: u32 = 0xffffffff;
@@ -139,9 +142,19 @@ export function findHashed(
   if (coldOn) {
     isNew = false;
     if (entry == 0) entry = findCold(db, key, length, hash);
+  } else if (tierOn) {
+    if (entry == 0) entry = findInTier(db, key, length, hash);
+    else entrySetMarks(entry, MARK_REFERENCED);
   }
   if (snapshotOn && entry != 0) snapshotKeep(db, entry);
   return entry;
+}
+
+/** A key that is not in the first tier: promoted, if the second has it. */
+function findInTier(db: u32, key: u32, length: u32, hash: u64): u32 {
+  if (tierFind(db, key, length, hash) == 0) return 0;
+  lastHash = hash;
+  return keysFind(databaseDict(db), key, length, hash);
 }
 
 /** Whether the last `find` that found nothing knows that the store has no such key, either. */
@@ -279,6 +292,10 @@ export function deleteHashed(
 }
 
 function remove(db: u32, entry: u32, changes: u32): bool {
+  if (isRecord(entry)) {
+    entry = tierPromoteRecord(db, entry);
+    if (entry <= PROMOTION_FAILED) return false;
+  }
   if (!undoReserve(1)) return false;
   if (snapshotOn) snapshotKeep(db, entry);
   const hash = keyHash(entryKey(entry), entryKeyLength(entry));
@@ -290,7 +307,7 @@ function remove(db: u32, entry: u32, changes: u32): bool {
   return true;
 }
 
-/** Deletes an entry; false when out of memory for the undo record. */
+/** Deletes an entry, or the key of a record; false when out of memory for the undo record. */
 export function deleteEntry(db: u32, entry: u32): bool {
   return remove(db, entry, 1);
 }
@@ -307,6 +324,19 @@ export function dropEntry(db: u32, entry: u32): bool {
 
 /** The next entry whose time has passed, 0 if there is none. Not while an undo log is open. */
 export function nextExpired(db: u32): u32 {
+  let entry = nextExpiredHere(db);
+  for (let segments: u32 = 0; entry == 0 && segments < DUE_SEGMENTS_MAX && tierIsDue(db); segments++) {
+    tierPromoteDue(db);
+    entry = nextExpiredHere(db);
+  }
+  return entry;
+}
+
+/** Segments of the second tier that `nextExpired` looks through at once. */
+const DUE_SEGMENTS_MAX: u32 = 32;
+
+/** `nextExpired` of the first tier. */
+function nextExpiredHere(db: u32): u32 {
   const heap = databaseExpires(db);
   for (let passed: u32 = 0; passed < STILL_AT_ONCE; passed++) {
     if (expiresCount(heap) == 0) return 0;

@@ -10,7 +10,8 @@
  * be; those that are on disk only are not.
  */
 import { databaseDict } from "./database";
-import { keysScan } from "./database_keys";
+import { isRecord, recordValueLength } from "../tier/record";
+import { tiersScan } from "../tier/scan";
 import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import { entryType } from "./entry";
 import { operationsOf } from "../types/table";
@@ -29,7 +30,7 @@ function count(entry: u32): void {
   const type = entryType(entry);
   if (!operationsOf(type).hasSizeClasses) return;
   if (type >= TYPES) unreachable();
-  const size = entryLength(entry);
+  const size = isRecord(entry) ? recordValueLength(entry) : entryLength(entry);
   const at = counts + (type * CLASSES + 32 - clz(size) << 2);
   store<u32>(at, load<u32>(at) + 1);
 }
@@ -46,7 +47,7 @@ export function sizesCount(db: u32, positions: u32): bool {
   const keys = databaseDict(db);
   do {
     emittedReset();
-    cursor = keysScan(keys, cursor);
+    cursor = tiersScan(keys, cursor);
     for (let i: u32 = 0; i < emittedCount; i++) count(emittedAt(i));
   } while (cursor != 0 && --positions != 0);
   emittedReset();

@@ -63,7 +63,7 @@ const SLOTS_A_STEP: u32 = 2048;
 /** The words of databases without keys, which nobody writes. */
 let noWords: u32 = 0;
 
-/** To be called before the first `slotKeysNew`; false when out of memory. */
+/** To be called before the first `slotKeysPrepare`; false when out of memory. */
 export function slotKeysInit(): bool {
   noWords = alloc(WORDS_BYTES);
   if (noWords == 0) return false;
@@ -71,12 +71,9 @@ export function slotKeysInit(): bool {
   return true;
 }
 
-export function slotKeysNew(): u32 {
-  const keys = alloc(KEYS_BYTES);
-  if (keys == 0) return 0;
-  memory.fill(keys, 0, KEYS_BYTES);
+/** Makes a block of zeroes an empty table. */
+export function slotKeysPrepare(keys: u32): void {
   store<u32>(keys, noWords);
-  return keys;
 }
 
 /** Where the group of a slot is described; at an address that reads as 0 where there are no groups. */

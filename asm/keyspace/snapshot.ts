@@ -7,7 +7,7 @@
  * serialised, in O(1). Two see to that, and mark it:
  *
  * - `snapshotStep` walks over the databases as SCAN does, which meets every entry
- *   that stays;
+ *   that stays, and then over their second tier. A key that changes tiers is kept;
  * - `snapshotKeep` is called with every entry that somebody looks up, or is about
  *   to remove: what it holds at that moment is what the snapshot wants. So no
  *   change can come before it.
@@ -87,6 +87,8 @@ import {
 } from "./snapshot_documents";
 import { jsonText, jsonTextLength } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
+import { tableOf, tierKeys, tierOf } from "../tier/keys";
+import { recordOpen, tierClose, tierVisit, VISIT_CHANGED, VISIT_STOP, visitIsLost, visitIsStopped } from "../tier/scan";
 
 /** Formats in which keys are serialised. */
 export const FORMAT_RDB: u32 = 0;
@@ -115,6 +117,7 @@ let walkDb: u32 = 0;
 /** Database whose graves are written, once all entries are. */
 let walkGraves: u32 = 0;
 let cursor: u64 = 0;
+let isInSecondTier: bool = false;
 let total: f64 = 0;
 let done: f64 = 0;
 let kept: f64 = 0;
@@ -160,10 +163,12 @@ function isChosen(slot: u32): bool {
 
 /** Keys of a database that are to be serialised. */
 function keysWanted(db: u32): f64 {
-  if (chosen == 0 || databaseKeys(db) == 0) return <f64>databaseKeys(db);
+  const all = <f64>databaseKeys(db) + tierKeys(db);
+  if (chosen == 0 || all == 0) return all;
+  const keys = databaseDict(db);
   let count: f64 = 0;
   for (let slot: u32 = 0; slot < SLOT_COUNT; slot++) {
-    if (isChosen(slot)) count += <f64>slotCount(databaseDict(db), slot);
+    if (isChosen(slot)) count += <f64>(slotCount(keys, slot) + tableOf(tierOf(keys), slot).count);
   }
   return count;
 }
@@ -205,6 +210,7 @@ export function snapshotBegin(
   format = as;
   walkDb = 0;
   cursor = 0;
+  isInSecondTier = false;
   done = 0;
   kept = 0;
   broken = false;
@@ -347,6 +353,27 @@ function snapshotIsFull(): bool {
   return rdbOutLength() > memoryBufferMax();
 }
 
+function serialiseRecord(record: u32): u32 {
+  if (entryEpoch(record) == newEpoch) return 0;
+  const entry = recordOpen(record);
+  if (entry == 0) broken = true;
+  else serialise(walkDb, entry);
+  tierClose();
+  entrySetEpoch(record, newEpoch);
+  return snapshotIsFull() ? VISIT_CHANGED | VISIT_STOP : VISIT_CHANGED;
+}
+
+/** Serialises a segment of the second tier; false if the output is full. */
+function stepSecondTier(): bool {
+  cursor = tierVisit(dictOf(walkDb), cursor, chosen, serialiseRecord);
+  if (visitIsLost) broken = true;
+  if (visitIsStopped) return false;
+  if (cursor != 0) return true;
+  isInSecondTier = false;
+  walkDb++;
+  return true;
+}
+
 /**
  * Walks over `positions` buckets more; 1 while there are more, or a document
  * waits for its text; 0 when the snapshot is whole, -1 if it never will be.
@@ -359,6 +386,12 @@ export function snapshotStep(positions: u32): i32 {
       writePiece(walkDb, large);
       if (snapshotIsFull()) break;
       continue;
+    }
+    if (isInSecondTier) {
+      // A segment has the keys of about four buckets.
+      positions -= min<u32>(positions, 3);
+      if (stepSecondTier()) continue;
+      break;
     }
     const dict = dictOf(walkDb);
     let next: u64 = 0;
@@ -381,7 +414,8 @@ export function snapshotStep(positions: u32): i32 {
     if (isFull) break;
     if (large != 0) continue;
     cursor = next;
-    if (cursor == 0) walkDb++;
+    isInSecondTier = cursor == 0 && tierOf(dict).count != 0;
+    if (cursor == 0 && !isInSecondTier) walkDb++;
   }
   emittedReset();
   if (format == FORMAT_STORE && walkDb == dictsCount) {

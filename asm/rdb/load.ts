@@ -93,6 +93,8 @@ import {
   problemNoteAbout,
   problemReset,
 } from "./problem";
+import { tierBalance } from "../tier/balance";
+import { tierOn } from "../tier/state";
 
 /** Results of `loadStep`. */
 export const LOAD_MORE: u32 = 0;
@@ -330,12 +332,12 @@ function readKey(type: u32): u32 {
     problemNoteAbout(PROBLEM_KEY_META, requiredClass);
     return LOAD_BAD;
   }
-  if (coldOn) {
+  if (coldOn || tierOn) {
     // Whatever the key holds is fetched now, as that reads, too.
     const place = inputPause();
     const isTaken = find(db, name, nameLength) != 0 && !mayReplace;
     inputResume(place);
-    if (!isSegmented && isDivisible(type) && piecesOpen(type)) {
+    if (coldOn && !isSegmented && isDivisible(type) && piecesOpen(type)) {
       isSkipped = isDropped();
       if (isTaken && !isSkipped) problemNote(PROBLEM_KEY_DUPLICATE);
       return LOAD_MORE;
@@ -519,6 +521,7 @@ export function loadStep(ptr: u32, length: u32, limit: u32, segments: u32): u32 
   // Compressed values may be any size, and the host may have to make room.
   const usedMax = usedBytes() + <u64>memoryBufferMax();
   for (; limit > 0 && usedBytes() <= usedMax; limit--) {
+    tierBalance();
     const result = loadRecord();
     if (problem == PROBLEM_SHORT) return LOAD_MORE;
     if (problem != 0 && problem != PROBLEM_EMPTY) return LOAD_BAD;

@@ -52,6 +52,13 @@ export const MEMORY_OPTIONS = [
     { form: "memory-or-percent" },
   ),
   number(
+    "first-tier-size",
+    0n,
+    [0n, BigInt(Number.MAX_SAFE_INTEGER)],
+    "For tests: the memory engine moves keys to its second tier above this size instead of at 3 GiB. Below 1 MiB, all keys move before every command. 0 means the usual size.",
+    { form: "memory", since: "aikv" },
+  ),
+  number(
     "lfu-log-factor",
     10n,
     [0n, INT_MAX],

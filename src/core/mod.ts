@@ -10,6 +10,7 @@
 import { latin1FromBytes } from "../base/latin1.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
 import { kernelsOf } from "./kernels.ts";
+import { SecondTier } from "./second_tier.ts";
 
 export type { Exports };
 // Results, flags and sizes of the core, as its sources have them.
@@ -45,8 +46,13 @@ export interface ColdStore {
   ): number;
   /** A value cannot be had; 0 or the number of a problem of RDB. */
   fetchFailed(problem: number): never;
-  /** Whether an error is one that these throw, after which the server continues. */
-  isFetchFailure(error: unknown): boolean;
+}
+
+/** The errors that a lookup throws when a lower tier cannot give a key. */
+export interface FetchErrors {
+  outOfMemory(): Error;
+  /** Whether an error is one of them, after which the server continues. */
+  has(error: unknown): boolean;
 }
 
 /** The host's functions for paged values; asm/paged/host.ts describes each function. */
@@ -65,6 +71,9 @@ function isKernelAbandonable(): boolean {
 
 /** A running WASM core. */
 export class Core {
+  readonly tier: SecondTier = new SecondTier(this);
+  /** Set by the key space. */
+  fetchErrors: FetchErrors | undefined = undefined;
   /** Set before `coldBegin`. */
   cold: ColdStore | undefined = undefined;
   /** Set while a client's command runs: whether a fetch may abandon it instead of blocking. */
@@ -158,6 +167,18 @@ export class Core {
         swapIn: (ptr: number, length: number, offset: number) =>
           started.core!.cold!.pages.swapIn(ptr, length, offset),
         pagingDue: () => started.core!.cold!.pages.pagingDue(),
+        tierRead: (page: number, offset: number, to: number, length: number) =>
+          started.core!.tier.read(page, offset, to, length),
+        tierWrite: (
+          page: number,
+          offset: number,
+          from: number,
+          length: number,
+        ) => started.core!.tier.write(page, offset, from, length),
+        tierGrow: () => started.core!.tier.grow(),
+        tierFailed: () => {
+          throw started.core!.fetchErrors!.outOfMemory();
+        },
       },
     });
     const x = instance.exports as unknown as Exports;
@@ -192,7 +213,7 @@ export class Core {
    * replies; any other error is thrown again.
    */
   abortKernel(error: unknown): number {
-    if (!this.cold?.isFetchFailure(error)) throw error;
+    if (!this.fetchErrors?.has(error)) throw error;
     return this.x.laneAbort();
   }
 
@@ -244,7 +265,7 @@ export class Core {
     try {
       return this.x.find(db, this.putText(key), key.length);
     } catch (error) {
-      if (!this.cold?.isFetchFailure(error)) throw error;
+      if (!this.fetchErrors?.has(error)) throw error;
       return undefined;
     } finally {
       this.isAbandonable = isAbandonable;

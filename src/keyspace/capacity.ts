@@ -6,8 +6,12 @@ import type { Core } from "../core/mod.ts";
 const SLACK_SHARE = 0.5;
 /** Eviction keeps JSON documents within this share of their limit. */
 const JSON_SHARE = 0.9;
+/** Data take at most this share of the system's memory, unless `maxmemory` is higher. */
+const SYSTEM_SHARE = 0.85;
+/** What the core's heap holds at least when it is full. */
+const FIRST_TIER_BYTES = 3.5 * 2 ** 30;
 
-/** The sizes of the core's heap and of the share of V8's heap that holds edited JSON documents. */
+/** The sizes of the two tiers and of the share of V8's heap that holds edited JSON documents. */
 export class Capacity {
   /** Bytes that the trees of JSON documents may take. */
   jsonBytesMax = Infinity;
@@ -26,6 +30,11 @@ export class Capacity {
     return this.#core.x.memoryDataMax();
   }
 
+  /** Bytes that data may take in both tiers. */
+  get dataBytesMax(): number {
+    return this.heapBytesMax + this.#core.x.tierSecondMax();
+  }
+
   /** Bytes of the heap's free pages; free slots in other pages fit one size only. */
   get heapFreeBytes(): number {
     return Math.max(0, this.#core.x.memoryDataFree());
@@ -33,17 +42,32 @@ export class Capacity {
 
   /** The `used_memory` at which writes are refused or keys evicted; `maxmemory` may be 0. */
   effectiveLimit(maxmemory: number): number {
-    return Math.min(maxmemory || Infinity, this.heapBytesMax + this.jsonBytes);
+    return Math.min(maxmemory || Infinity, this.dataBytesMax + this.jsonBytes);
   }
 
   /** Bytes to evict so that neither heap is about to run out; 0 or less if none. */
   get excessBytes(): number {
     const { x } = this.#core;
     const { jsonBytes } = this;
-    const heapLimit = this.heapBytesMax - x.memoryHeadroom() * SLACK_SHARE;
+    const heapLimit = this.dataBytesMax - x.memoryHeadroom() * SLACK_SHARE;
     return Math.max(
       x.memoryUsed() - jsonBytes - heapLimit,
       jsonBytes - this.jsonBytesMax * JSON_SHARE,
     );
   }
+}
+
+/**
+ * Bytes that the second tier may take on a machine or in a container of `systemBytes`.
+ * A `maxmemory` above the usual share is followed as far as the memory exists.
+ */
+export function secondTierBytes(
+  systemBytes: number,
+  maxmemory: number,
+): number {
+  const bytes = Math.max(
+    systemBytes * SYSTEM_SHARE,
+    Math.min(maxmemory, systemBytes),
+  );
+  return Math.max(0, Math.floor(bytes - FIRST_TIER_BYTES));
 }

@@ -20,6 +20,7 @@ import { FetchWouldBlock, StoreUnreadable } from "./unreadable.ts";
 import type { EventClass, TypeTable } from "./type_traits.ts";
 
 export type { Capacity };
+export { secondTierBytes } from "./capacity.ts";
 export {
   accessKind,
   bytesOver,
@@ -128,13 +129,17 @@ export class Keyspace {
     this.effects = effects;
     this.databases = databases;
     this.capacity = new Capacity(core);
+    core.fetchErrors = {
+      outOfMemory: () => new OutOfMemory(),
+      has: isFetchFailure,
+    };
     this.slots = core.hasSlots ? new SlotKeys(this) : undefined;
   }
 
   /** Keys of a database, in memory or not. */
   size(db: number): number {
     const { x } = this.core;
-    return (x.databaseKeys(db) >>> 0) + x.coldKeys(db);
+    return (x.databaseKeys(db) >>> 0) + x.tierKeys(db) + x.coldKeys(db);
   }
 
   /** The same without keys that are on their way here from another node. */
@@ -145,7 +150,8 @@ export class Keyspace {
   /** Of all keys, those that expire. */
   volatileSize(db: number): number {
     const { x } = this.core;
-    return (x.databaseVolatileKeys(db) >>> 0) + x.coldVolatileKeys(db);
+    return (x.databaseVolatileKeys(db) >>> 0) + x.tierVolatileKeys(db) +
+      x.coldVolatileKeys(db);
   }
 
   /** Whether anyone hears of keyspace events. */

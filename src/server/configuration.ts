@@ -5,7 +5,7 @@ import { ARGUMENTS_MAX } from "../base/limits.ts";
 import { limitText } from "../commands/server/memory_doctor.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
-import { accessKind, type Keyspace } from "../keyspace/mod.ts";
+import { accessKind, type Keyspace, secondTierBytes } from "../keyspace/mod.ts";
 import type { CommandLogs } from "../monitoring/stats/command_log.ts";
 import type { LatencyMonitor } from "../monitoring/stats/latency.ts";
 import type { Logs } from "../monitoring/log/log.ts";
@@ -25,6 +25,7 @@ export interface ConfiguredParts {
   readonly config: Config;
   readonly clock: Clock;
   readonly log: Logs;
+  readonly process: { totalSystemMemoryBytes(): number };
   readonly access: Access;
   readonly clientEviction: ClientEviction;
   readonly keyspace: Keyspace;
@@ -95,6 +96,11 @@ export function followConfiguration(parts: ConfiguredParts): void {
   follow("latency-tracking", () => {
     parts.commandStats.isTracking = config.values.latencyTracking;
   });
+  follow(["maxmemory", "first-tier-size"], () => {
+    const { maxmemory, firstTierSize } = config.values;
+    const systemBytes = parts.process.totalSystemMemoryBytes();
+    x.tierConfigure(secondTierBytes(systemBytes, maxmemory), firstTierSize);
+  });
   follow("maxmemory", () => {
     if (parts.engine !== undefined) ensureMemoryLimit(config, parts.log);
     parts.limitLane(0);
@@ -141,7 +147,7 @@ function logLimit(
 ): void {
   const { maxmemory } = config.values;
   const text = limitText(maxmemory, capacity);
-  if (maxmemory > capacity.heapBytesMax) log.server.warning(text);
+  if (maxmemory > capacity.dataBytesMax) log.server.warning(text);
   else if (maxmemory > capacity.jsonBytesMax) log.server.notice(text);
 }
 

@@ -39,6 +39,9 @@ const SAMPLE_MS = 100;
 /** Replicas are looked after once a second; a timer may be a little early. */
 const REPLICATION_MS = 990;
 
+/** Steps of demotion between two looks at the clock. */
+const DEMOTION_STEPS = 8;
+
 /** The end of the parts that a signal has asked for. */
 export interface AskedEnd {
   readonly isAskedToEnd: boolean;
@@ -221,6 +224,7 @@ export class Cron {
     if (parts.engine !== undefined) {
       isBehind = parts.engine.cron(isTimeUp) || isBehind;
     }
+    isBehind = this.#demote(isTimeUp) || isBehind;
     if (parts.isEvictionBehind && parts.memoryCheck.isAllowed) {
       isBehind = this.#evict() || isBehind;
     }
@@ -260,6 +264,12 @@ export class Cron {
     return hasMore;
   }
 
+  #demote(isTimeUp: () => boolean): boolean {
+    const { x } = this.#parts.core;
+    while (x.tierWork(DEMOTION_STEPS) !== 0) if (isTimeUp()) return true;
+    return false;
+  }
+
   #expire(isTimeUp: () => boolean): boolean {
     const parts = this.#parts;
     const { clock, keyspace, stats } = parts;
@@ -285,6 +295,7 @@ export class Cron {
       if (keyspace.core.x.fieldExpiresNext(db) !== 0) {
         isBehind = keyspace.expireDueFields(db, isTimeUp) || isBehind;
       }
+      isBehind ||= keyspace.core.x.tierIsDue(db) !== 0;
     }
     return isBehind;
   }

@@ -57,6 +57,7 @@ export class MemoryRelease implements MemoryReleaseControl {
       this.#second += seconds;
       this.#decay(Math.min(seconds, PURGE_SECONDS));
       this.#collectIfIdle(seconds);
+      this.#parts.core.x.tierRetry();
     }
     return this.#release(isTimeUp);
   }
@@ -78,8 +79,12 @@ export class MemoryRelease implements MemoryReleaseControl {
   }
 
   #decay(seconds: number): void {
-    if (!this.canReleasePages) return;
     const { core } = this.#parts;
+    if (!this.canReleasePages) {
+      if (core.tier.vacate()) this.#collectGarbage();
+      return;
+    }
+    core.x.tierDecay(seconds === PURGE_SECONDS);
     // These two buffers otherwise stay large until their next use.
     core.scratch(0);
     core.x.emittedReset();
@@ -89,7 +94,8 @@ export class MemoryRelease implements MemoryReleaseControl {
   #release(isTimeUp: () => boolean): boolean {
     const releasePages = this.#releasePages;
     return releasePages !== undefined &&
-      this.#heaps().some((heap) => releaseDue(heap, releasePages, isTimeUp));
+      (this.#heaps().some((heap) => releaseDue(heap, releasePages, isTimeUp)) ||
+        this.#parts.core.tier.release(releasePages, isTimeUp));
   }
 
   /** Samples the data in V8's heap; true if much of it has been deleted. */

@@ -3,6 +3,7 @@
  * freed. The cursor is Redis's reverse-binary one (dict.c, dictScan): every element that
  * is there during the whole scan is emitted at least once.
  */
+import { arenaCopy, arenaFree, arenaPtr } from "../../base/arena";
 import { alloc, free } from "../../base/memory";
 import {
   bits,
@@ -31,6 +32,9 @@ let emittedCapacity: u32 = 0;
 export let emittedCount: u32 = 0;
 /** True once an element could not be emitted for lack of memory. */
 export let emittedLost: bool = false;
+
+/** The copies that have been emitted (base/arena.ts). */
+let copies: u32 = 0;
 
 export function emittedAt(index: u32): u32 {
   return load<u32>(emitted + (index << 2));
@@ -100,7 +104,20 @@ function emitChain(bucket: u32): void {
   }
 }
 
-function reverse32(value: u32): u32 {
+/** Notes that an element could not be emitted. */
+export function emittedLose(): void {
+  emittedLost = true;
+}
+
+/** Emits a copy of bytes, which lasts until `emittedReset`. */
+export function emitCopy(ptr: u32, length: u32): void {
+  const arena = emitReserve() ? arenaCopy(copies, ptr, length) : 0;
+  if (arena == 0) return emittedLose();
+  copies = arena;
+  emittedPut(emittedCount++, arenaPtr);
+}
+
+export function reverse32(value: u32): u32 {
   value = value >> 1 & 0x55555555 | (value & 0x55555555) << 1;
   value = value >> 2 & 0x33333333 | (value & 0x33333333) << 2;
   value = value >> 4 & 0x0f0f0f0f | (value & 0x0f0f0f0f) << 4;
@@ -117,6 +134,8 @@ export function nextCursor(cursor: u32, mask: u32): u32 {
 export function emittedReset(): void {
   emittedCount = 0;
   emittedLost = false;
+  if (copies != 0) arenaFree(copies);
+  copies = 0;
   if (emittedCapacity <= EMITTED_KEEP) return;
   const smaller = alloc(EMITTED_FIRST << 2);
   if (smaller == 0) return;

@@ -269,11 +269,9 @@ function replyKeys(call: Call): void {
 
 /** A random entry that is not past its time; 0 if there is none. */
 function randomEntry(call: Call): number {
-  const { core, x, keyspace, db } = call;
+  const { x, keyspace, db } = call;
   for (let tries = 1;; tries++) {
-    const entry = core.hasSlots
-      ? x.databaseRandomShown(db)
-      : x.databaseRandom(db);
+    const entry = x.databaseRandomShown(db);
     if (entry === 0 || x.isExpired(entry) === 0) return entry;
     if (keyspace.mayExpire(entry)) keyspace.expireEntry(db, entry);
     else if (tries === RANDOM_TRIES_MAX) return entry;

@@ -74,7 +74,10 @@ export function debugDigest(call: Call): void {
     do {
       cursor = x.scanRun(db, cursor, ENTRIES_AT_ONCE, 0);
       if (x.emittedWasLost()) throw new OutOfMemory();
-      for (let i = 0; i < x.emittedTotal(); i++) addEntry(call, x.emittedAt(i));
+      for (let i = 0; i < x.emittedTotal(); i++) {
+        addEntry(call, keyspace.need(x.tierOpen(db, x.emittedAt(i))));
+        x.tierClose();
+      }
     } while (cursor !== 0);
     addCold(call, db);
   }

@@ -50,7 +50,7 @@ export function keyspaceLines(services: Services): string[] {
     if (keys === 0) continue;
     const expires = keyspace.volatileSize(db);
     const ttlMs = averageTtlMs(services, db);
-    const hashes = x.fieldExpiresCount(db) >>> 0;
+    const hashes = (x.fieldExpiresCount(db) >>> 0) + x.tierTimedKeys(db);
     lines.push(
       `db${db}:keys=${keys},expires=${expires},avg_ttl=${ttlMs}` +
         // Hashes with fields that expire. redis_exporter reads no line with more than
@@ -66,7 +66,8 @@ export function expiredStalePercent({ core, keyspace }: Services): number {
   let stale = 0;
   let total = 0;
   for (let db = 0; db < keyspace.databases; db++) {
-    const expires = core.x.databaseVolatileKeys(db) >>> 0;
+    const expires = (core.x.databaseVolatileKeys(db) >>> 0) +
+      core.x.tierVolatileKeys(db);
     if (expires === 0) continue;
     total += expires;
     stale += expires * sampleExpiry(core, db).staleShare;

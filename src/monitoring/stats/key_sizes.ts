@@ -26,6 +26,10 @@ interface Parts {
   readonly clock: Clock;
 }
 
+function keysInMemory({ x }: Core, db: number): number {
+  return (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
+}
+
 /** One walk over the keys of all databases. */
 class Walk {
   readonly counts = new Map<number, readonly Int32Array[]>();
@@ -44,7 +48,9 @@ class Walk {
   goOn(): boolean {
     const { x } = this.#core;
     if (this.#address === undefined) {
-      while (this.#db < this.#databases && x.databaseKeys(this.#db) === 0) {
+      while (
+        this.#db < this.#databases && keysInMemory(this.#core, this.#db) === 0
+      ) {
         this.#db++;
       }
       if (this.#db === this.#databases) return false;
@@ -111,7 +117,7 @@ export class KeySizes {
     const { core, keyspace } = this.#parts;
     let keys = 0;
     for (let db = 0; db < keyspace.databases; db++) {
-      keys += core.x.databaseKeys(db) >>> 0;
+      keys += keysInMemory(core, db);
     }
     return keys <= AT_ONCE_MAX;
   }

@@ -14,7 +14,6 @@ import {
 import type { Keyspace } from "../../keyspace/mod.ts";
 import {
   FetchWouldBlock,
-  isFetchFailure,
   OutOfMemory,
   StoreUnreadable,
 } from "../../keyspace/mod.ts";
@@ -343,10 +342,6 @@ export class KeyStore implements ColdStore {
     throw new StoreUnreadable(
       `ERR the key cannot be read from disk: ${problemText(problem)}`,
     );
-  }
-
-  isFetchFailure(error: unknown): boolean {
-    return isFetchFailure(error);
   }
 
   // -------------------------------------------------------------- checkpoints

@@ -284,7 +284,7 @@ export class RdbLoad {
       x.loadAbandon();
     } catch (error) {
       // The key has left memory, so this is an import or a full sync: all data is discarded.
-      if (!this.#core.cold?.isFetchFailure(error)) throw error;
+      if (!this.#core.fetchErrors?.has(error)) throw error;
     }
     x.loadEnd();
     x.free(this.#window);

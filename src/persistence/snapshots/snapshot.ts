@@ -84,9 +84,9 @@ export function countKeys(
   db: number,
   slots: readonly number[] | undefined,
 ): { readonly keys: number; readonly volatileKeys: number } {
-  const all = (x.databaseKeys(db) >>> 0) + x.coldKeys(db);
+  const all = (x.databaseKeys(db) >>> 0) + x.tierKeys(db) + x.coldKeys(db);
   const volatileKeys = (x.databaseVolatileKeys(db) >>> 0) +
-    x.coldVolatileKeys(db);
+    x.tierVolatileKeys(db) + x.coldVolatileKeys(db);
   if (slots === undefined || all === 0) return { keys: all, volatileKeys };
   const keys = slots.reduce((sum, slot) => sum + x.slotKeys(db, slot), 0);
   return { keys, volatileKeys: Math.min(keys, volatileKeys) };

@@ -56,7 +56,9 @@ export function findUnfitKey(
   for (const type of types.all) {
     const oldest = type.oldestServer;
     if (oldest === undefined || isFormAtLeast(form, oldest.form)) continue;
-    if (oldest.count(x) > 0) return new UnfitKey(0, "", type);
+    if (oldest.count(x) + x.tierValues(type.tag) > 0) {
+      return new UnfitKey(0, "", type);
+    }
   }
   for (let db = 0; db < databases; db++) {
     // Members of sets expire since Redis 8.12, whose form is not written here.

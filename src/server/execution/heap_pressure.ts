@@ -17,6 +17,8 @@ import type { MemoryCheck } from "./memory_check.ts";
 const STEP_SHARE_MIN = 1 / 4096;
 /** Pause between two looks at a checkpoint that has to finish first. */
 const STALL_MS = 10;
+/** Shares of the heap that are demoted for a command, failure after failure. */
+const DEMOTED_SHARES = [1 / 64, 1 / 8, 1 / 4, 1];
 const LOG_INTERVAL_MS = 60_000;
 
 /** Parts of the server that relieving the heap uses. */
@@ -52,6 +54,8 @@ export class HeapPressure {
   /** The attempt of the command that is running again, if one is. */
   #attempt: Attempt | undefined = undefined;
   #loggedMs = -Infinity;
+  /** How often keys have been demoted for the command that is running again. */
+  #demotions = 0;
 
   constructor(parts: HeapPressureParts) {
     this.#parts = parts;
@@ -65,6 +69,25 @@ export class HeapPressure {
     keyspace.freeAllRetired(0);
     keyspace.stats.lazyFreedKeys += before - x.retiredCount();
     return x.retiredCount() < before;
+  }
+
+  /** Moves keys to the second tier and calls `retry`; false if that cannot help. */
+  demote(retry: () => void): boolean {
+    const { core: { x }, keyspace: { capacity } } = this.#parts;
+    const failedBytes = x.memoryTakeFailure();
+    const share = DEMOTED_SHARES.at(this.#demotions);
+    if (
+      failedBytes === 0 || failedBytes > capacity.heapBytesMax ||
+      share === undefined ||
+      x.tierMakeRoom(failedBytes + capacity.heapBytesMax * share) === 0
+    ) {
+      x.memoryNoteFailure(failedBytes);
+      return false;
+    }
+    this.#demotions++;
+    retry();
+    this.#demotions--;
+    return true;
   }
 
   /**

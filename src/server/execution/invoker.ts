@@ -102,7 +102,8 @@ export class Invoker {
     const runsScript = this.#runsScript[entry.id] !== 0;
     // A reply begun before memory ran out, or a key could not be read, is taken back.
     const hasEngine = this.#parts.engine !== undefined;
-    const mayFail = isWrite || runsScript || hasEngine;
+    const isTiered = x.tierIsOn() !== 0;
+    const mayFail = isWrite || runsScript || hasEngine || isTiered;
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputLength(output) : 0;
     const isLogged = mayFail && call.client.isScript && x.undoIsOpen() !== 0;
@@ -142,7 +143,8 @@ export class Invoker {
     // A script that failed for a command's lack of memory has been rolled back.
     const isShort = runsScript
       ? this.#memoryFailures !== memoryFailures && !call.client.isBlocked
-      : isWrite && failure instanceof OutOfMemory;
+      : (isWrite || isTiered && hasKeys(entry)) &&
+        failure instanceof OutOfMemory;
     if (isShort && !hasChanged) {
       const undoReply = () => output !== 0 && x.outputTruncate(output, mark);
       const again = (hasFreed: boolean) => {
@@ -199,9 +201,14 @@ export class Invoker {
       again(true);
       return true;
     }
+    if (heapPressure.demote(() => again(hasFreed))) return true;
     if (heapPressure.moveDocuments(call.isReplay)) {
       again(hasFreed);
       return true;
+    }
+    // No key is evicted for a read.
+    if ((entry.flagBits & WRITE) === 0 && this.#runsScript[entry.id] === 0) {
+      return false;
     }
     const stepBytes = heapPressure.stepBytes();
     if (stepBytes === 0) return false;

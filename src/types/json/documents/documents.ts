@@ -7,7 +7,7 @@
  * documents (`settle`).
  */
 
-import { type Core, TYPE_JSON } from "../../../core/mod.ts";
+import { type Core, SCAN_FIRST_TIER, TYPE_JSON } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { parseCbor } from "./cbor.ts";
 import { type JsonDocument, JsonEdit } from "./document.ts";
@@ -139,7 +139,7 @@ export class JsonDocuments {
     for (let db = 0; db < x.databasesAll(); db++) {
       let cursor = 0;
       do {
-        cursor = x.scanRun(db, cursor, SCAN_COUNT, 0);
+        cursor = x.scanRun(db, cursor, SCAN_COUNT, SCAN_FIRST_TIER);
         for (let i = 0; i < x.emittedTotal(); i++) {
           if (this.holds(x.emittedAt(i))) yield x.emittedAt(i);
         }

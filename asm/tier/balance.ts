@@ -1,0 +1,173 @@
+/**
+ * Keeps the first tier within its size. This runs between commands, when nobody holds the
+ * address of an entry: each command pays for what it has added, and the cron for the rest.
+ *
+ * A short string that was promoted goes straight back, except for one in ADMISSION_ODDS.
+ * So keys that are used often end up in the first tier, and others cost no demotion.
+ */
+import {
+  heapBytes,
+  memoryDataFree,
+  memoryDataMax,
+  memoryIsLowered,
+  PAGE_SHIFT,
+  tieredBytes,
+  wilderness,
+} from "../base/memory";
+import { coldOn } from "../keyspace/cold";
+import { databaseDict, databasesAll } from "../keyspace/database";
+import { keysLocate } from "../keyspace/database_keys";
+import { random32 } from "../keyspace/random";
+import { undoOpen } from "../keyspace/undo";
+import { demote, tierDemotions } from "./demote";
+import { tierKeysAlive, tierOf, tierTrim } from "./keys";
+import { arrivalCount, arrivalTake } from "./promote";
+import { isFlat } from "./record";
+import { tierOn, tierSetOn } from "./state";
+import { victimsStep, victimsTakeAll } from "./victims";
+
+/** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
+const FIRST_SHARE: f64 = 0.8;
+/** With less of that heap in free pages, keys leave whatever their bytes; and with less still, at any cost. */
+const FREE_SHARE_LOW: f64 = 0.14;
+const FREE_SHARE_URGENT: f64 = 0.05;
+/** Below this share of the heap, nothing is looked at. */
+const WATCHED_SHARE: f64 = 0.5;
+/** A first tier below this size is emptied before every command. */
+const EAGER_BYTES: f64 = 1024 * 1024;
+
+const ADMISSION_ODDS: u32 = 16;
+/** A command demotes so many bytes for each that it has added. */
+const DEBT_FACTOR: f64 = 1.25;
+/** Unless it is urgent, it demotes at most so many bytes, in so many steps. */
+const DEBT_BYTES_MAX: f64 = 128 * 1024;
+const STEPS_MAX: u32 = 256;
+/** When no key can leave, the search is repeated after the heap has grown by this much. */
+const RETRY_BYTES: f64 = 16 * 1024 * 1024;
+
+let secondBytesMax: f64 = 0;
+/** The size of the first tier that a test has chosen, or 0. */
+let chosenBytes: f64 = 0;
+let watchedPages: u32 = u32.MAX_VALUE;
+/** The bytes of the heap after the last balance, and those that commands have yet to demote. */
+let lastBytes: f64 = 0;
+let debtBytes: f64 = 0;
+/** No key is looked for while the heap has fewer bytes. */
+let retryAtBytes: f64 = 0;
+
+/** Sets the bytes that the second tier may take, and for tests those of the first; 0 for its usual size. */
+export function tierConfigure(second: f64, first: f64): void {
+  secondBytesMax = second;
+  chosenBytes = first;
+  retryAtBytes = 0;
+  const watched = first != 0 ? 0 : <u32>(<u64>(memoryDataMax() * WATCHED_SHARE) >> PAGE_SHIFT);
+  watchedPages = second == 0 ? u32.MAX_VALUE : watched;
+}
+
+/** Bytes that the second tier may take. It is off with the LSM engine, and for a test's small heap unless it is chosen. */
+export function tierSecondMax(): f64 {
+  return coldOn || chosenBytes == 0 && memoryIsLowered() ? 0 : secondBytesMax;
+}
+
+/** Bytes of the heap from which keys are demoted. */
+export function tierFirstMax(): f64 {
+  const bytes = memoryDataMax() * FIRST_SHARE;
+  return chosenBytes == 0 ? bytes : min<f64>(chosenBytes, bytes);
+}
+
+function isEager(): bool {
+  return chosenBytes != 0 && chosenBytes < EAGER_BYTES;
+}
+
+function hasRoom(): bool {
+  return tieredBytes() < tierSecondMax();
+}
+
+/** Bytes that the free pages fall short of a share of the heap. */
+function missingBytes(share: f64): f64 {
+  return memoryDataMax() * share - memoryDataFree();
+}
+
+/** Bytes that are to leave the first tier; negative while it has room. */
+function excessBytes(): f64 {
+  return max<f64>(heapBytes() - tierFirstMax(), missingBytes(FREE_SHARE_LOW));
+}
+
+/** Sends back those promoted keys that are not admitted. */
+function settleArrivals(): void {
+  const isFull = excessBytes() > -DEBT_BYTES_MAX;
+  while (arrivalCount != 0) {
+    const arrival = arrivalTake();
+    if (arrival.db >= databasesAll()) continue;
+    const keys = databaseDict(arrival.db);
+    const returns = isFull && keysLocate(keys, arrival.entry, arrival.hash) &&
+      (isFlat(arrival.entry) && random32() % ADMISSION_ODDS != 0 || !hasRoom());
+    if (!returns || !demote(arrival.db, arrival.entry, arrival.hash)) tierTrim(tierOf(keys), arrival.hash);
+  }
+}
+
+/** One step of demotion; false if there is nothing that can leave. */
+function step(spares: bool): bool {
+  if (!hasRoom() || heapBytes() < retryAtBytes) return false;
+  if (victimsStep(spares)) return true;
+  retryAtBytes = heapBytes() + RETRY_BYTES;
+  return false;
+}
+
+function demoteAll(): void {
+  victimsTakeAll();
+  while (hasRoom() && victimsStep(false));
+}
+
+function balance(): void {
+  if (undoOpen) return;
+  if (arrivalCount != 0) settleArrivals();
+  if (isEager()) return demoteAll();
+  const excess = excessBytes();
+  if (excess > 0) {
+    const isUrgent = missingBytes(FREE_SHARE_URGENT) > 0 || heapBytes() > tierFirstMax() * 1.25;
+    debtBytes = min<f64>(debtBytes + max<f64>(heapBytes() - lastBytes, 0) * DEBT_FACTOR, excess);
+    if (!isUrgent) debtBytes = min<f64>(debtBytes, DEBT_BYTES_MAX);
+    const goal = heapBytes() - debtBytes;
+    const spares = missingBytes(FREE_SHARE_LOW) <= 0;
+    for (let steps: u32 = 0; heapBytes() > goal && (isUrgent || steps < STEPS_MAX) && step(spares); steps++);
+    debtBytes = heapBytes() - goal;
+  }
+  lastBytes = heapBytes();
+}
+
+/** To be called between two commands, or two records of a file. */
+// @ts-ignore: decorator
+@inline
+export function tierBalance(): void {
+  if (wilderness > watchedPages || arrivalCount != 0) balance();
+}
+
+/** For the cron: so many steps of demotion, if there is an excess; true while more is to be done. */
+export function tierWork(steps: u32): bool {
+  if (undoOpen) return false;
+  tierBalance();
+  if (tierOn && tierKeysAlive == 0) tierSetOn(false);
+  if (isEager()) return false;
+  while (excessBytes() > 0 && step(missingBytes(FREE_SHARE_LOW) <= 0)) {
+    if (--steps == 0) return true;
+  }
+  return false;
+}
+
+/** Lets the search for keys to demote begin again, if it has found none. */
+export function tierRetry(): void {
+  retryAtBytes = 0;
+}
+
+/** For a command that has run out of memory: demotes so many bytes at once; true if any key has left. */
+export function tierMakeRoom(bytes: f64): bool {
+  if (undoOpen) return false;
+  const before = tierDemotions();
+  const goal = memoryDataFree() + bytes;
+  retryAtBytes = 0;
+  settleArrivals();
+  while (memoryDataFree() < goal && step(false));
+  lastBytes = heapBytes();
+  return tierDemotions() != before;
+}

@@ -1,0 +1,9 @@
+/** The second tier's exports to the host. */
+export { heapBytes, tieredBytes } from "../base/memory";
+export { tierConfigure, tierFirstMax, tierMakeRoom, tierRetry, tierSecondMax, tierWork } from "./balance";
+export { tierDemotions } from "./demote";
+export { tierKeys, tierTimedKeys, tierValues, tierVolatileKeys } from "./keys";
+export { tierActiveBytes, tierDecay, tierDirtyBytes, tierTakeDue, tierVacate } from "./pages";
+export { tierIsDue, tierPromotions } from "./promote";
+export { tierClose, tierOpen } from "./scan";
+export { tierIsOn } from "./state";

@@ -1,0 +1,19 @@
+/** The host's functions for the second tier (src/core/second_tier.ts). A range lies within one page. */
+
+// @ts-ignore: declared by the host
+@external("host", "tierRead")
+export declare function hostRead(page: u32, offset: u32, to: u32, length: u32): void;
+
+// @ts-ignore: declared by the host
+@external("host", "tierWrite")
+export declare function hostWrite(page: u32, offset: u32, from: u32, length: u32): void;
+
+/** Adds an arena of ARENA_PAGES pages; false if the system refuses. */
+// @ts-ignore: declared by the host
+@external("host", "tierGrow")
+export declare function hostGrow(): bool;
+
+/** Throws: the first tier has no memory for a key that a lookup has found. */
+// @ts-ignore: declared by the host
+@external("host", "tierFailed")
+export declare function hostFailed(): void;

@@ -1,0 +1,85 @@
+/** Random keys of the second tier, as copies of their records that are valid until the next draw. */
+import { RECORD_BYTES_MAX } from "./state";
+import { databaseDict } from "../keyspace/database";
+import { entryExpires } from "../keyspace/entry";
+import { expiresAt, expiresCount } from "../keyspace/expires";
+import { hasSlots } from "../keyspace/key_hash";
+import { random32 } from "../keyspace/random";
+import { slotState } from "../keyspace/slot_states";
+import { GROUP_SHIFT, groupCounter, slotsEnd, tableOf, TierKeys, tierOf, tierSlotWithKeys } from "./keys";
+import { Segment, segmentLoad, slotIsLive, slotRead } from "./segment";
+import { segmentOf, Table } from "./table";
+
+/** Segments that are tried for a key that expires. */
+const DRAWS_MAX: u32 = 256;
+/** For `tierSample`: a state above that of any slot. */
+export const ANY_STATE: u32 = 255;
+
+const drawn: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
+
+function below(bound: u32): u32 {
+  return <u32>(<u64>random32() * <u64>bound >> 32);
+}
+
+/** Whether a draw among `first` keys of the first tier and `second` of the second falls on the second. */
+export function tierIsDrawn(first: u32, second: u32): bool {
+  return second != 0 && <f64>random32() / 4294967296.0 * (<f64>first + <f64>second) >= <f64>first;
+}
+
+/** A slot, chosen in proportion to its keys. */
+function drawSlot(tier: TierKeys): u32 {
+  if (!hasSlots) return 0;
+  let place = below(tier.count);
+  let slot: u32 = 0;
+  for (; place >= load<u32>(groupCounter(tier, slot)); slot += 1 << GROUP_SHIFT) {
+    place -= load<u32>(groupCounter(tier, slot));
+  }
+  for (; place >= tableOf(tier, slot).count; slot++) place -= tableOf(tier, slot).count;
+  return slot;
+}
+
+/** The table of a random slot, or of the next one with keys whose state is below `state`; at 0 if there is none. */
+function drawTable(tier: TierKeys, state: u32): Table {
+  const first = drawSlot(tier);
+  let slot = first;
+  while (hasSlots && slotState(slot) >= state) {
+    slot = tierSlotWithKeys(tier, slot + 1);
+    if (slot >= slotsEnd()) slot = tierSlotWithKeys(tier, 0);
+    if (slot == first) return changetype<Table>(0);
+  }
+  return tableOf(tier, slot);
+}
+
+/** The first suitable record of a segment from a random one on; 0 if there is none. */
+function drawFrom(segment: Segment, volatileOnly: bool): u32 {
+  if (segment.count == 0) return 0;
+  segmentLoad(segment);
+  const slots = <u32>segment.slots;
+  let index = below(slots);
+  for (let left = slots; left != 0; left--) {
+    if (++index == slots) index = 0;
+    if (!slotIsLive(index)) continue;
+    slotRead(index, drawn);
+    if (!volatileOnly || entryExpires(drawn)) return drawn;
+  }
+  return 0;
+}
+
+/** A key of a slot whose state (keyspace/slot_states.ts) is below `state`; 0 if none is found. */
+export function tierSample(db: u32, volatileOnly: bool, state: u32): u32 {
+  const tier = tierOf(databaseDict(db));
+  if ((volatileOnly ? tier.volatileCount : tier.count) == 0) return 0;
+  if (volatileOnly) {
+    for (let draws: u32 = 0; draws < DRAWS_MAX; draws++) {
+      const segment = changetype<Segment>(expiresAt(tier.index, below(expiresCount(tier.index))));
+      if (hasSlots && slotState(segment.hashSlot) >= state) continue;
+      if (drawFrom(segment, true) != 0) return drawn;
+    }
+    return 0;
+  }
+  const table = drawTable(tier, state);
+  if (table.count == 0) return 0;
+  let hash = random32();
+  while (drawFrom(segmentOf(table, <u64>hash), false) == 0) hash++;
+  return drawn;
+}

@@ -1,0 +1,25 @@
+/** What the rest of the core knows of the second tier (docs/internals/decisions/0068-second-tier.md). */
+
+/** Marks of entries. The LSM engine uses the same bits, and has no second tier. */
+export const MARK_RECORD: u32 = 0x8000;
+/** The reference bit of CLOCK. */
+export const MARK_REFERENCED: u32 = 0x4000;
+
+/** An entry with a longer key stays in the first tier. */
+export const KEY_BYTES_MAX: u32 = 16384;
+/** The longest record: such a key, 1 KiB of a value, and the headers. */
+export const RECORD_BYTES_MAX: u32 = KEY_BYTES_MAX + 1024 + 64;
+
+/** The offset of the pointer to its `TierKeys` in a database's table of keys. */
+export const TIER_OF_KEYS: u32 = 32;
+
+/** Whether the second tier is in use. Until then, nothing else here costs anything. */
+export let tierOn: bool = false;
+
+export function tierIsOn(): bool {
+  return tierOn;
+}
+
+export function tierSetOn(value: bool): void {
+  tierOn = value;
+}

@@ -1,0 +1,113 @@
+/**
+ * The memory of the second tier: arenas outside the core's address space. The core
+ * decides what goes where (asm/tier); this only copies.
+ */
+
+import type { ReleasePages } from "../base/interfaces.ts";
+import { TIER_ARENA_PAGES, TIER_PAGE_BYTES } from "../../wasm/constants.ts";
+
+const ARENA_SHIFT = Math.log2(TIER_ARENA_PAGES);
+const PAGE_SHIFT = Math.log2(TIER_PAGE_BYTES);
+const PAGE_MASK = TIER_ARENA_PAGES - 1;
+/** Up to this length a loop is faster than making a view. */
+const LOOP_BYTES_MAX = 160;
+
+/** The core, as its second tier uses it. */
+interface TieredCore {
+  readonly u8: Uint8Array<ArrayBuffer>;
+  readonly dataView: DataView<ArrayBuffer>;
+  readonly x: {
+    tierDecay(isPurge: boolean): void;
+    tierTakeDue(): number;
+    tierVacate(): number;
+  };
+}
+
+/** A WASM memory, because its pages are aligned and cost nothing until they are touched. */
+interface Arena {
+  readonly u8: Uint8Array<ArrayBuffer>;
+  readonly view: DataView<ArrayBuffer>;
+}
+
+function copyShort(
+  from: DataView,
+  source: number,
+  to: DataView,
+  target: number,
+  length: number,
+): void {
+  let i = 0;
+  for (; i + 4 <= length; i += 4) {
+    to.setInt32(target + i, from.getInt32(source + i, true), true);
+  }
+  for (; i < length; i++) to.setUint8(target + i, from.getUint8(source + i));
+}
+
+/** The host's functions of asm/tier/host.ts, and the release of free pages. */
+export class SecondTier {
+  readonly #core: TieredCore;
+  #arenas: Arena[] = [];
+
+  constructor(core: TieredCore) {
+    this.#core = core;
+  }
+
+  /** Bytes of address space that the arenas take. */
+  get mappedBytes(): number {
+    return this.#arenas.length * TIER_ARENA_PAGES * TIER_PAGE_BYTES;
+  }
+
+  read(page: number, offset: number, to: number, length: number): void {
+    const { u8, view } = this.#arenas[page >>> ARENA_SHIFT];
+    const start = ((page & PAGE_MASK) << PAGE_SHIFT) + offset;
+    if (length <= LOOP_BYTES_MAX) {
+      copyShort(view, start, this.#core.dataView, to >>> 0, length);
+    } else this.#core.u8.set(u8.subarray(start, start + length), to >>> 0);
+  }
+
+  write(page: number, offset: number, from: number, length: number): void {
+    const { u8, view } = this.#arenas[page >>> ARENA_SHIFT];
+    const start = ((page & PAGE_MASK) << PAGE_SHIFT) + offset;
+    const source = from >>> 0;
+    if (length <= LOOP_BYTES_MAX) {
+      copyShort(this.#core.dataView, source, view, start, length);
+    } else u8.set(this.#core.u8.subarray(source, source + length), start);
+  }
+
+  /** Adds an arena; false if the system refuses. */
+  grow(): boolean {
+    try {
+      const buffer = new WebAssembly.Memory({
+        initial: TIER_ARENA_PAGES,
+        maximum: TIER_ARENA_PAGES,
+      }).buffer as ArrayBuffer;
+      this.#arenas.push({
+        u8: new Uint8Array(buffer),
+        view: new DataView(buffer),
+      });
+      return true;
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      return false;
+    }
+  }
+
+  /** Returns the pages that `tierDecay` has made due; true if the time ran out first. */
+  release(releasePages: ReleasePages, isTimeUp: () => boolean): boolean {
+    const { x } = this.#core;
+    for (let page = x.tierTakeDue(); page !== 0; page = x.tierTakeDue()) {
+      const { u8 } = this.#arenas[page >>> ARENA_SHIFT];
+      const start = (page & PAGE_MASK) << PAGE_SHIFT;
+      releasePages(u8.subarray(start, start + TIER_PAGE_BYTES));
+      if (isTimeUp()) return true;
+    }
+    return false;
+  }
+
+  /** Leaves the arenas to the garbage collector if they are empty; true if it has. */
+  vacate(): boolean {
+    if (this.#core.x.tierVacate() === 0) return false;
+    this.#arenas = [];
+    return true;
+  }
+}
