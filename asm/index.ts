@@ -40,7 +40,6 @@ export {
   memoryDataFree,
   memoryDataMax,
   memoryExternal,
-  memoryFailAfter,
   memoryHeadroom,
   memoryInit,
   memoryLimitPages,
@@ -52,6 +51,7 @@ export {
   resizeBuffer as resize,
   usableSize,
 } from "./base/memory";
+export { memoryFailAfter } from "./base/memory_faults";
 export { admitWrite } from "./keyspace/admission";
 export { memoryCheck } from "./base/_memory_check";
 export {
@@ -180,7 +180,6 @@ export {
   databaseExpiresOverhead,
   databaseKeys,
   databaseRandom,
-  databaseRandomShown,
   databaseResizeStep,
   databaseSwap,
   databasesAll,

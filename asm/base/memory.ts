@@ -34,6 +34,7 @@
  * `_memory_check.ts` verifies them.
  */
 import { dirtyClear, dirtyMark } from "./dirty_pages";
+import { injectsFailure } from "./memory_faults";
 
 // @ts-ignore: declared by the host
 @external("host", "grown")
@@ -134,32 +135,6 @@ export function memoryLimitPages(pages: u32): void {
 
 export function memoryIsLowered(): bool {
   return pagesMax != PAGES_MAX - RESERVE_PAGES;
-}
-
-/** Allocations of writes that still succeed; negative while no fault is injected. */
-let allocationsLeft: i32 = -1;
-let injectedFailures: u32 = 0;
-
-/**
- * Fault injection, in the invariants build only: after `count` more allocations
- * under a cap, all others fail. A negative count ends it. Returns how many have
- * failed since the last call.
- */
-export function memoryFailAfter(count: i32): u32 {
-  const failures = injectedFailures;
-  injectedFailures = 0;
-  allocationsLeft = count;
-  return failures;
-}
-
-function injectsFailure(): bool {
-  if (allocationsLeft < 0 || cappedPages == 0 || reserveOpen) return false;
-  if (allocationsLeft == 0) {
-    injectedFailures++;
-    return true;
-  }
-  allocationsLeft--;
-  return false;
 }
 
 /** Pages of headroom that a heap needs whose longest value takes so many. */
@@ -568,7 +543,7 @@ export function releaseEmptySlabs(): void {
  * 0 when memory is exhausted. `bytes` of 0 gives the smallest block.
  */
 export function alloc(bytes: u32): u32 {
-  if (INVARIANTS) if (injectsFailure()) return 0;
+  if (INVARIANTS) if (cappedPages != 0 && !reserveOpen && injectsFailure()) return 0;
   if (bytes <= MEDIUM_BYTES_MAX) return slabAlloc(bytes == 0 ? 1 : bytes);
   if (bytes > 0xfffe0000) return 0;
   const pages = (bytes + PAGE_BYTES - 1) >> PAGE_SHIFT;

@@ -21,11 +21,7 @@ import {
   expiresTrim,
 } from "./expires";
 import { observedReset, RESET_RESCAN } from "./observed";
-import { slotKeysRandomBelow } from "./slot_keys";
-import { hiddenOn, SLOT_HIDDEN } from "./slot_states";
 import { UNDO_SWAPPED, undoOpen, undoRecord, undoReserve } from "./undo";
-import { tierOf } from "../tier/keys";
-import { ANY_STATE, tierIsDrawn, tierSample } from "../tier/sample";
 
 const DATABASE_BYTES: u32 = 16;
 
@@ -140,15 +136,6 @@ export function databaseKeys(db: u32): u32 {
 /** A random entry, each as likely as any other; 0 if there is none. */
 export function databaseRandom(db: u32): u32 {
   return keysRandom(databaseDict(db));
-}
-
-/** The same of both tiers, and without hidden slots (slot_states.ts): an entry or a record. */
-export function databaseRandomShown(db: u32): u32 {
-  const state = hiddenOn ? SLOT_HIDDEN : ANY_STATE;
-  const isSecond = tierIsDrawn(databaseKeys(db), tierOf(databaseDict(db)).count);
-  let entry = isSecond ? tierSample(db, false, state) : 0;
-  if (entry == 0) entry = hiddenOn ? slotKeysRandomBelow(databaseDict(db), state) : databaseRandom(db);
-  return entry != 0 ? entry : tierSample(db, false, state);
 }
 
 export function databaseVolatileKeys(db: u32): u32 {

@@ -38,7 +38,6 @@ import { FEATURE_MEMBER_EXPIRY, featureNote, featureWasUsed } from "./features";
 import { isStill, STILL_AT_ONCE, STILL_MS } from "./slot_states";
 import { entryIsHash, isHashTag } from "../types/hash/tag";
 import { entryIsSet, entryIsTimedSet, isTimedSetShape } from "../types/set/tag";
-import { tierTimedAny } from "../tier/promote";
 
 // @ts-ignore: decorator
 @inline
@@ -140,7 +139,7 @@ export function fieldExpiresForget(entry: u32): void {
   if (hasPlace(entry)) entrySetFieldPlace(entry, 0);
 }
 
-/** The entry or record of a set of which a member expires, 0 if there is none. O(hashes and sets that had one) at worst. */
+/** A set of which a member expires, 0 if there is none. O(hashes and sets that had one) at worst. */
 export function memberExpiresAny(db: u32): u32 {
   if (!featureWasUsed(FEATURE_MEMBER_EXPIRY)) return 0;
   const count = fieldExpiresCount(db);
@@ -148,17 +147,17 @@ export function memberExpiresAny(db: u32): u32 {
     const entry = expiresAt(index(db), i);
     if (entryIsSet(entry) && fieldExpiresWhen(entry) != 0) return entry;
   }
-  return tierTimedAny(db, true);
+  return 0;
 }
 
-/** The same of a hash or set of which a field expires. */
+/** A hash or set of which a field expires, 0 if there is none. O(hashes that had one) at worst. */
 export function fieldExpiresAny(db: u32): u32 {
   const count = fieldExpiresCount(db);
   for (let i: u32 = 0; i < count; i++) {
     const entry = expiresAt(index(db), i);
     if (fieldExpiresWhen(entry) != 0) return entry;
   }
-  return tierTimedAny(db, false);
+  return 0;
 }
 
 /** A hash with a field past its time, 0 if there is none. Not while an undo log is open. */

@@ -88,7 +88,8 @@ import {
 import { jsonText, jsonTextLength } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
 import { tableOf, tierKeys, tierOf } from "../tier/keys";
-import { recordOpen, tierClose, tierVisit, VISIT_CHANGED, VISIT_STOP, visitIsLost, visitIsStopped } from "../tier/scan";
+import { tierVisit, VISIT_CHANGED, VISIT_STOP, visitIsLost, visitIsStopped } from "../tier/scan";
+import { recordOpen, tierClose } from "../tier/view";
 
 /** Formats in which keys are serialised. */
 export const FORMAT_RDB: u32 = 0;

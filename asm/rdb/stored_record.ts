@@ -7,7 +7,7 @@ import {
   VALUE_PAGED,
   VALUE_TIMES,
 } from "../keyspace/cold_value";
-import { entryOfStored } from "../keyspace/cold_fetch";
+import { entryOfStored } from "../keyspace/cold_decode";
 import { ENCODING_INT } from "../keyspace/entry";
 import { entryFree } from "../keyspace/entry_value";
 import { encodeAs } from "./encode";

@@ -8,7 +8,7 @@
  */
 import { alloc, free } from "../base/memory";
 import { frequency, idleSeconds } from "../keyspace/clock";
-import { entryOfStored } from "../keyspace/cold_fetch";
+import { entryOfStored } from "../keyspace/cold_decode";
 import { VALUE_PAGED } from "../keyspace/cold_value";
 import {
   ENCODING_PAGED,

@@ -1,5 +1,5 @@
 /** Keys of the LSM store as the commands that make them again. */
-import { entryOfStored } from "../keyspace/cold_fetch";
+import { entryOfStored } from "../keyspace/cold_decode";
 import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
 import { entryFree } from "../keyspace/entry_value";
 import { RDB_JSON } from "../rdb/layout";

@@ -6,7 +6,8 @@ import { epochKeep } from "../keyspace/epochs";
 import { snapshotKeep, snapshotOn } from "../keyspace/snapshot";
 import { undoOpen } from "../keyspace/undo";
 import { tierAdd } from "./keys";
-import { entryFreeNow, hasRecordForm, recordFree, recordMake } from "./record";
+import { recordFree } from "./record";
+import { entryFreeNow, hasRecordForm, recordMake } from "./record_value";
 
 const record: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
 let demotions: f64 = 0;

@@ -4,6 +4,7 @@ export { tierConfigure, tierFirstMax, tierMakeRoom, tierRetry, tierSecondMax, ti
 export { tierDemotions } from "./demote";
 export { tierKeys, tierTimedKeys, tierValues, tierVolatileKeys } from "./keys";
 export { tierActiveBytes, tierDecay, tierDirtyBytes, tierTakeDue, tierVacate } from "./pages";
-export { tierIsDue, tierPromotions } from "./promote";
-export { tierClose, tierOpen } from "./scan";
+export { tierIsDue, tierPromotions, tierTimedAny } from "./promote";
+export { databaseRandomShown } from "./sample";
+export { tierClose, tierOpen } from "./view";
 export { tierIsOn } from "./state";

@@ -16,7 +16,8 @@ import { undoResume, undoSuspend } from "../keyspace/undo";
 import { entryIsSet } from "../types/set/tag";
 import { hostFailed } from "./host";
 import { hashSlotOf, tableOf, tierOf, tierRemove, tierTrim } from "./keys";
-import { entryFreeNow, recordDue, recordEntry, recordHash, recordIsTimed } from "./record";
+import { recordDue, recordHash, recordIsTimed } from "./record";
+import { entryFreeNow, recordEntry } from "./record_value";
 import { NEVER, Segment, segmentFind, segmentLoad, segmentSchedule, slotIsLive, slotRead } from "./segment";
 import { segmentOf } from "./table";
 

@@ -1,11 +1,12 @@
 /** Random keys of the second tier, as copies of their records that are valid until the next draw. */
 import { RECORD_BYTES_MAX } from "./state";
-import { databaseDict } from "../keyspace/database";
+import { databaseDict, databaseKeys, databaseRandom } from "../keyspace/database";
 import { entryExpires } from "../keyspace/entry";
 import { expiresAt, expiresCount } from "../keyspace/expires";
 import { hasSlots } from "../keyspace/key_hash";
 import { random32 } from "../keyspace/random";
-import { slotState } from "../keyspace/slot_states";
+import { slotKeysRandomBelow } from "../keyspace/slot_keys";
+import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";
 import { GROUP_SHIFT, groupCounter, slotsEnd, tableOf, TierKeys, tierOf, tierSlotWithKeys } from "./keys";
 import { Segment, segmentLoad, slotIsLive, slotRead } from "./segment";
 import { segmentOf, Table } from "./table";
@@ -82,4 +83,13 @@ export function tierSample(db: u32, volatileOnly: bool, state: u32): u32 {
   let hash = random32();
   while (drawFrom(segmentOf(table, <u64>hash), false) == 0) hash++;
   return drawn;
+}
+
+/** A random entry or record of both tiers, without hidden slots; 0 if there is none. */
+export function databaseRandomShown(db: u32): u32 {
+  const state = hiddenOn ? SLOT_HIDDEN : ANY_STATE;
+  const isSecond = tierIsDrawn(databaseKeys(db), tierOf(databaseDict(db)).count);
+  let entry = isSecond ? tierSample(db, false, state) : 0;
+  if (entry == 0) entry = hiddenOn ? slotKeysRandomBelow(databaseDict(db), state) : databaseRandom(db);
+  return entry != 0 ? entry : tierSample(db, false, state);
 }

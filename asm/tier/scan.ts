@@ -3,14 +3,11 @@
  * (structures/dict/dict_scan.ts). Read with its bits reversed, a cursor is a position in
  * the space of hashes, and a bucket or segment is an interval of it.
  */
-import { RECORD_BYTES_MAX } from "./state";
 import { SLOT_COUNT } from "../base/crc16";
-import { databaseDict } from "../keyspace/database";
 import { keysScan, keysScanSlot } from "../keyspace/database_keys";
-import { entryBody, entryKey, entryKeyLength } from "../keyspace/entry";
+import { entryBody } from "../keyspace/entry";
 import { hasSlots } from "../keyspace/key_hash";
 import { slotDict, slotWithKeys } from "../keyspace/slot_keys";
-import { undoResume, undoSuspend } from "../keyspace/undo";
 import { dictCount } from "../structures/dict/dict";
 import {
   dictScan,
@@ -23,9 +20,9 @@ import {
   nextCursor,
   reverse32,
 } from "../structures/dict/dict_scan";
-import { hashSlotOf, tableOf, tierOf, tierSlotWithKeys } from "./keys";
-import { entryFreeNow, isFlat, isRecord, recordEntry, recordHash } from "./record";
-import { imageRead, imageRecord, imageWrite, segmentFind } from "./segment";
+import { tableOf, tierOf, tierSlotWithKeys } from "./keys";
+import { recordHash } from "./record";
+import { imageRead, imageRecord, imageWrite } from "./segment";
 import { maskOf, segmentOf } from "./table";
 
 /** Results of a visitor: whether it has changed the record, and whether the walk is to stop before the segment's end. */
@@ -38,8 +35,6 @@ const END: u64 = 1 << 32;
 const BUCKETS_MAX: u32 = 8;
 
 const image: u32 = <u32>memory.data(16, 8);
-const opening: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
-let opened: u32 = 0;
 /** Whether the last `tierVisit` has stopped early, and whether that was for lack of memory. */
 export let visitIsStopped: bool = false;
 export let visitIsLost: bool = false;
@@ -142,28 +137,4 @@ export function tierVisit(keys: u32, cursor: u64, chosen: u32, visit: (record: u
   do slot = tierSlotWithKeys(tier, slot + 1);
   while (slot != SLOT_COUNT && chosen != 0 && load<u8>(chosen + slot) == 0);
   return slot == SLOT_COUNT ? 0 : <u64>slot;
-}
-
-/** A private entry with the value of a whole record, until `tierClose`; 0 when out of memory. */
-export function recordOpen(record: u32): u32 {
-  tierClose();
-  if (isFlat(record)) return record;
-  const wasOpen = undoSuspend();
-  opened = recordEntry(record);
-  undoResume(wasOpen);
-  return opened;
-}
-
-/** `recordOpen` of what a scan has emitted, which does not promote the key. An entry is returned as it is. */
-export function tierOpen(db: u32, entry: u32): u32 {
-  if (!isRecord(entry)) return entry;
-  const hash = recordHash(entry);
-  const table = tableOf(tierOf(databaseDict(db)), hashSlotOf(hash));
-  if (segmentFind(segmentOf(table, hash), entryKey(entry), entryKeyLength(entry), hash, opening) < 0) unreachable();
-  return recordOpen(opening);
-}
-
-export function tierClose(): void {
-  if (opened != 0) entryFreeNow(opened);
-  opened = 0;
 }

@@ -1,4 +1,4 @@
-/** What the rest of the core knows of the second tier (docs/internals/decisions/0068-second-tier.md). */
+/** The state and the limits of the second tier that the rest of the core reads (docs/internals/decisions/0068-second-tier.md). */
 
 /** Marks of entries. The LSM engine uses the same bits, and has no second tier. */
 export const MARK_RECORD: u32 = 0x8000;

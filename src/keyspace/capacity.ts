@@ -8,7 +8,7 @@ const SLACK_SHARE = 0.5;
 const JSON_SHARE = 0.9;
 /** Data take at most this share of the system's memory, unless `maxmemory` is higher. */
 const SYSTEM_SHARE = 0.85;
-/** What the core's heap holds at least when it is full. */
+/** The least that the core's heap holds when it is full. */
 const FIRST_TIER_BYTES = 3.5 * 2 ** 30;
 
 /** The sizes of the two tiers and of the share of V8's heap that holds edited JSON documents. */

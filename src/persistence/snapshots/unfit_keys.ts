@@ -63,8 +63,8 @@ export function findUnfitKey(
   for (let db = 0; db < databases; db++) {
     // Members of sets expire since Redis 8.12, whose form is not written here.
     const entry = form === "redis-7.0"
-      ? x.fieldExpiresAny(db)
-      : x.memberExpiresAny(db);
+      ? x.fieldExpiresAny(db) || x.tierTimedAny(db, false)
+      : x.memberExpiresAny(db) || x.tierTimedAny(db, true);
     if (entry === 0) continue;
     return new UnfitKey(
       db,
