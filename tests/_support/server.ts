@@ -61,6 +61,11 @@ export function ioThreadsOptions(): string[] {
   return count === undefined ? [] : ["--io-threads", count];
 }
 
+/** `first-tier-size` for all AiKv servers of this run, if it says so. */
+export function chosenFirstTier(): string | undefined {
+  return Deno.env.get("AIKV_TEST_FIRST_TIER");
+}
+
 export interface StartOptions {
   /** Path or name of the server; {@linkcode aikvBinary} unless given. */
   readonly binary?: string;
@@ -292,6 +297,10 @@ export async function spawnServer(
   if (socketPath !== undefined) args.push("--unixsocket", socketPath);
   // With threads, Redis 8 may reply before it has written to its append-only file.
   if (binary !== besideBinary) args.push(...ioThreadsOptions());
+  const firstTier = chosenFirstTier();
+  if (firstTier !== undefined && binary === aikvBinary()) {
+    args.push("--first-tier-size", firstTier);
+  }
   args.push(...(options.options ?? []));
   const child = new Deno.Command(binary, {
     args,

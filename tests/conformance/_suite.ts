@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { chosenFirstTier } from "../_support/mod.ts";
 import { parseSuiteOutput, type UnitResult } from "./_output.ts";
 import {
   INSTANCE_FOLDERS,
@@ -73,6 +74,14 @@ export function unitVariant(name: string): UnitVariant {
   return { unit, directive };
 }
 
+/** Directives, behind that for the first tier of the whole run. */
+function withChosenFirstTier(directive: string): string {
+  const size = chosenFirstTier();
+  return size === undefined
+    ? directive
+    : `first-tier-size ${size}\n${directive}`;
+}
+
 /** A suite made ready to run; see {@linkcode prepareSuite}. */
 export class Suite {
   constructor(readonly options: SuiteOptions) {}
@@ -84,7 +93,7 @@ export class Suite {
   async runUnit(name: string): Promise<UnitResult> {
     const { scratch, waiting, unitTimeoutMs } = this.options;
     const { unit, directive: own } = unitVariant(name);
-    const directive = withChosenThreads(own);
+    const directive = withChosenFirstTier(withChosenThreads(own));
     // Valkey's suite has a client of another name, and waits by itself.
     if (existsSync(join(scratch, CLIENT))) {
       await this.#adapt(CLIENT, (text) => clientFor(text, directive));

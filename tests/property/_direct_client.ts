@@ -9,6 +9,8 @@ import {
   TestStream,
 } from "../unit/commands/server_harness.ts";
 
+const DEMOTION_STEPS = 256;
+
 /** A client whose commands run when they are given. */
 export class DirectClient<Host extends { server: Server } = TestServer> {
   readonly test: Host;
@@ -30,6 +32,8 @@ export class DirectClient<Host extends { server: Server } = TestServer> {
     const { core, dispatcher } = server;
     const { x } = core;
     const connection = this.#connection;
+    // The fast lane does this before each command of a real client.
+    if (server.config.values.firstTierSize !== 0) x.tierWork(DEMOTION_STEPS);
     x.outputSelect(connection.output);
     x.replySetProtocol(connection.client.protocol);
     this.#fill(args);

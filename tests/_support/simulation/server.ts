@@ -20,6 +20,7 @@ import { startService } from "../../../src/server/start_service.ts";
 import { LocalTables } from "../../../src/persistence/lsm/mod.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import type { SeededRandom } from "../random.ts";
+import { chosenFirstTier } from "../server.ts";
 import { SimulatedClient } from "./client.ts";
 import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { SimulatedStore } from "./store.ts";
@@ -105,7 +106,9 @@ export class SimulatedServer implements Clock {
   constructor(world: ServerWorld, name: string, settings: string) {
     this.#world = world;
     this.machine = world.network.add(name);
-    const text = new TextEncoder().encode(SETTINGS + settings);
+    const size = chosenFirstTier();
+    const chosen = size === undefined ? "" : `first-tier-size ${size}\n`;
+    const text = new TextEncoder().encode(SETTINGS + chosen + settings);
     this.files.put(CONFIG_FILE, text);
   }
 

@@ -9,6 +9,7 @@ import { Config } from "../../../src/config/mod.ts";
 import { Core } from "../../../src/core/mod.ts";
 import type { Sink } from "../../../src/effects/mod.ts";
 import { collectingLog } from "../../_support/log.ts";
+import { chosenFirstTier } from "../../_support/server.ts";
 import { leaveStartDirectory } from "../../_support/temporary.ts";
 import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { Server, type ServerParts } from "../../../src/server/server.ts";
@@ -168,6 +169,7 @@ export class TestServer {
       log: () => {},
       temporarySuffix: () => "",
     }, OPTION_TABLE);
+    config.assign("first-tier-size", [chosenFirstTier() ?? "0"]);
     for (const [name, value] of Object.entries(settings)) {
       config.assign(name as OptionNameOf, [value]);
     }
@@ -192,6 +194,7 @@ export class TestServer {
         cpuSeconds: () => ({ user: 1.25, system: 0.25 }),
         mainThreadCpuSeconds: () => this.mainThreadCpuSeconds,
         blocksRead: () => this.blocksRead,
+        totalSystemMemoryBytes: () => 8 * 1024 ** 3,
       },
       lifecycle: {},
       afterWaitingEvents: (callback: () => void) => {
