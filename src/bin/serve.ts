@@ -178,6 +178,7 @@ async function openStore(platform: Platform, server: Server): Promise<void> {
       files,
       clock,
       module,
+      releasePages: platform.releasePages,
       tables: async (directory) =>
         new RemoteTables(
           await platform.startTablesThread({

@@ -56,6 +56,8 @@ class Run {
       cacheBytes: pick(0, 2000, 100_000),
       level0Compact: pick(1, 3, 5),
       levelFactor: pick(2, 10),
+      secondaryCacheBytes: [0, 24_000, 200_000][seed % 3],
+      secondarySegmentBytes: 4096,
     };
   }
 

@@ -62,6 +62,7 @@ export function Store({ state, session, onDone }: PartProps) {
 function Figures({ info }: { info: Info }) {
   const hits = numberOf(info, "lsm_cache_hits");
   const reads = hits + numberOf(info, "lsm_cache_misses");
+  const secondaryBytesMax = numberOf(info, "lsm_secondary_cache_max_bytes");
   return (
     <dl class="facts">
       <Fact name="SSTables">
@@ -82,6 +83,12 @@ function Figures({ info }: { info: Info }) {
       <Fact name="Cache hit ratio">
         {reads === 0 ? "–" : `${(hits / reads * 100).toFixed(1)} %`}
       </Fact>
+      {secondaryBytesMax > 0 && (
+        <Fact name="Secondary cache">
+          {formatBytes(numberOf(info, "lsm_secondary_cache_bytes"))} of{" "}
+          {formatBytes(secondaryBytesMax)}
+        </Fact>
+      )}
     </dl>
   );
 }

@@ -18,6 +18,7 @@ const LSM_COUNTERS = new Set([
   ...["file_read_bytes", "evicted_keys", "stalled_commands", "checkpoints"],
   ...["checkpoint_stalls", "checkpoint_stall_ms", "compactions"],
   ...["compacted_bytes", "scrubbed_tables", "background_errors"],
+  ...["secondary_cache_hits", "secondary_cache_misses"],
   "page_fetches",
   "disk_evicted_keys",
 ]);

@@ -3,8 +3,9 @@
 import type { Files, PositionedFile } from "../../base/interfaces.ts";
 import type { LsmCore } from "../../core/mod.ts";
 import { LsmCorruption } from "./errors.ts";
-import { HEAT_PARTITION, OUT_OF_MEMORY } from "./codes.ts";
+import { HEAT_PARTITION, HEAT_SCAN, OUT_OF_MEMORY } from "./codes.ts";
 import { tableName } from "./names.ts";
+import type { SecondaryCache } from "./secondary_cache.ts";
 
 /** Bytes read at once, at most, by whoever goes through a table from front to back. */
 const AHEAD_BYTES_MAX = 256 * 1024;
@@ -44,6 +45,8 @@ export class BlockFiles {
   readonly #directory: string;
   readonly #core: LsmCore;
   readonly #openMax: number;
+  /** Absent for compaction, scrubbing and repair, which must read the files. */
+  readonly #secondary: SecondaryCache | undefined;
   /** A second-chance queue: a read only marks its table. */
   readonly #open = new Map<number, OpenTable>();
   /** Blocks being read, by table and place, so that none is read twice at once. */
@@ -61,11 +64,13 @@ export class BlockFiles {
     directory: string,
     core: LsmCore,
     openMax: number,
+    secondary?: SecondaryCache,
   ) {
     this.#files = files;
     this.#directory = directory;
     this.#core = core;
     this.#openMax = openMax;
+    this.#secondary = secondary;
   }
 
   get openCount(): number {
@@ -134,6 +139,28 @@ export class BlockFiles {
     stored: number,
     heat: number,
   ): number {
+    return this.#loadSecondary(number, offset, heat) ||
+      this.#readNow(number, offset, stored, heat);
+  }
+
+  /** Admits a block from the secondary cache; 0 if that has no valid copy. */
+  #loadSecondary(number: number, offset: number, heat: number): number {
+    const secondary = this.#secondary;
+    const bytes = secondary?.isOn ? secondary.get(number, offset) : undefined;
+    if (bytes === undefined) return 0;
+    const ptr = this.#core.put(bytes);
+    const { x } = this.#core;
+    const block = x.cacheAdmit(number, offset, ptr, bytes.length, heat);
+    if (block === 0) secondary!.delete(number, offset);
+    return block;
+  }
+
+  #readNow(
+    number: number,
+    offset: number,
+    stored: number,
+    heat: number,
+  ): number {
     const scratch = this.#core.scratch(stored);
     const count = this.#table(number).file.readAt(
       this.#core.view(scratch, stored),
@@ -160,26 +187,26 @@ export class BlockFiles {
     const stored = x.neededLength() >>> 0;
     const heat = x.neededHeat();
     if (this.#cachedReads === "unknown") this.#probe(number, offset);
-    if (this.detectsMisses) {
-      const block = this.loadNeededCached();
-      if (block !== 0) return block;
-      onMiss?.();
-    }
-    return this.loadNow(number, offset, stored, heat);
+    const block = this.loadNeededCached();
+    if (block !== 0) return block;
+    if (this.detectsMisses) onMiss?.();
+    return this.#readNow(number, offset, stored, heat);
   }
 
-  /** {@linkcode loadNeededNow} from the page cache; 0 if the block may not be there. */
+  /** {@linkcode loadNeededNow} from the secondary cache or the page cache; 0 if the block may be in neither. */
   loadNeededCached(): number {
-    if (!this.detectsMisses) return 0;
     const { x } = this.#core;
     const number = x.neededTable() >>> 0;
     const offset = x.neededOffset() >>> 0;
+    const heat = x.neededHeat();
+    const block = this.#loadSecondary(number, offset, heat);
+    if (block !== 0 || !this.detectsMisses) return block;
     const stored = x.neededLength() >>> 0;
     const scratch = this.#core.scratch(stored);
     const bytes = this.#core.view(scratch, stored);
     if (!this.#table(number).file.readCachedAt!(bytes, offset)) return 0;
     this.#count(number, offset, stored, stored);
-    return this.#admitted(number, offset, scratch, stored, x.neededHeat());
+    return this.#admitted(number, offset, scratch, stored, heat);
   }
 
   /**
@@ -220,6 +247,8 @@ export class BlockFiles {
     stored: number,
     heat: number,
   ): Promise<number> {
+    const block = this.#loadSecondary(number, offset, heat);
+    if (block !== 0) return block;
     const key = `${number}:${offset}`;
     let waiting = this.#waiting.get(key);
     if (waiting === undefined) {
@@ -296,7 +325,12 @@ export class BlockFiles {
     heat: number,
   ): number {
     const block = this.#core.x.cacheAdmit(number, offset, ptr, stored, heat);
-    if (block !== 0) return block;
+    if (block !== 0) {
+      if (heat !== HEAT_SCAN && this.#secondary?.isOn) {
+        this.#secondary.offer(number, offset, this.#core.view(ptr, stored));
+      }
+      return block;
+    }
     if (this.#core.x.cacheFailure() === OUT_OF_MEMORY) {
       throw new RangeError("out of memory for a block of the LSM store");
     }

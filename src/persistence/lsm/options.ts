@@ -7,6 +7,9 @@ export interface LsmOptions extends TableOptions {
   readonly cacheBytes: number;
   /** The most of that for data blocks. The rest is for filters and indexes. */
   readonly dataCacheBytes: number;
+  /** Limit of the secondary cache, and the unit in which it takes memory. */
+  readonly secondaryCacheBytes: number;
+  readonly secondarySegmentBytes: number;
   /** Tables' files that reads keep open. */
   readonly openFilesMax: number;
   /** Entries gathered in memory before they are written as a table of level 0. */
@@ -33,6 +36,8 @@ export const DEFAULT_OPTIONS: LsmOptions = {
   compress: true,
   cacheBytes: 64 * MIB,
   dataCacheBytes: Infinity,
+  secondaryCacheBytes: 0,
+  secondarySegmentBytes: 16 * MIB,
   openFilesMax: 512,
   batchBytes: 32 * MIB,
   level0Compact: 4,

@@ -1,5 +1,7 @@
 /** Figures of a store, since it was opened unless they say otherwise. */
 
+import type { SecondaryCacheFigures } from "./secondary_cache.ts";
+
 export interface LevelFigures {
   readonly tables: number;
   readonly fileBytes: number;
@@ -32,6 +34,7 @@ export interface LsmStatistics {
   readonly cacheHits: number;
   readonly cacheMisses: number;
   readonly cacheEvicted: number;
+  readonly secondaryCache: SecondaryCacheFigures;
   readonly filterChecks: number;
   /** Tables that a filter spared a look into. */
   readonly filterUseful: number;

@@ -6,7 +6,12 @@
  * the files, docs/internals/decisions/0021-lsm-store.md says why.
  */
 
-import type { Clock, Files, OpenFile } from "../../base/interfaces.ts";
+import type {
+  Clock,
+  Files,
+  OpenFile,
+  ReleasePages,
+} from "../../base/interfaces.ts";
 import { type DecayingHeap, LsmCore } from "../../core/mod.ts";
 import { backUp, prepareBackup } from "./backup.ts";
 import { Chunks } from "./batch.ts";
@@ -22,6 +27,8 @@ import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
 import { type Pressure, pressureOf } from "./pick.ts";
 import { recover, type RecoveryReport } from "./recovery.ts";
 import { Scan } from "./scan.ts";
+import { SecondaryCache } from "./secondary_cache.ts";
+import { SegmentAllocator } from "./segments.ts";
 import { StateLog } from "./state_log.ts";
 import { Counters, type LsmStatistics } from "./statistics.ts";
 import {
@@ -41,6 +48,7 @@ export interface LsmEnvironment {
   readonly module: WebAssembly.Module;
   /** Makes the worker for the tables of a directory, once that is locked. */
   readonly tables: (directory: string) => Promise<TableWorker>;
+  readonly releasePages?: ReleasePages;
 }
 
 /** Changes that become visible, and durable, together. */
@@ -64,6 +72,8 @@ export interface Batch {
 
 export class LsmStore {
   readonly report: RecoveryReport;
+  /** Its owner sets its limit and calls its `trim` regularly. */
+  readonly secondaryCache: SecondaryCache;
   /** Called once for each table that is found to be corrupt. */
   onCorruption: (error: LsmCorruption) => void = () => {};
   /** Called when a compaction has failed, for whatever reason. */
@@ -104,11 +114,19 @@ export class LsmStore {
     this.#tables = parts.tables;
     this.report = parts.recovered.report;
     const { files } = parts.environment;
+    this.secondaryCache = new SecondaryCache(
+      new SegmentAllocator(
+        parts.options.secondarySegmentBytes,
+        parts.environment.releasePages,
+      ),
+    );
+    this.secondaryCache.limitBytes = parts.options.secondaryCacheBytes;
     this.#blocks = new BlockFiles(
       files,
       parts.directory,
       parts.core,
       parts.options.openFilesMax,
+      this.secondaryCache,
     );
     this.#log = new StateLog(
       files,
@@ -193,6 +211,7 @@ export class LsmStore {
 
   #removeTable({ number }: TableInfo): void {
     if (this.#isClosed) return;
+    this.secondaryCache.deleteTable(number);
     const removal = this.#removeFile(number)
       .finally(() => this.#removals.delete(removal));
     this.#removals.add(removal);
@@ -621,6 +640,7 @@ export class LsmStore {
       cacheHits: x.cacheHits(),
       cacheMisses: x.cacheMisses(),
       cacheEvicted: x.cacheEvicted(),
+      secondaryCache: this.secondaryCache.figures,
       filterChecks: x.lookupFilterChecks(),
       filterUseful: x.lookupFilterNegatives(),
       filterWrong: x.lookupFilterWrong(),

@@ -43,7 +43,12 @@ import { DiskLimit, type DiskLimitServer } from "./disk_limit.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
-import { batchBytes, cacheLimits, dataBytes } from "./memory_budget.ts";
+import {
+  batchBytes,
+  cacheLimits,
+  dataBytes,
+  secondaryCacheBytes,
+} from "./memory_budget.ts";
 import { Prefetch, type PrefetchParts } from "./prefetch.ts";
 import { WriteThrottle } from "./write_throttle.ts";
 
@@ -58,6 +63,8 @@ const CHECKPOINT_RETRY_MS = 1000;
 /** Shares of `maxmemory` that the log, or deleted keys, may take up before a checkpoint. */
 const LOG_SHARE = 1 / 4;
 const GRAVES_SHARE = 1 / 16;
+/** Deleted keys are in the heap, so they also keep to this share of the memory for data. */
+const GRAVES_DATA_SHARE = 1 / 4;
 /** Share of the memory for data that dirty pages may take before a checkpoint. */
 const DIRTY_PAGES_SHARE = 1 / 3;
 /** Share by which one command may exceed the memory for data before it evicts pages itself. */
@@ -240,6 +247,10 @@ export class LsmEngine implements StorageEngine {
     const { config: { values }, keyspace: { capacity } } = this.#parts;
     const { store } = this.keys;
     store.limitCache(cacheLimits(values));
+    store.secondaryCache.limitBytes = secondaryCacheBytes(
+      values,
+      store.memoryBytes,
+    );
     const memoryMax = dataBytes(
       values,
       store.memoryBytes,
@@ -310,13 +321,15 @@ export class LsmEngine implements StorageEngine {
       lsmChurn || this.keys.collector.needsCheckpoint ||
       parts.appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
       x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
-      x.coldGravesBytes() > maxmemory * GRAVES_SHARE
+      x.coldGravesBytes() >
+        Math.min(maxmemory * GRAVES_SHARE, this.memoryMax * GRAVES_DATA_SHARE)
     ) this.#needCheckpoint();
+    const isTrimming = this.keys.store.secondaryCache.trim(isTimeUp);
     if (this.keys.pages.cron(isTimeUp)) return true;
     const isExpiring = parts.debug.activeExpire &&
       !parts.keyspace.isExpiryPaused &&
       this.keys.fetchDue(parts.turns.nowMs, isTimeUp);
-    return isCollecting || isEvicting || isExpiring;
+    return isCollecting || isEvicting || isTrimming || isExpiring;
   }
 
   // ----------------------------------------------------------------- eviction

@@ -1,8 +1,10 @@
-/** How the LSM engine divides `maxmemory` among keys, the block cache and write buffers. */
+/** How the LSM engine divides `maxmemory` among keys, the block caches and write buffers. */
 
 const MIB = 1024 * 1024;
 /** Memory that Deno takes with an empty data set, and garbage. */
 const PROCESS_BYTES = 128 * MIB;
+/** The most memory that the core can have, including its headroom. */
+const CORE_BYTES_MAX = 4096 * MIB;
 /** Of the memory that the core has, so much is in use where keys come and go. */
 const ALLOCATED_SHARE = 0.9;
 /** Data get this share of a small `maxmemory`, up to so many bytes, whatever else needs. */
@@ -59,6 +61,27 @@ export function cacheLimits(
   };
 }
 
+/** The memory of the runtime, the block cache and batches. */
+function overheadBytes(settings: BudgetSettings, storeBytes: number): number {
+  // Evicting keys frees few whole pages, so the cache's share is set aside before it is in use.
+  const reserved = cacheLimits(settings).cacheBytes;
+  return PROCESS_BYTES + Math.max(storeBytes, reserved) +
+    BATCHES_ON_THE_WAY * batchBytes(settings.maxmemory);
+}
+
+/**
+ * The limit of the secondary cache: the part of `maxmemory` that nothing else can use.
+ *
+ * @param storeBytes memory that the store's reading instance uses
+ */
+export function secondaryCacheBytes(
+  settings: BudgetSettings,
+  storeBytes: number,
+): number {
+  const taken = overheadBytes(settings, storeBytes) + CORE_BYTES_MAX;
+  return Math.max(0, Math.floor(settings.maxmemory - taken));
+}
+
 /**
  * The limit of the core's heap: what the runtime, the block cache and batches leave.
  *
@@ -71,10 +94,7 @@ export function dataBytes(
   heapBytesMax: number,
 ): number {
   const { maxmemory } = settings;
-  // Evicting keys frees few whole pages, so the cache's share is set aside before it is in use.
-  const reserved = cacheLimits(settings).cacheBytes;
-  const taken = PROCESS_BYTES + Math.max(storeBytes, reserved) +
-    BATCHES_ON_THE_WAY * batchBytes(maxmemory);
+  const taken = overheadBytes(settings, storeBytes);
   const least = Math.min(maxmemory * DATA_SHARE_MIN, DATA_SHARE_BYTES_MAX);
   return Math.min(
     Math.max(least, (maxmemory - taken) * ALLOCATED_SHARE),

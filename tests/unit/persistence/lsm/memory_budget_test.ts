@@ -5,6 +5,7 @@ import {
   batchBytes,
   cacheLimits,
   dataBytes,
+  secondaryCacheBytes,
 } from "../../../../src/persistence/node/memory_budget.ts";
 
 const MIB = 1024 * 1024;
@@ -27,4 +28,19 @@ Deno.test("keys leave room for a block cache that fills later", () => {
       cacheLimits(settings).cacheBytes + 3 * batchBytes(settings.maxmemory);
     assert.ok(total <= settings.maxmemory, `${mib} MiB`);
   }
+});
+
+Deno.test("the secondary cache takes what the heaps cannot, and nothing up to 4 GiB", () => {
+  const sizeMib = (mib: number, storeMib = 0, cacheMib = 0): number =>
+    secondaryCacheBytes(
+      { maxmemory: mib * MIB, lsmBlockCacheSize: cacheMib * MIB },
+      storeMib * MIB,
+    ) / MIB;
+  assert.deepEqual(
+    [1, 3072, 4096, 4608, 8192, 32_768, 262_144].map((mib) => sizeMib(mib)),
+    [0, 0, 0, 0, 3360, 26_400, 254_752],
+  );
+  assert.equal(sizeMib(4096, 0, 1), 0);
+  assert.equal(sizeMib(8192, 600), 3272);
+  assert.equal(sizeMib(8192, 0, 3072), 800);
 });

@@ -175,6 +175,19 @@ Deno.test("a command that misses every time ends with a blocking read", async ()
   assert.ok(cold.waits > 1);
 });
 
+Deno.test("a key whose blocks are in the secondary cache is read without waiting", async () => {
+  const cold = await ColdServer.start({
+    maxmemory: "8gb",
+    "lsm-block-cache-size": "1",
+  });
+  assert.ok(cold.test.server.engine!.evictAll() > 0);
+  assert.equal(await cold.test.connect().send("GET key:0"), BULK);
+  assert.equal(cold.reads, 0);
+  assert.equal(cold.waits, 0);
+  await cold.expectToWait(["GET key:1"], BULK);
+  assert.equal(cold.waits, 1);
+});
+
 Deno.test("a read that fails in the background is reported to its command", async () => {
   const cold = await ColdServer.start();
   const [table] = [...cold.files.contents.keys()].filter((path) =>
