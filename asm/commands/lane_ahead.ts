@@ -30,6 +30,8 @@ import { slotBucket } from "../keyspace/slot_keys";
 import { argLength, argPtr, frameArgc, frameBase, frameSetCount } from "../resp/frame";
 import { laneDb, laneHashSet } from "./lane_common";
 import { entryOperations } from "../types/table";
+import { tierLookAhead } from "../tier/ahead";
+import { tierOn } from "../tier/state";
 
 /** So many commands are looked at together: about what a processor waits for at once. */
 const COMMANDS_MAX: u32 = 16;
@@ -169,6 +171,7 @@ const TAG: u64 = 0xff << 56;
  */
 function lookFor(members: u32, first: u32, behind: u32, step: u32): void {
   const dict = members != 0 ? members : databaseDict(laneDb);
+  if (tierOn && members == 0) tierLookAhead(dict, first, behind, step);
   let sum: u32 = 0;
   if (members == 0 && hasSlots) {
     for (let at = first; at != behind; at += step) {

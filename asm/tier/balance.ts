@@ -23,7 +23,7 @@ import { demote, tierDemotions } from "./demote";
 import { tierKeysAlive, tierOf, tierTrim } from "./keys";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat } from "./record";
-import { tierOn, tierSetOn } from "./state";
+import { ADMISSION_ODDS, setFirstFull, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
 /** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
@@ -36,7 +36,6 @@ const WATCHED_SHARE: f64 = 0.5;
 /** A first tier below this size is emptied before every command. */
 const EAGER_BYTES: f64 = 1024 * 1024;
 
-const ADMISSION_ODDS: u32 = 16;
 /** A command demotes so many bytes for each that it has added. */
 const DEBT_FACTOR: f64 = 1.25;
 /** Unless it is urgent, it demotes at most so many bytes, in so many steps. */
@@ -122,8 +121,9 @@ function demoteAll(): void {
 function balance(): void {
   if (undoOpen) return;
   if (arrivalCount != 0) settleArrivals();
-  if (isEager()) return demoteAll();
   const excess = excessBytes();
+  setFirstFull(excess > -DEBT_BYTES_MAX);
+  if (isEager()) return demoteAll();
   if (excess > 0) {
     const isUrgent = missingBytes(FREE_SHARE_URGENT) > 0 || heapBytes() > tierFirstMax() * 1.25;
     debtBytes = min<f64>(debtBytes + max<f64>(heapBytes() - lastBytes, 0) * DEBT_FACTOR, excess);

@@ -15,6 +15,7 @@ import {
   pageNext,
   pagePrevious,
   pagesCopy,
+  pagesPrefetch,
   pagesReserve,
   TIER_PAGE_BYTES,
   TIER_PAGE_SHIFT,
@@ -75,6 +76,12 @@ export function blockRead(handle: u32, offset: u32, to: u32, length: u32): void 
 export function blockWrite(handle: u32, offset: u32, from: u32, length: u32): void {
   if (INVARIANTS) if (offset + length > blockCapacity(handle)) unreachable();
   pagesCopy(load<u32>(handle), <u32>load<u16>(handle, 4) + HEADER_BYTES + offset, from, length, true);
+}
+
+/** Notes a byte of a block for `pagesPrefetchAll`. */
+export function blockPrefetch(handle: u32, offset: u32): void {
+  if (INVARIANTS) if (offset >= blockCapacity(handle)) unreachable();
+  pagesPrefetch(load<u32>(handle), <u32>load<u16>(handle, 4) + HEADER_BYTES + offset);
 }
 
 /**

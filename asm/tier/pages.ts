@@ -7,12 +7,17 @@
  * A free page is dirty until the host has returned it to the operating system.
  */
 import { free, resizeBuffer } from "../base/memory";
-import { hostGrow, hostRead, hostWrite } from "./host";
+import { hostGrow, hostPrefetch, hostRead, hostWrite } from "./host";
 
 export const TIER_PAGE_SHIFT: u32 = 16;
 export const TIER_PAGE_BYTES: u32 = 1 << TIER_PAGE_SHIFT;
 /** 1 GiB. */
 export const TIER_ARENA_PAGES: u32 = 16384;
+
+const PLACES_MAX: u32 = 128;
+/** The places that wait to be prefetched. */
+const places: u32 = <u32>memory.data(PLACES_MAX * 8, 8);
+let placeCount: u32 = 0;
 
 let links: u32 = 0;
 /** Pages of all arenas, and the first that has never been used. */
@@ -93,6 +98,20 @@ export function pagesCopy(page: u32, offset: u32, ptr: u32, length: u32, isWrite
     ptr += piece;
     length -= piece;
   }
+}
+
+/** Notes a place of a chain for `pagesPrefetchAll`. */
+// @ts-ignore: decorator
+@inline
+export function pagesPrefetch(page: u32, offset: u32): void {
+  if (placeCount == PLACES_MAX) return;
+  for (; offset >= TIER_PAGE_BYTES; offset -= TIER_PAGE_BYTES) page = pageNext(page);
+  store<u64>(places + (placeCount++ << 3), <u64>offset << 32 | <u64>page);
+}
+
+export function pagesPrefetchAll(): void {
+  if (placeCount != 0) hostPrefetch(places, placeCount);
+  placeCount = 0;
 }
 
 /** Bytes of the pages in use. */

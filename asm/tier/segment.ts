@@ -15,7 +15,7 @@ import { bufferData, bufferReserve } from "../base/buffer";
 import { bytesEqual } from "../base/bytes";
 import { entryKey, entryKeyLength } from "../keyspace/entry";
 import { expiresAddAt, expiresRemoveAt, expiresReserve, expiresUpdateAt, expiresWhenAt } from "../keyspace/expires";
-import { blockCapacity, blockFree, blockIsSparse, blockRead, blockRenew, blockWrite } from "./blocks";
+import { blockCapacity, blockFree, blockIsSparse, blockPrefetch, blockRead, blockRenew, blockWrite } from "./blocks";
 import { recordDue, recordHash } from "./record";
 
 /** A descriptor. Its address is the handle of the block, and its node in the expiry index. */
@@ -93,6 +93,11 @@ export function slotRead(index: u32, to: u32): void {
   blockRead(loaded, blockCapacity(loaded) - distanceAt(index), to, slotLength(index));
 }
 
+/** Overwrites the beginning of a record of the loaded segment. */
+export function slotUpdate(index: u32, from: u32, length: u32): void {
+  blockWrite(loaded, blockCapacity(loaded) - distanceAt(index), from, length);
+}
+
 /** The first slot from `index` on whose bits under `mask` are `wanted`; `count` or more if there is none. */
 // @ts-ignore: decorator
 @inline
@@ -118,6 +123,19 @@ export function segmentFind(segment: Segment, key: u32, length: u32, hash: u64, 
     if (isFound) return <i32>i;
   }
   return -1;
+}
+
+/** Notes both ends of the first two records with the tag of a hash for prefetching. */
+export function segmentPrefetchRecord(segment: Segment, hash: u64): void {
+  segmentLoad(segment);
+  const count = <u32>segment.slots;
+  const capacity = blockCapacity(loaded);
+  for (let i: u32 = 0, left = 2; left != 0; i++, left--) {
+    i = nextMatch(i, count, TAG | DEAD, <u32>(hash >> 32) & TAG);
+    if (i >= count) return;
+    blockPrefetch(loaded, capacity - distanceAt(i));
+    blockPrefetch(loaded, capacity - distanceAt(i - 1) - 1);
+  }
 }
 
 function slotWrite(index: u32, word: u32): void {

@@ -23,3 +23,13 @@ export function tierIsOn(): bool {
 export function tierSetOn(value: bool): void {
   tierOn = value;
 }
+
+/** One in so many accesses to a short string moves it into a full first tier. */
+export const ADMISSION_ODDS: u32 = 32;
+
+/** Whether the first tier was full, or nearly so, at the last balance. */
+export let isFirstFull: bool = false;
+
+export function setFirstFull(value: bool): void {
+  isFirstFull = value;
+}

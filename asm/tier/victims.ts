@@ -11,6 +11,7 @@ import { hasSlots } from "../keyspace/key_hash";
 import { slotDict, slotWithKeys } from "../keyspace/slot_keys";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
 import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
+import { tierPrepareFor } from "./ahead";
 import { demote } from "./demote";
 import { slotsEnd } from "./keys";
 import { isFlat, recordHash } from "./record";
@@ -115,6 +116,7 @@ export function victimsStep(spares: bool): bool {
   let marks: u32 = 0;
   for (let at = batch; at < end; at += 4) marks |= entryMarks(load<u32>(at));
   store<u32>(loaded, marks);
+  tierPrepareFor(databaseDict(db), batch, end);
   let stepBytes: f64 = 0;
   for (let at = batch; at < end; at += 4) {
     const entry = load<u32>(at);

@@ -175,6 +175,8 @@ export class Core {
           from: number,
           length: number,
         ) => started.core!.tier.write(page, offset, from, length),
+        tierPrefetch: (places: number, count: number) =>
+          started.core!.tier.prefetch(places, count),
         tierGrow: () => started.core!.tier.grow(),
         tierFailed: () => {
           throw started.core!.fetchErrors!.outOfMemory();

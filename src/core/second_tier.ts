@@ -10,11 +10,13 @@ const ARENA_SHIFT = Math.log2(TIER_ARENA_PAGES);
 const PAGE_SHIFT = Math.log2(TIER_PAGE_BYTES);
 const PAGE_MASK = TIER_ARENA_PAGES - 1;
 /** Up to this length a loop is faster than making a view. */
-const LOOP_BYTES_MAX = 160;
+const LOOP_BYTES_MAX = 96;
+const ALIGNED_LOOP_BYTES_MAX = 320;
 
 /** The core, as its second tier uses it. */
 interface TieredCore {
   readonly u8: Uint8Array<ArrayBuffer>;
+  readonly i32: Int32Array<ArrayBuffer>;
   readonly dataView: DataView<ArrayBuffer>;
   readonly x: {
     tierDecay(isPurge: boolean): void;
@@ -26,7 +28,18 @@ interface TieredCore {
 /** A WASM memory, because its pages are aligned and cost nothing until they are touched. */
 interface Arena {
   readonly u8: Uint8Array<ArrayBuffer>;
+  readonly i32: Int32Array<ArrayBuffer>;
   readonly view: DataView<ArrayBuffer>;
+}
+
+function copyWords(
+  from: Int32Array,
+  source: number,
+  to: Int32Array,
+  target: number,
+  count: number,
+): void {
+  for (let i = 0; i < count; i++) to[target + i] = from[source + i];
 }
 
 function copyShort(
@@ -58,9 +71,11 @@ export class SecondTier {
   }
 
   read(page: number, offset: number, to: number, length: number): void {
-    const { u8, view } = this.#arenas[page >>> ARENA_SHIFT];
+    const { u8, i32, view } = this.#arenas[page >>> ARENA_SHIFT];
     const start = ((page & PAGE_MASK) << PAGE_SHIFT) + offset;
-    if (length <= LOOP_BYTES_MAX) {
+    if (((start | to | length) & 3) === 0 && length <= ALIGNED_LOOP_BYTES_MAX) {
+      copyWords(i32, start >>> 2, this.#core.i32, to >>> 2, length >>> 2);
+    } else if (length <= LOOP_BYTES_MAX) {
       copyShort(view, start, this.#core.dataView, to >>> 0, length);
     } else this.#core.u8.set(u8.subarray(start, start + length), to >>> 0);
   }
@@ -74,6 +89,20 @@ export class SecondTier {
     } else u8.set(this.#core.u8.subarray(source, source + length), start);
   }
 
+  prefetch(places: number, count: number): void {
+    const { i32 } = this.#core;
+    const arenas = this.#arenas;
+    const first = places >>> 2;
+    let bits = 0;
+    for (let at = first; at < first + 2 * count; at += 2) {
+      const page = i32[at];
+      bits |= arenas[page >>> ARENA_SHIFT]
+        .u8[((page & PAGE_MASK) << PAGE_SHIFT) + i32[at + 1]];
+    }
+    // The store keeps the loads from being optimised away.
+    i32[first] = bits;
+  }
+
   /** Adds an arena; false if the system refuses. */
   grow(): boolean {
     try {
@@ -83,6 +112,7 @@ export class SecondTier {
       }).buffer as ArrayBuffer;
       this.#arenas.push({
         u8: new Uint8Array(buffer),
+        i32: new Int32Array(buffer),
         view: new DataView(buffer),
       });
       return true;

@@ -29,6 +29,7 @@ import {
 import {
   stringAdd,
   stringLength,
+  stringOverwriteRecord,
   stringPut,
   stringPutExpiring,
   stringSum,
@@ -42,6 +43,7 @@ import {
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
+  laneKeyHash,
   peekOf,
   propagate,
   touchFound,
@@ -51,6 +53,8 @@ import { areLive, areLiveToWrite, timeAhead } from "../../commands/lane_keys";
 import { argWord, WORD_EX, WORD_NX, WORD_PX } from "../../commands/lane_words";
 import { stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
+import { peekedStore, peekedTouch, tierPeek } from "../../tier/in_place";
+import { tierOn } from "../../tier/state";
 
 /** `stringReply`, without a call for a string in the entry's own block. */
 // @ts-ignore: decorator
@@ -60,8 +64,29 @@ function replyString(entry: u32): void {
   else stringReply(entry);
 }
 
+/** GET of a short string that stays in the second tier; false if it is not one. */
+function getInTier(): bool {
+  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash());
+  if (record == 0) return false;
+  peekedTouch();
+  countLookup(true);
+  replyString(record);
+  return true;
+}
+
+/** The same for a plain SET. */
+function setInTier(): bool {
+  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash());
+  if (record == 0 || !stringOverwriteRecord(laneDb, record, argPtr(2), argLength(2))) return false;
+  peekedStore();
+  propagate();
+  replyOk();
+  return true;
+}
+
 export function laneGet(): bool {
   if (frameArgc != 2) return false;
+  if (tierOn && getInTier()) return true;
   const entry = findToRead(TYPE_STRING);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) replyNull();
@@ -122,6 +147,7 @@ export function laneSet(): bool {
   if (length > VALUE_BYTES_MAX || keyLength > VALUE_BYTES_MAX) return false;
   const isPlain = frameArgc == 3;
   if (!isPlain && !readSetOptions()) return false;
+  if (tierOn && isPlain && setInTier()) return true;
   const old = find(1);
   if (old != 0) {
     if (isExpired(old)) return false;

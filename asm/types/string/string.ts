@@ -6,7 +6,7 @@
  */
 import { alloc, blockBytes, free, usableSize } from "../../base/memory";
 import { digitCount, parsedI64, parseI64, writeI64 } from "../../base/number";
-import { accessNew, usesLfu } from "../../keyspace/clock";
+import { accessNew, touch, touchChanged, usesLfu } from "../../keyspace/clock";
 import { databaseExpires } from "../../keyspace/database";
 import {
   EMBSTR_BYTES_MAX,
@@ -17,8 +17,10 @@ import {
   ENTRY_EXPIRES,
   ENTRY_INLINE,
   entryBody,
+  entryBodyBytes,
   entryBytes,
   entryEncoding,
+  entryEpoch,
   entryExpires,
   entryFlags,
   entryInlineLength,
@@ -32,6 +34,7 @@ import {
   entrySetWhen,
   entryWhen,
   INLINE_VALUE_BYTES_MAX,
+  newEpoch,
   valuePtr,
 } from "../../keyspace/entry";
 import { entryFreeValue } from "../../keyspace/entry_value";
@@ -71,6 +74,7 @@ import {
   UNEDITED_BYTES_MIN,
 } from "./paged";
 import { TYPE_STRING } from "./tag";
+import { snapshotOn } from "../../keyspace/snapshot";
 
 /** Where the last `stringView` found the bytes. */
 export let viewPtr: u32 = 0;
@@ -240,6 +244,23 @@ function overwrite(
   entrySetFlags(entry, flags);
   entrySetInlineLength(entry, shapeFlags & ENTRY_INLINE ? length : 0);
   writeBody(entry, value, length, data);
+}
+
+/**
+ * Overwrites the copy of a short string's record (tier/in_place.ts) with a value of the
+ * same size. False, and nothing is changed, if the key has to be promoted for that.
+ */
+export function stringOverwriteRecord(db: u32, record: u32, value: u32, length: u32): bool {
+  if (undoOpen || entryExpires(record) || snapshotOn && entryEpoch(record) != newEpoch) return false;
+  shapeOf(value, length, false);
+  const isFlat = shapeEncoding == ENCODING_INT || (shapeFlags & ENTRY_INLINE) != 0;
+  if (!isFlat || shapeBody != entryBodyBytes(record)) return false;
+  touch(record);
+  touchedBefore(db, record, TYPE_STRING);
+  overwrite(db, record, value, length, 0, PUT_PLAIN, 0);
+  dirtyAdd(1);
+  touchChanged(record);
+  return true;
 }
 
 /**
