@@ -246,6 +246,7 @@ export { databasesCheck, valuesCheck } from "./keyspace/check";
 export {
   evictDb,
   evictMetBlessed,
+  evictSpareSecondTier,
   evictPick,
   evictReset,
 } from "./keyspace/evict";

@@ -7,6 +7,7 @@ import { keysScan } from "../keyspace/database_keys";
 import {
   emittedAt,
   emittedCount,
+  emittedLost,
   emittedPut,
   emittedReset,
   emittedSetCount,
@@ -43,9 +44,9 @@ function isHidden(cursor: u64): bool {
 
 /**
  * Writes the keys of a database that match as bulk strings and returns how
- * many. Keys past their time are passed over.
+ * many, or -1 when out of memory. Keys past their time are passed over.
  */
-export function keysReply(db: u32, pattern: u32, length: u32): u32 {
+export function keysReply(db: u32, pattern: u32, length: u32): f64 {
   const table = databaseDict(db);
   const all = length == 1 && load<u8>(pattern) == 0x2a;
   const slot = hasSlots && !all ? patternSlot(pattern, length) : -1;
@@ -56,6 +57,7 @@ export function keysReply(db: u32, pattern: u32, length: u32): u32 {
     cursor = slot == -1
       ? scanShown(table, cursor)
       : scanShownSlot(table, cursor);
+    if (emittedLost) return -1;
     for (let i: u32 = 0; i < emittedCount; i++) {
       const entry = emittedAt(i);
       if (isExpired(entry)) continue;
@@ -66,7 +68,7 @@ export function keysReply(db: u32, pattern: u32, length: u32): u32 {
       found++;
     }
   } while (cursor != 0);
-  return found;
+  return <f64>found;
 }
 
 /** Of the entries emitted from `first` on, leaves out those that SCAN finds in the LSM store. */

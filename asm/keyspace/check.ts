@@ -35,6 +35,7 @@ import {
   emittedCount,
   emittedReset,
 } from "../structures/dict/dict_scan";
+import { tierCheck } from "../tier/check";
 import { entryOperations } from "../types/table";
 
 /** Elements met, those of them with an expiry, and child buckets. */
@@ -116,6 +117,8 @@ export function databasesCheck(): i32 {
     // So every entry with an expiry is in the index: it holds as many, each
     // once, at its own place.
     if (expiring != expiresCount(databaseExpires(db))) return 64;
+    code = tierCheck(databaseDict(db));
+    if (code != 0) return code;
   }
   return 0;
 }

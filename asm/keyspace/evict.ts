@@ -61,6 +61,13 @@ let victimDb: u32 = 0;
 let nextDb: u32 = 0;
 let metBlessed: bool = false;
 let isPromotionFailing: bool = false;
+let sparesSecondTier: bool = false;
+
+/** Keeps the picks that follow to the first tier, or ends that. */
+export function evictSpareSecondTier(value: bool): void {
+  sparesSecondTier = value;
+  pooled = 0;
+}
 
 /** Database of the entry the last `evictPick` returned. */
 export function evictDb(): u32 {
@@ -161,7 +168,7 @@ function firstCandidates(db: u32, volatileOnly: bool): u32 {
 }
 
 function secondCandidates(db: u32, volatileOnly: bool): u32 {
-  if (isPromotionFailing) return 0;
+  if (isPromotionFailing || sparesSecondTier) return 0;
   const tier = tierOf(databaseDict(db));
   return volatileOnly ? tier.volatileCount : tier.count;
 }

@@ -119,7 +119,11 @@ export function retiredCount(): f64 {
  */
 export function databaseFlush(db: u32): f64 {
   const count = <f64>databaseKeys(db) + coldKeys(db) + tierKeys(db);
-  if (count == 0) return 0;
+  if (count == 0) {
+    // The second tier may still have empty tables.
+    while (tierDrain(databaseDict(db), 1024));
+    return 0;
+  }
   if (!undoReserve(1)) return -1;
   const oldCold = databaseCold(db);
   const cold = coldOn ? coldNext() : 0;

@@ -34,6 +34,7 @@ import {
   ENTRY_INLINE,
   entryBody,
   entryBodyBytes,
+  entryEpoch,
   entryExpires,
   entryFlags,
   entryKey,
@@ -45,6 +46,7 @@ import {
   entrySetPlace,
   entrySetWhen,
   entryWhen,
+  newEpoch,
 } from "./entry";
 import { entryCopyValue, entryFree } from "./entry_value";
 import {
@@ -68,7 +70,7 @@ import {
 import { keyHash } from "./key_hash";
 import { expiryGiven } from "./local_expiries";
 import { isStill, STILL_AT_ONCE, STILL_MS } from "./slot_states";
-import { snapshotKeep, snapshotOn } from "./snapshot";
+import { snapshotBreak, snapshotKeep, snapshotOn } from "./snapshot";
 import { touched, touchedForObservers, touchedOver } from "./touched";
 import {
   UNDO_ADDED,
@@ -81,6 +83,7 @@ import {
 } from "./undo";
 import { PROMOTION_FAILED, tierFind, tierIsDue, tierPromoteDue, tierPromoteRecord } from "../tier/promote";
 import { isRecord } from "../tier/record";
+import { tierDelete } from "../tier/remove";
 import { MARK_REFERENCED, tierOn } from "../tier/state";
 
 /** A look-up found a key whose time has passed. */
@@ -293,8 +296,15 @@ export function deleteHashed(
 
 function remove(db: u32, entry: u32, changes: u32): bool {
   if (isRecord(entry)) {
-    entry = tierPromoteRecord(db, entry);
-    if (entry <= PROMOTION_FAILED) return false;
+    const isNeeded = undoOpen || snapshotOn && entryEpoch(entry) != newEpoch;
+    const promoted = isNeeded ? tierPromoteRecord(db, entry) : 0;
+    if (promoted <= PROMOTION_FAILED) {
+      if (undoOpen) return false;
+      if (isNeeded) snapshotBreak();
+      tierDelete(db, entry, changes);
+      return true;
+    }
+    entry = promoted;
   }
   if (!undoReserve(1)) return false;
   if (snapshotOn) snapshotKeep(db, entry);

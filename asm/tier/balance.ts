@@ -22,7 +22,7 @@ import { undoOpen } from "../keyspace/undo";
 import { demote, tierDemotions } from "./demote";
 import { tierKeysAlive, tierOf, tierTrim } from "./keys";
 import { arrivalCount, arrivalTake } from "./promote";
-import { isFlat } from "./record";
+import { isFlat, recordHash } from "./record";
 import { ADMISSION_ODDS, setFirstFull, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
@@ -100,7 +100,9 @@ function settleArrivals(): void {
     if (arrival.db >= databasesAll()) continue;
     const keys = databaseDict(arrival.db);
     const returns = isFull && keysLocate(keys, arrival.entry, arrival.hash) &&
-      (isFlat(arrival.entry) && random32() % ADMISSION_ODDS != 0 || !hasRoom());
+      (isFlat(arrival.entry) && random32() % ADMISSION_ODDS != 0 || !hasRoom()) &&
+      // Another key of the bucket may have got the address.
+      recordHash(arrival.entry) == arrival.hash;
     if (!returns || !demote(arrival.db, arrival.entry, arrival.hash)) tierTrim(tierOf(keys), arrival.hash);
   }
 }

@@ -8,11 +8,13 @@ import { random32 } from "../keyspace/random";
 import { slotKeysRandomBelow } from "../keyspace/slot_keys";
 import { hiddenOn, SLOT_HIDDEN, slotState } from "../keyspace/slot_states";
 import { GROUP_SHIFT, groupCounter, slotsEnd, tableOf, TierKeys, tierOf, tierSlotWithKeys } from "./keys";
-import { Segment, segmentLoad, slotIsLive, slotRead } from "./segment";
+import { recordIsTimed } from "./record";
+import { NEVER, Segment, segmentLoad, segmentSchedule, slotIsLive, slotRead } from "./segment";
 import { segmentOf, Table } from "./table";
 
-/** Segments that are tried for a key that expires. */
+/** Segments that are tried for a key that expires, and those that may leave the expiry index meanwhile. */
 const DRAWS_MAX: u32 = 256;
+const CLEANED_MAX: u32 = 4096;
 /** For `tierSample`: a state above that of any slot. */
 export const ANY_STATE: u32 = 255;
 
@@ -66,18 +68,36 @@ function drawFrom(segment: Segment, volatileOnly: bool): u32 {
   return 0;
 }
 
+/** Whether fields of any record in a segment expire. */
+function hasTimed(segment: Segment): bool {
+  for (let i: u32 = 0; segment.count != 0 && i < <u32>segment.slots; i++) {
+    if (!slotIsLive(i)) continue;
+    slotRead(i, drawn);
+    if (recordIsTimed(drawn)) return true;
+  }
+  return false;
+}
+
+/** A key that expires. Segments that have lost all such keys leave the expiry index on the way. */
+function drawVolatile(tier: TierKeys, state: u32): u32 {
+  for (let draws: u32 = 0, cleaned: u32 = 0; draws < DRAWS_MAX && cleaned < CLEANED_MAX;) {
+    const segment = changetype<Segment>(expiresAt(tier.index, below(expiresCount(tier.index))));
+    if (hasSlots && slotState(segment.hashSlot) >= state) draws++;
+    else if (drawFrom(segment, true) != 0) return drawn;
+    else if (tier.timedCount != 0 && hasTimed(segment)) draws++;
+    else {
+      segmentSchedule(segment, tier.index, NEVER);
+      cleaned++;
+    }
+  }
+  return 0;
+}
+
 /** A key of a slot whose state (keyspace/slot_states.ts) is below `state`; 0 if none is found. */
 export function tierSample(db: u32, volatileOnly: bool, state: u32): u32 {
   const tier = tierOf(databaseDict(db));
   if ((volatileOnly ? tier.volatileCount : tier.count) == 0) return 0;
-  if (volatileOnly) {
-    for (let draws: u32 = 0; draws < DRAWS_MAX; draws++) {
-      const segment = changetype<Segment>(expiresAt(tier.index, below(expiresCount(tier.index))));
-      if (hasSlots && slotState(segment.hashSlot) >= state) continue;
-      if (drawFrom(segment, true) != 0) return drawn;
-    }
-    return 0;
-  }
+  if (volatileOnly) return drawVolatile(tier, state);
   const table = drawTable(tier, state);
   if (table.count == 0) return 0;
   let hash = random32();

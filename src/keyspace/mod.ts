@@ -30,7 +30,7 @@ export {
   isEvicting,
 } from "./eviction.ts";
 export { FetchWouldBlock, StoreUnreadable };
-export { serverFor, TypeTable } from "./type_traits.ts";
+export { serverFor, TypeTable, valueCount } from "./type_traits.ts";
 export type { EventClass, RedisModule, TypeTraits } from "./type_traits.ts";
 export { LocalExpiries } from "./local_expiries.ts";
 export type { ColdKey, ColdKeys, SlotKeys, SlotRemoval } from "./slots.ts";

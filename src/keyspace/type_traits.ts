@@ -117,6 +117,11 @@ export class TypeTable<Type extends TypeTraits = TypeTraits> {
   }
 }
 
+/** Values in both tiers of a type that has an `oldestServer`. */
+export function valueCount(x: Exports, type: TypeTraits): number {
+  return type.oldestServer!.count(x) + x.tierValues(type.tag);
+}
+
 /** The Redis that AiKv can send a type to, for messages: `Redis 8.8 with the bf module`. */
 export function serverFor({ module, oldestServer }: TypeTraits): string {
   const server = (oldestServer?.form ?? "redis-7.0").replace(

@@ -61,9 +61,16 @@ export function ioThreadsOptions(): string[] {
   return count === undefined ? [] : ["--io-threads", count];
 }
 
-/** `first-tier-size` for all AiKv servers of this run, if it says so. */
+let firstTierSize = Deno.env.get("AIKV_TEST_FIRST_TIER");
+
+/** `first-tier-size` for all AiKv servers of this run or this test file, if it says so. */
 export function chosenFirstTier(): string | undefined {
-  return Deno.env.get("AIKV_TEST_FIRST_TIER");
+  return firstTierSize;
+}
+
+/** Sets {@linkcode chosenFirstTier} for the rest of a test file. */
+export function chooseFirstTier(size: string): void {
+  firstTierSize = size;
 }
 
 export interface StartOptions {

@@ -253,6 +253,7 @@ function replyKeys(call: Call): void {
   const patternPtr = call.argPtr(1);
   const patternLength = call.argLength(1);
   let found = call.x.keysReply(db, patternPtr, patternLength);
+  if (found < 0) throw new OutOfMemory();
   // As in Redis, only the lone star matches the empty name.
   const filter = {
     patternPtr,

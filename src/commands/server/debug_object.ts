@@ -204,7 +204,10 @@ export function debugPopulate(call: Call): void {
   call.suppressEffect();
   try {
     call.core.view(block, room).fill(0);
-    for (let i = 0; i < count; i++) populateOne(call, block, prefix, i, size);
+    for (let i = 0; i < count; i++) {
+      populateOne(call, block, prefix, i, size);
+      x.tierWork(1);
+    }
   } finally {
     x.free(block);
     x.dirtyAdd(dirty - x.dirtyCount());

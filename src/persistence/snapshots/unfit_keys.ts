@@ -2,7 +2,12 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { isFormAtLeast, type RdbForm } from "../../base/rdb_form.ts";
-import type { Keyspace, TypeTable, TypeTraits } from "../../keyspace/mod.ts";
+import {
+  type Keyspace,
+  type TypeTable,
+  type TypeTraits,
+  valueCount,
+} from "../../keyspace/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { FORMS } from "./snapshot.ts";
 
@@ -56,9 +61,7 @@ export function findUnfitKey(
   for (const type of types.all) {
     const oldest = type.oldestServer;
     if (oldest === undefined || isFormAtLeast(form, oldest.form)) continue;
-    if (oldest.count(x) + x.tierValues(type.tag) > 0) {
-      return new UnfitKey(0, "", type);
-    }
+    if (valueCount(x, type) > 0) return new UnfitKey(0, "", type);
   }
   for (let db = 0; db < databases; db++) {
     // Members of sets expire since Redis 8.12, whose form is not written here.

@@ -46,7 +46,7 @@ import { CommittedReplies } from "./committed_replies.ts";
 import { DirectedReplication } from "./directed_replication.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { portOf } from "./replica_port.ts";
-import { serverFor } from "../../keyspace/mod.ts";
+import { serverFor, valueCount } from "../../keyspace/mod.ts";
 import { EXPORT_FORMAT } from "../../types/json/options.ts";
 
 /** Parts of the server that replication uses. */
@@ -161,7 +161,7 @@ export class Replication implements ReplicationControl {
       problemOf: (request) => this.#problemOf(request),
       newerTypesInUse: () =>
         parts.keyspace.types.all.filter((type) =>
-          !type.isInEveryAikv && type.oldestServer!.count(parts.core.x) > 0
+          !type.isInEveryAikv && valueCount(parts.core.x, type) > 0
         ),
       neededForm: () => this.#neededForm(),
       hasNewStreams: () => this.#hasNewStreams(),

@@ -130,8 +130,7 @@ export class HeapPressure {
 
   /** Evicts without yielding, then calls `retry`. For commands that cannot wait. */
   evictNow(stepBytes: number, retry: () => void): void {
-    const { keyspace, config } = this.#parts;
-    const { result } = evictBytes(keyspace, config.values, stepBytes);
+    const { result } = this.#evict(stepBytes);
     this.#retry(stepBytes, result !== "ok", retry);
   }
 
@@ -147,9 +146,7 @@ export class HeapPressure {
     const slice = (): void => {
       if (client.isClosed) return;
       if (!memoryCheck.mayEvict) return resume(false);
-      const { result, leftBytes } = evictBytes(
-        parts.keyspace,
-        parts.config.values,
+      const { result, leftBytes } = this.#evict(
         left,
         () => clock.monotonicMs(),
       );
@@ -161,6 +158,19 @@ export class HeapPressure {
       else resume(result === "fail");
     };
     parts.afterWaitingEvents(slice);
+  }
+
+  /** While the second tier has room, the heap is full of keys that cannot move; only their eviction helps. */
+  #evict(
+    bytes: number,
+    monotonicMs?: () => number,
+  ): ReturnType<typeof evictBytes> {
+    const { core: { x }, config, keyspace } = this.#parts;
+    const spares = x.tierIsOn() !== 0 && x.tieredBytes() < x.tierSecondMax();
+    if (spares) x.evictSpareSecondTier(true);
+    const outcome = evictBytes(keyspace, config.values, bytes, monotonicMs);
+    if (spares) x.evictSpareSecondTier(false);
+    return outcome;
   }
 
   #retry(stepBytes: number, isLast: boolean, run: () => void): void {
