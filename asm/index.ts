@@ -356,12 +356,13 @@ export {
   defragStatsReset,
   defragStep,
 } from "./keyspace/defrag";
+export { attemptRun } from "./base/attempt";
 export { pagingRun } from "./keyspace/paging";
 export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
 export { pagingProbe, pagingProbed } from "./keyspace/paging_probe";
 export { pageRoom } from "./paged/pool";
 export {
-  pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedWorkBegin,
+  pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedValues, pagedWorkBegin,
   pagesBegin, pagesChangedBytes, pagesConfigure, pagesCount, pagesSwapped,
 } from "./paged/value";
 export { coldSeed, storedType } from "./keyspace/cold_value";

@@ -15,7 +15,7 @@ import { undoOpen } from "./undo";
  * Replaces the value of an entry with a paged one of the same contents. It records
  * nothing, so no undo log may refer to the entry. If it throws, the entry is unchanged.
  */
-function entryToPages(entry: u32): void {
+export function entryToPages(entry: u32): void {
   const tag = entryType(entry);
   const operations = pagedOperations(tag);
   const paged = operations.create();
@@ -26,22 +26,31 @@ function entryToPages(entry: u32): void {
   pagedPlaced(paged);
 }
 
-/** Converts a value of the queue; true while more remain. After a throw, `pagedAbort` must follow. */
-export function pagingRun(): bool {
-  if (undoOpen) unreachable();
-  if (bufferLength(pagingQueue) == 0) return false;
+/** The database of the entry that `pagingTake` has returned. */
+export let takenDb: u32 = 0;
+
+/** Takes a record off the queue, which must have one: its entry, or 0 if that is not to be paged any more. */
+export function pagingTake(): u32 {
   const length = bufferLength(pagingQueue) - QUEUED_BYTES;
   const at = bufferData(pagingQueue) + length;
   const hash = load<u64>(at);
   const entry = load<u32>(at, 8);
-  const db = load<u32>(at, 12);
+  takenDb = load<u32>(at, 12);
   if (length == 0) bufferReset(pagingQueue);
   else bufferSetLength(pagingQueue, length);
-  if (db < databasesCount() && keysLocate(databaseDict(db), entry, hash) && wantsPaging(entry)) {
-    if (snapshotOn) snapshotKeep(db, entry);
+  return takenDb < databasesCount() && keysLocate(databaseDict(takenDb), entry, hash) && wantsPaging(entry) ? entry : 0;
+}
+
+/** Above a store: converts a value of the queue; true while more remain. After a throw, `pagedAbort` must follow. */
+export function pagingRun(): bool {
+  if (undoOpen) unreachable();
+  if (bufferLength(pagingQueue) == 0) return false;
+  const entry = pagingTake();
+  if (entry != 0) {
+    if (snapshotOn) snapshotKeep(takenDb, entry);
     pagedWorkBegin();
     entryToPages(entry);
     markChanged(entry, entry);
   }
-  return length != 0;
+  return bufferLength(pagingQueue) != 0;
 }

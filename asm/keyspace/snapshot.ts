@@ -19,8 +19,10 @@
  * marked as if it had them.
  *
  * What is serialised gathers in the buffer of rdb/out.ts. Edited documents wait for
- * the host to write their text (snapshot_documents.ts).
+ * the host to write their text (snapshot_documents.ts). Paged values of the memory engine
+ * come last (snapshot_views.ts).
  */
+import { attempt } from "../base/attempt";
 import { keySlot, SLOT_COUNT } from "../base/crc16";
 import {
   alloc,
@@ -30,6 +32,8 @@ import {
   memoryUncap,
 } from "../base/memory";
 import { pagesAreLost, pagesStopWriting, pagesWriteSome } from "../paged/checkpoint";
+import { frozenBytes, frozenIsLost, frozenReset } from "../paged/frozen";
+import { pagesInTier } from "../paged/tier_swap";
 import { outFailed, outTruncate, rdbOutLength } from "../rdb/out";
 import {
   recordAccess,
@@ -62,6 +66,7 @@ import { memberKey, memberKeyLength } from "../structures/dict/element";
 import {
   entryEpoch,
   entryExpires,
+  entryIsPaged,
   entryKey,
   entryKeyLength,
   entryLru,
@@ -85,6 +90,7 @@ import {
   documentsWait,
   documentWhen,
 } from "./snapshot_documents";
+import { viewAdd, viewsDrop, viewsWait, viewsWritePiece } from "./snapshot_views";
 import { jsonText, jsonTextLength } from "../types/json/json";
 import { entryIsDocument } from "../types/json/tag";
 import { tableOf, tierKeys, tierOf } from "../tier/keys";
@@ -104,6 +110,8 @@ const STEP_BROKEN: i32 = -1;
 
 /** Bytes of dirty pages that a step of a checkpoint writes. */
 const PAGE_BYTES_A_STEP: u32 = 65536;
+/** Pieces of paged values that a step writes. */
+const VIEW_PIECES_MAX: u32 = 4;
 
 /** Whether a snapshot is under way. */
 export let snapshotOn: bool = false;
@@ -137,7 +145,7 @@ export function snapshotDone(): f64 {
 
 /** Bytes of the keys that were serialised early, as somebody was about to use them. */
 export function snapshotKept(): f64 {
-  return kept;
+  return kept + frozenBytes;
 }
 
 // @ts-ignore: decorator
@@ -214,6 +222,7 @@ export function snapshotBegin(
   isInSecondTier = false;
   done = 0;
   kept = 0;
+  frozenReset();
   broken = false;
   large = 0;
   walkGraves = 0;
@@ -223,9 +232,23 @@ export function snapshotBegin(
   return true;
 }
 
+/** Whether an entry is written from a view. Not for a slot's migration, where a key must precede its changes. */
+function isViewed(entry: u32): bool {
+  return pagesInTier && entryIsPaged(entry) && (format == FORMAT_RDB || chosen == 0);
+}
+
+/** Whether a part of the entry's value has been written, so that its form must not change. */
+export function snapshotIsWithin(entry: u32): bool {
+  return snapshotOn && entry == large;
+}
+
 /** Serialises an entry that the snapshot does not have yet. */
 function serialise(db: u32, entry: u32): void {
   entrySetEpoch(entry, newEpoch);
+  if (isViewed(entry)) {
+    if (!broken && !viewAdd(db, entry)) broken = true;
+    return;
+  }
   done++;
   if (broken || format == FORMAT_STORE && !leaves(entry)) return;
   if (entryIsDocument(entry)) {
@@ -330,11 +353,37 @@ export function snapshotKeep(db: u32, entry: u32): void {
     entrySetEpoch(entry, newEpoch);
     return;
   }
-  kept += entryUsage(entry);
+  if (!isViewed(entry)) kept += entryUsage(entry);
   const cap = memoryUncap();
-  if (entry != large) serialise(number, entry);
-  else while (large != 0) writePiece(number, entry);
+  if (!pagesInTier || !entryIsPaged(entry)) keep(number, entry);
+  else keepPaged(number, entry);
   memoryRecap(cap);
+}
+
+function keep(db: u32, entry: u32): void {
+  if (entry != large) serialise(db, entry);
+  else while (large != 0) writePiece(db, entry);
+}
+
+/** A page for which the heap has no room breaks the snapshot, and not the command. */
+function keepPaged(db: u32, entry: u32): void {
+  const start = rdbOutLength();
+  if (attempt(keep, db, entry)) return;
+  outTruncate(start);
+  entrySetEpoch(entry, newEpoch);
+  broken = true;
+  large = 0;
+}
+
+/** Writes pieces of the views, each of which counts as a bucket. */
+function stepViews(positions: u32): void {
+  for (; positions > 0 && viewsWait() && !broken && !snapshotIsFull(); positions--) {
+    const start = rdbOutLength();
+    spillAllow(format == FORMAT_RDB);
+    if (viewsWritePiece(format == FORMAT_RDB)) done++;
+    spillAllow(false);
+    breakIfFailed(start);
+  }
 }
 
 /** `keysScan` of the chosen slots. */
@@ -380,6 +429,7 @@ function stepSecondTier(): bool {
  * waits for its text; 0 when the snapshot is whole, -1 if it never will be.
  */
 export function snapshotStep(positions: u32): i32 {
+  if (frozenIsLost) broken = true;
   while (walkDb < dictsCount && positions > 0) {
     if (broken) return STEP_BROKEN;
     positions--;
@@ -405,7 +455,7 @@ export function snapshotStep(positions: u32): i32 {
     for (let i: u32 = 0; i < emittedCount && large == 0 && !isFull; i++) {
       const entry = emittedAt(i);
       if (entryEpoch(entry) == newEpoch) continue;
-      if (format == FORMAT_COMMANDS && !entryIsDocument(entry)) {
+      if (format == FORMAT_COMMANDS && !entryIsDocument(entry) && !isViewed(entry)) {
         goOnAt(0, 0);
         writePiece(walkDb, entry);
       } else serialise(walkDb, entry);
@@ -428,8 +478,9 @@ export function snapshotStep(positions: u32): i32 {
     if (pagesAreLost) broken = true;
     if (hasMore) return broken ? STEP_BROKEN : STEP_MORE;
   }
+  if (walkDb == dictsCount && !documentsWait()) stepViews(min<u32>(positions, VIEW_PIECES_MAX));
   if (broken) return STEP_BROKEN;
-  if (walkDb < dictsCount || documentsWait()) return STEP_MORE;
+  if (walkDb < dictsCount || documentsWait() || viewsWait()) return STEP_MORE;
   if (chosen == 0) epochIsWhole();
   return STEP_DONE;
 }
@@ -479,6 +530,7 @@ export function snapshotEnd(): void {
   spillAllow(false);
   if (format == FORMAT_STORE) pagesStopWriting();
   documentsDrop();
+  viewsDrop();
   release();
 }
 

@@ -14,6 +14,7 @@ import {
   bufferReset,
   bufferTake,
 } from "../base/buffer";
+import { pagingIsOn } from "../paged/value";
 import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
 import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
@@ -101,11 +102,11 @@ export function touchedForObservers(db: u32, entry: u32): void {
 @inline
 export function changed(db: u32, entry: u32): void {
   touchChanged(entry);
-  if (newMarks != 0) changedAboveStore(db, entry);
+  if (pagingIsOn) changedAbovePool(db, entry);
 }
 
-function changedAboveStore(db: u32, entry: u32): void {
-  markChanged(entry, entry);
+function changedAbovePool(db: u32, entry: u32): void {
+  if (newMarks != 0) markChanged(entry, entry);
   pagingNote(db, entry);
 }
 

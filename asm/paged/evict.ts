@@ -6,7 +6,7 @@
  * Within a command, two kinds of page stay: those that the last RECENT_OPERATIONS
  * operations on trees have used, and the leaves that cursors stand on.
  */
-import { usedBytes } from "../base/memory";
+import { heapBytes, memoryDataFree, memoryHeadroom, usedBytes } from "../base/memory";
 import { changedBytes, frameRequeue, parkedAdd, parkedBytes } from "./checkpoint";
 import {
   blockBytes,
@@ -27,6 +27,7 @@ import {
   WRITTEN,
 } from "./frame";
 import { swapOut } from "./swap";
+import { pagesInTier } from "./tier_swap";
 
 const RECENT_OPERATIONS: u32 = 16;
 /** Leaves on probation may keep an eighth of the frames. */
@@ -35,6 +36,8 @@ const HOLDERS_MAX: u32 = 64;
 /** Frames that CLOCK passes over before it takes a referenced one, and before it gives up. */
 const SECOND_CHANCES_MAX: u32 = 256;
 const STEPS_MAX: u32 = 512;
+/** Pages that leave for the second tier to make room for one. */
+const SWAPS_MAX: i32 = 256;
 
 /** Addresses of the words in which cursors keep their leaf's frame. */
 const holders: u32 = <u32>memory.data(HOLDERS_MAX * 4, 4);
@@ -44,7 +47,7 @@ let operation: u32 = 0;
 let commandBytesMax: u64 = u64.MAX_VALUE;
 let keptBytes: u64 = 0;
 
-/** Sets the memory in use from which a command evicts pages, and the bytes of pages that it leaves. */
+/** Sets the memory in use from which a command evicts pages, and the bytes of pages that it leaves. Above the second tier, only the heap counts. */
 export function pagesSetBudget(bytesMax: f64, kept: f64): void {
   commandBytesMax = <u64>bytesMax;
   keptBytes = <u64>kept;
@@ -144,16 +147,47 @@ export function pagesTidy(limit: u32): bool {
 }
 
 /** Leaves a dirty page of a queue in the swap file only; false if none can go. */
-function swapOne(queue: u32): bool {
-  const frame = victim(queue, true);
-  if (frame == 0 || !swapOut(frame)) return false;
+function swapOne(queue: u32, isInCommand: bool = true): bool {
+  const frame = victim(queue, isInCommand);
+  if (frame == 0) return false;
+  if (!swapOut(frame)) {
+    // It may be too large for a block.
+    if (pagesInTier) enqueue(queue, frame);
+    return false;
+  }
   parkedAdd(frame, 1);
   frameRequeue(frame);
   return true;
 }
 
+/** Moves pages of so many bytes to the second tier, or fewer; the bytes. Only between commands. */
+export function pagesDemote(bytes: f64): f64 {
+  const before = blockBytes;
+  while (<f64>(before - blockBytes) < bytes && swapOne(CHANGED, false));
+  return <f64>(before - blockBytes);
+}
+
+/** Whether the heap has so few free pages that a command must reuse slots. */
+function heapIsFull(): bool {
+  return memoryDataFree() < memoryHeadroom();
+}
+
+/** Whether a command is to move pages to the second tier. */
+export function heapIsTight(): bool {
+  return <u64>heapBytes() > commandBytesMax || heapIsFull();
+}
+
+function makeRoomAboveTier(): void {
+  // A page that leaves frees a slot, and seldom a page of the heap.
+  for (let i = 0; i < 2 && blockBytes > keptBytes && heapIsFull(); i++) swapOne(CHANGED);
+  for (let i = 0; i < SWAPS_MAX && blockBytes > keptBytes && <u64>heapBytes() > commandBytesMax; i++) {
+    if (!swapOne(CHANGED)) return;
+  }
+}
+
 /** Called before a command brings a page into memory, or makes one. */
 export function pagesMakeRoom(): void {
+  if (pagesInTier) return makeRoomAboveTier();
   while (usedBytes() > commandBytesMax && blockBytes > keptBytes) {
     const dirtyBytes = <u64>max<i64>(changedBytes - parkedBytes, 0);
     // Clean pages that the command needs again and again stay while many are dirty.

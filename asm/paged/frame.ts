@@ -10,13 +10,14 @@
  *   +40 u32 period of its last change (checkpoint.ts)
  *   +44 u32 operation that used it last (evict.ts)
  *   +48 u32 mark of its last record in the undo log, or 0
- *   +52 u32 CRC-32C of its copy in the swap file
+ *   +52 u32 CRC-32C of its copy in the swap file, or the handle of that in the second tier
  *   +56 u16 FRAME_* flags   +58 u48 offset in the swap file
  *
  * A queue is a circular list with a sentinel. Every frame is in exactly one.
  */
 import { allocBuffer, free, resizeBuffer, usableSize } from "../base/memory";
 import { HEAD_FRAMES, pagedId } from "./layout";
+import { pagesInTier, tierSwapFree } from "./tier_swap";
 
 export const FRAME_BYTES: u32 = 64;
 export const FRAME_VALUE: u32 = 8;
@@ -75,6 +76,7 @@ export let swappedCount: u32 = 0;
 
 /** False when out of memory. */
 export function framesInit(): bool {
+  if (buckets != 0) return true;
   for (let queue = CLEAN; queue <= PROBATION; queue += 32) queueReset(queue);
   buckets = allocBuffer(BUCKETS_MIN << 2);
   if (buckets != 0) memory.fill(buckets, 0, BUCKETS_MIN << 2);
@@ -215,6 +217,15 @@ function splitBucket(): void {
   }
 }
 
+/** Gives back the memory of the hash table if it is large and empty. */
+export function framesTrim(): void {
+  if (frameCount != 0 || bucketCount == BUCKETS_MIN) return;
+  const small = resizeBuffer(buckets, BUCKETS_MIN << 2);
+  if (small != 0) buckets = small;
+  bucketCount = BUCKETS_MIN;
+  bucketMask = 2 * BUCKETS_MIN - 1;
+}
+
 /** A clean frame without a block, for a page that has none; 0 when out of memory. */
 export function frameNew(value: u32, number: u64): u32 {
   const frame = allocBuffer(FRAME_BYTES);
@@ -323,6 +334,7 @@ export function frameDropSwapped(frame: u32): void {
   if (!frameHas(frame, FRAME_SWAPPED)) return;
   frameSet(frame, FRAME_SWAPPED, false);
   swappedCount--;
+  if (pagesInTier) tierSwapFree(load<u32>(frame, FRAME_CRC));
 }
 
 /** Drops the page from memory and from the swap file. */

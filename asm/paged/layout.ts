@@ -13,6 +13,10 @@
  *   +112 u32 first of its frames         +23 u8  log2 of an inner page's bytes
  *   +116 u32 tag of its type
  *   +120 u32 1 if freeing it does not delete the value
+ *   +124 u32 its frozen view, or 0
+ *
+ * In a frozen view (frozen.ts), +108 is the head of the live value, and +120 is 1 once
+ * that has been freed.
  */
 
 export const HEAD_BYTES: u32 = 128;
@@ -23,6 +27,7 @@ export const HEAD_READER: u32 = 108;
 export const HEAD_FRAMES: u32 = 112;
 export const HEAD_TAG: u32 = 116;
 export const HEAD_IS_UNLOADED: u32 = 120;
+export const HEAD_FROZEN: u32 = 124;
 export const TREES: u32 = 2;
 
 const HEAD_TREES: u32 = 16;

@@ -25,7 +25,7 @@ import {
   parkedAdd,
   period,
 } from "./checkpoint";
-import { frameUse, frameUseFirst, pagesMakeRoom } from "./evict";
+import { frameUse, frameUseFirst, heapIsTight, pagesMakeRoom } from "./evict";
 import {
   FRAME_BLOCK,
   FRAME_BYTES,
@@ -48,9 +48,11 @@ import {
   frameResize,
   frameSet,
 } from "./frame";
+import { frozenKeep, frozenSource } from "./frozen";
 import { hostFetchPage, hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "./host";
 import { HEAD_NEXT_PAGE, HEAD_READER, pagedId } from "./layout";
-import { swapRead } from "./swap";
+import { swapOut, swapRead } from "./swap";
+import { pagesInTier } from "./tier_swap";
 
 /** The frame that the host is filling. */
 let arriving: u32 = 0;
@@ -68,8 +70,17 @@ function fail(code: u32, isOptional: bool): u32 {
 }
 
 function bringIn(value: u32, number: u64, isOptional: bool): u32 {
+  if (frozenSource(value) != 0 && frameFind(value, number) == 0) {
+    value = frozenSource(value);
+    const live = frameFind(value, number);
+    if (live != 0 && frameBlock(live) != 0) {
+      frameUseFirst(live);
+      return live;
+    }
+  }
   pagesMakeRoom();
   let frame = frameFind(value, number);
+  if (pagesInTier && frame == 0) unreachable();
   if (frame == 0) frame = frameNew(value, number);
   if (frame == 0) return fail(PAGE_NO_MEMORY, isOptional);
   if (frameHas(frame, FRAME_DELETED)) return fail(PAGE_CORRUPT, isOptional);
@@ -79,6 +90,7 @@ function bringIn(value: u32, number: u64, isOptional: bool): u32 {
       frameDropBlock(frame);
       return fail(PAGE_CORRUPT, isOptional);
     }
+    if (pagesInTier) frameDropSwapped(frame);
     parkedAdd(frame, -1);
     // Among the leaving pages, it could not be evicted again.
     if (frameIsLeaving(frame)) frameKeep(frame);
@@ -132,11 +144,13 @@ function imageOf(frame: u32, keepsBlock: bool): u32 {
     hostPageFailed(PAGE_NO_MEMORY);
   }
   memory.copy(frameBlock(image), block, frameLength(frame));
+  if (pagesInTier && heapIsTight()) swapOut(image);
   return image;
 }
 
 /** Lets the checkpoint and the undo log have a page as it is, and makes it dirty. */
 function beforeChange(frame: u32, keepsBlock: bool): void {
+  frozenKeep(frame);
   const isFirst = load<u32>(frame, FRAME_PERIOD) != period;
   if (isFirst && frameIsLeaving(frame)) frameKeep(frame);
   if (undoOpen && load<u32>(frame, FRAME_LOGGED) < undoLatestMark) {

@@ -1,8 +1,10 @@
 /**
  * The swap file takes dirty pages when one command changes more of them than memory
  * holds. It is no part of the store: after a crash, the log repeats the command.
+ * The memory engine swaps to its second tier instead (tier_swap.ts).
  */
 import { crc32c } from "../base/crc32c";
+import { blockRead } from "../tier/blocks";
 import {
   FRAME_CRC,
   FRAME_SWAPPED,
@@ -14,11 +16,17 @@ import {
   frameSwapOffset,
 } from "./frame";
 import { hostSwapIn, hostSwapOut } from "./host";
+import { pagesInTier, tierSwapPut } from "./tier_swap";
 
 /** Leaves a dirty page in the swap file only; false if the file cannot take it. */
 export function swapOut(frame: u32): bool {
   if (frameBlock(frame) == 0) unreachable();
-  if (!frameHas(frame, FRAME_SWAPPED)) {
+  if (pagesInTier) {
+    if (frameHas(frame, FRAME_SWAPPED)) unreachable();
+    const handle = tierSwapPut(frameBlock(frame), frameLength(frame));
+    if (handle == 0) return false;
+    frameSetSwapped(frame, 0, handle);
+  } else if (!frameHas(frame, FRAME_SWAPPED)) {
     const offset = hostSwapOut(frameBlock(frame), frameLength(frame));
     if (offset < 0) return false;
     frameSetSwapped(frame, <u64>offset, crc32c(0, frameBlock(frame), frameLength(frame)));
@@ -31,6 +39,10 @@ export function swapOut(frame: u32): bool {
 export function swapRead(frame: u32, to: u32): bool {
   if (!frameHas(frame, FRAME_SWAPPED)) unreachable();
   const length = frameLength(frame);
+  if (pagesInTier) {
+    blockRead(load<u32>(frame, FRAME_CRC), 0, to, length);
+    return true;
+  }
   return hostSwapIn(to, length, <f64>frameSwapOffset(frame)) &&
     crc32c(0, to, length) == load<u32>(frame, FRAME_CRC);
 }

@@ -15,10 +15,13 @@ import { changedBytes, deletedCount, frameIsDirty, frameIsLeaving } from "./chec
 import { ANY_COUNT, treePage } from "./cursor";
 import { operationBegin } from "./evict";
 import { FRAME_BYTES, FRAME_LOGGED, frameBlock, frameCount, frameFree, frameLength, frameOrphan, framesInit, swappedCount } from "./frame";
+import { frozenLink } from "./frozen";
+import { hashOrderFree } from "./hash_order";
 import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
 import {
   HEAD_BYTES,
   HEAD_FRAMES,
+  HEAD_FROZEN,
   HEAD_IS_UNLOADED,
   HEAD_NEXT_PAGE,
   HEAD_READER,
@@ -44,9 +47,12 @@ import {
 import { isPageable, pagedOperations } from "./operations";
 import { childPage, pageCount } from "./page";
 import { pageNewAt } from "./pool";
+import { pagesInTier } from "./tier_swap";
 
 /** With `lsm-churn`, pages have 128 bytes, so that small values have deep trees. */
 const TEST_PAGE_SHIFT: u32 = 7;
+/** The second tier moves 4 KiB nearly as fast as 1 KiB, and each page keeps a frame in the heap. */
+const TIER_LEAF_SHIFT: u32 = 12;
 const BUILDING_MAX: u32 = 8;
 
 let nextId: u64 = 1;
@@ -54,8 +60,13 @@ let nextId: u64 = 1;
 let firstUnstoredId: u64 = 1;
 /** IDs of freed values that the store may have, u64 each. */
 let freed: u32 = 0;
-/** Bytes from which a value is paged; infinite without a store. */
+/** Bytes from which a value is paged; infinite while none is to be. */
 export let pagingBytes: f64 = Infinity;
+/** Whether values are paged, or may be. */
+export let pagingIsOn: bool = false;
+let headCount: u32 = 0;
+/** Whether `pagedCopy` makes a frozen view. */
+let copiesAreFrozen: bool = false;
 let hasTestPages: bool = false;
 /** Values that the running command has made, and no entry holds yet. */
 const building: u32 = <u32>memory.data(BUILDING_MAX * 4, 4);
@@ -64,6 +75,7 @@ let buildingCount: u32 = 0;
 /** Starts the pool above a store, whose values have IDs below `id`; false when out of memory. */
 export function pagesBegin(id: f64): bool {
   nextId = firstUnstoredId = <u64>id;
+  pagingIsOn = true;
   freed = bufferNew();
   return freed != 0 && framesInit();
 }
@@ -71,6 +83,12 @@ export function pagesBegin(id: f64): bool {
 export function pagesConfigure(bytes: f64, isTest: bool): void {
   pagingBytes = bytes;
   hasTestPages = isTest;
+  if (pagesInTier) pagingIsOn = bytes != Infinity || headCount != 0;
+}
+
+/** Paged values in memory, those that wait to be freed included. */
+export function pagedValues(): u32 {
+  return headCount;
 }
 
 /** Keeps values that are built next from being paged; returns the argument for `pagingResume`. */
@@ -124,6 +142,7 @@ function headNew(tag: u32): u32 {
   if (paged == 0) return 0;
   memory.fill(paged, 0, HEAD_BYTES);
   store<u32>(paged, tag, HEAD_TAG);
+  headCount++;
   return paged;
 }
 
@@ -146,6 +165,7 @@ export function pagedNew(tag: u32): u32 {
 
 /** Gives an empty tree its TREE_* flags, and the log2 of the bytes of its leaves and inner pages. */
 export function treeInit(tree: u32, flags: u32, leafShift: u32, innerShift: u32): void {
+  if (pagesInTier) leafShift = TIER_LEAF_SHIFT;
   store<u8>(tree, <u8>(treeFlags(tree) & TREE_SECOND | flags), TREE_FLAGS);
   store<u8>(tree, <u8>(hasTestPages ? TEST_PAGE_SHIFT : leafShift), TREE_LEAF_SHIFT);
   store<u8>(tree, <u8>(hasTestPages ? TEST_PAGE_SHIFT : innerShift), TREE_INNER_SHIFT);
@@ -166,6 +186,7 @@ export function pagedWorkBegin(): void {
 
 /** That work has thrown: frees the values that it was building. */
 export function pagedAbort(): void {
+  hashOrderFree();
   while (buildingCount != 0) {
     const paged = load<u32>(building);
     const operations = operationsOf(load<u32>(paged, HEAD_TAG));
@@ -186,9 +207,24 @@ function copySubtree(tree: u32, copy: u32, number: u64, level: u32): void {
   }
 }
 
+/** Chooses whether the `copy` operation of a type makes a frozen view (frozen.ts) of a paged value. */
+export function pagedCopyFrozen(isFrozen: bool): void {
+  copiesAreFrozen = isFrozen;
+}
+
+/** A view is made in the midst of a command, and is not among the values that this builds. */
+function viewOf(paged: u32): u32 {
+  const view = headNew(load<u32>(paged, HEAD_TAG));
+  if (view == 0) hostPageFailed(PAGE_NO_MEMORY);
+  memory.copy(view, paged, STORED_BYTES);
+  frozenLink(view, paged);
+  return view;
+}
+
 /** A copy of a value, page by page, without its `rest`. The undo log must be suspended. */
 export function pagedCopy(paged: u32): u32 {
   if (undoOpen) unreachable();
+  if (copiesAreFrozen) return viewOf(paged);
   const copy = pagedNew(load<u32>(paged, HEAD_TAG));
   memory.copy(copy + HEAD_NEXT_PAGE, paged + HEAD_NEXT_PAGE, STORED_BYTES - HEAD_NEXT_PAGE);
   for (let i: u32 = 0; i < TREES; i++) {
@@ -221,6 +257,11 @@ export function pagedHasFrames(paged: u32): bool {
  */
 export function pagedFreeSome(paged: u32, limit: u32): bool {
   pagedPlaced(paged);
+  if (load<u32>(paged, HEAD_FROZEN) != 0) {
+    // Its view still reads the pages.
+    store<u32>(load<u32>(paged, HEAD_FROZEN), 1, HEAD_IS_UNLOADED);
+    return false;
+  }
   for (; pagedHasFrames(paged); limit--) {
     if (limit == 0) return true;
     const frame = load<u32>(paged, HEAD_FRAMES);
@@ -232,8 +273,13 @@ export function pagedFreeSome(paged: u32, limit: u32): bool {
   }
   const isStored = pagedId(paged) < firstUnstoredId && load<u32>(paged, HEAD_IS_UNLOADED) == 0;
   if (isStored && bufferReserve(freed, 8)) store<u64>(bufferTake(freed, 8), pagedId(paged));
-  free(paged);
+  headFree(paged);
   return false;
+}
+
+function headFree(paged: u32): void {
+  headCount--;
+  free(paged);
 }
 
 /** The IDs of freed values that the store may have: a hint, since not all deletions pass here. */
@@ -290,7 +336,7 @@ export function pagedLoadHead(tag: u32): u32 {
   const loadRest = pagedOperations(tag).loadRest;
   if (loadRest) store<u32>(paged, loadRest(paged), HEAD_REST);
   if (problem == 0) return paged;
-  free(paged);
+  headFree(paged);
   return 0;
 }
 

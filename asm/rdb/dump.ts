@@ -4,7 +4,7 @@ import { memoryBufferMax } from "../base/memory";
 import { entryIsPaged, entryType, valuePtr } from "../keyspace/entry";
 import { pagedOperations } from "../paged/operations";
 import { pagedUsage } from "../paged/value";
-import { goOnAt } from "../rewrite/progress";
+import { goOnAt, part, place } from "../rewrite/progress";
 import { encodeAs, rdbTypeOf } from "./encode";
 import { RDB_HASH_VALKEY, RDB_VERSION, RDB_VERSION_VALKEY } from "./layout";
 import {
@@ -47,14 +47,17 @@ export function dumpPagedBytes(entry: u32): f64 {
   dumpStart = rdbOutLength();
   const type = rdbTypeOf(entry);
   let bytes: f64 = 0;
+  // A snapshot may be within another value.
+  const partBefore = part;
+  const placeBefore = place;
   goOnAt(0, 0);
-  for (let hasMore = true; hasMore;) {
+  for (let hasMore = true; hasMore && !outFailed();) {
     hasMore = pagedOperations(entryType(entry)).savePiece(entry, type);
-    if (outFailed()) return 0;
     bytes += <f64>(rdbOutLength() - dumpStart);
-    outTruncate(dumpStart);
+    if (!outFailed()) outTruncate(dumpStart);
   }
-  return bytes;
+  goOnAt(partBefore, placeBefore);
+  return outFailed() ? 0 : bytes;
 }
 
 /** Writes the payload of an entry behind what is there. */

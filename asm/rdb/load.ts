@@ -1,7 +1,7 @@
 /**
  * Loading RDB files: keys are put into the databases as they are read, from a
  * window of the file that the host moves on. A key is read whole or, where the
- * window ends in it, not at all. Above the LSM store, a long value is read in
+ * window ends in it, not at all. While values are paged, a long value is read in
  * pieces, each of which counts as a record (load_pieces.ts).
  */
 import {
@@ -93,7 +93,7 @@ import {
   problemNoteAbout,
   problemReset,
 } from "./problem";
-import { tierBalance } from "../tier/balance";
+import { tierBalance, tierExpectNothing } from "../tier/balance";
 import { tierOn } from "../tier/state";
 
 /** Results of `loadStep`. */
@@ -237,6 +237,7 @@ export function loadAbandon(): void {
 /** Gives back what loading took. */
 export function loadEnd(): void {
   inputEnd();
+  tierExpectNothing();
   templatesDrop();
   forgetConsumerTimes();
   free(name);
@@ -337,7 +338,7 @@ function readKey(type: u32): u32 {
     const place = inputPause();
     const isTaken = find(db, name, nameLength) != 0 && !mayReplace;
     inputResume(place);
-    if (coldOn && !isSegmented && isDivisible(type) && piecesOpen(type)) {
+    if (!isSegmented && isDivisible(type) && piecesOpen(type)) {
       isSkipped = isDropped();
       if (isTaken && !isSkipped) problemNote(PROBLEM_KEY_DUPLICATE);
       return LOAD_MORE;

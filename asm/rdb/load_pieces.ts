@@ -1,5 +1,5 @@
 /**
- * Loading a long value above the LSM store, piece by piece, so that neither its record nor
+ * Loading a long value into pages, piece by piece, so that neither its record nor
  * the value has to fit in memory. A piece is a run of elements. It is framed as a short
  * value of the same RDB type, validated by that type's decoder, and added to a paged value.
  * A stream's nodes are read straight into it, and its trailer is the last piece.

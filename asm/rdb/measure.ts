@@ -16,12 +16,15 @@
 import { coldOn } from "../keyspace/cold";
 import { undoOpen } from "../keyspace/undo";
 import { isPageable } from "../paged/operations";
+import { tierExpect } from "../tier/balance";
+import { pagingIsStarted } from "../tier/paging";
 import { NO_TYPE, typeOfRdbType } from "../types/table";
 import { SCORE_NAN } from "../types/zset/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
 import { passInlineNames, templateFieldCount } from "../types/hash/rdb_templates";
 import {
   at,
+  expandedBytes,
   inputBegin,
   passedEnd,
   passString,
@@ -86,6 +89,12 @@ import { skipModulePart } from "./module_data";
 import { problem, PROBLEM_SHORT, problemReset } from "./problem";
 
 const START = "?";
+const NO_RDB_TYPE: u32 = u32.MAX_VALUE;
+/** A collection's size is estimated from at least so many of its bytes. */
+const SAMPLE_BYTES: f64 = 256 * 1024;
+/** Bytes that an element takes in the heap beyond those in RDB, about: of a sorted set, and of other types. */
+const SCORED_OVERHEAD_BYTES: f64 = 48;
+const OVERHEAD_BYTES: f64 = 24;
 
 /** Pattern of the record, and the place in it that comes next. */
 let pattern: string = START;
@@ -99,8 +108,14 @@ let wanted: f64 = 0;
 const loops: u32 = <u32>memory.data(64);
 const LOOP_BYTES: u32 = 16;
 let depth: u32 = 0;
-/** Whether the record's value may be loaded in pieces, and whether it is the last of those. */
-let mayDivide: bool = false;
+/** The record's type, the count of its elements, and its bytes so far, decompressed. */
+let rdbType: u32 = NO_RDB_TYPE;
+let elementCount: u64 = 0;
+let passedBytes: f64 = 0;
+/** `expandedBytes` at the end of what is measured. */
+let expandedAtMeasured: u64 = 0;
+/** Whether a segment has been cut off the record, and whether it is the last piece of a value. */
+let isCut: bool = false;
 let isLastPiece: bool = false;
 
 /** Another record is measured next. */
@@ -111,7 +126,9 @@ export function measureReset(): void {
   measuredStrings = 0;
   wanted = 0;
   depth = 0;
-  mayDivide = false;
+  rdbType = NO_RDB_TYPE;
+  passedBytes = 0;
+  isCut = false;
   isLastPiece = false;
 }
 
@@ -228,6 +245,7 @@ function beginLoop(count: u64): void {
   const loop = loops + depth * LOOP_BYTES;
   store<u64>(loop, count);
   store<u32>(loop, next, 8);
+  if (depth == 0) elementCount = count;
   depth++;
 }
 
@@ -277,7 +295,7 @@ function step(): void {
     const opcode = numberFrom(isValkeyFile, readByte());
     if (problem != 0) return;
     pattern = patternOf(opcode);
-    mayDivide = isDivisible(opcode);
+    rdbType = opcode;
     next = 0;
     return;
   }
@@ -296,13 +314,23 @@ function step(): void {
 export function measure(ptr: u32, length: u32): u32 {
   problemReset();
   inputBegin(ptr + measured, length - measured);
+  expandedAtMeasured = expandedBytes;
   while (next < pattern.length) {
     step();
     if (problem != 0) break;
     measured = at - ptr;
+    expandedAtMeasured = expandedBytes;
     if (passedEnd == at) measuredStrings = measured;
   }
   return measured;
+}
+
+/** Tells the tiers how large the collection at hand will be, judging by its elements so far. */
+function expectValue(): void {
+  if (coldOn || depth != 1 || passedBytes < SAMPLE_BYTES || !hasElements(rdbType) || next > elementEnd(pattern)) return;
+  const passed = <f64>(elementCount - load<u64>(loops)) + 1;
+  const isScored = rdbType == RDB_ZSET || rdbType == RDB_ZSET_2;
+  tierExpect(<f64>elementCount * (passedBytes / passed + (isScored ? SCORED_OVERHEAD_BYTES : OVERHEAD_BYTES)));
 }
 
 /**
@@ -312,8 +340,13 @@ export function measure(ptr: u32, length: u32): u32 {
  * may be loaded in pieces.
  */
 export function loadIsWhole(ptr: u32, length: u32): bool {
+  const measuredBefore = measured;
+  const expandedBefore = expandedBytes;
   measure(ptr, length);
+  passedBytes += <f64>(measured - measuredBefore) + <f64>(expandedAtMeasured - expandedBefore);
   const isShort = problem == PROBLEM_SHORT;
+  if (isShort) expectValue();
+  const mayDivide = !isCut && isDivisible(rdbType);
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
   return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern));
@@ -331,6 +364,7 @@ export function loadWanted(): f64 {
 export function loadCutSegment(bytesMin: u32): u32 {
   const length = measuredStrings;
   if (length < bytesMin || isLastPiece) return 0;
+  isCut = true;
   measured -= length;
   measuredStrings = 0;
   wanted -= <f64>length;
@@ -353,13 +387,18 @@ function elementEnd(shape: string): i32 {
   return index;
 }
 
-/** Whether a long value of an RDB type is loaded in pieces: a string, or a count and elements. */
+/** Whether a long value of an RDB type is loaded in pieces. A string is, only above the LSM store. */
 export function isDivisible(type: u32): bool {
-  if (!coldOn || undoOpen) return false;
-  const tag = typeOfRdbType(type);
+  if (!coldOn && !pagingIsStarted() || undoOpen) return false;
+  return type == RDB_STRING ? coldOn : hasElements(type);
+}
+
+/** Whether an RDB type is a count and the elements of a value that can be paged. */
+function hasElements(type: u32): bool {
+  const tag = type == NO_RDB_TYPE ? NO_TYPE : typeOfRdbType(type);
   if (tag == NO_TYPE || !isPageable(<u32>tag)) return false;
   const shape = patternOf(type);
-  return type == RDB_STRING || type == RDB_ARRAY || shape.charCodeAt(1) == 0x28 || shape.charCodeAt(2) == 0x28;
+  return type == RDB_ARRAY || shape.charCodeAt(1) == 0x28 || shape.charCodeAt(2) == 0x28;
 }
 
 /** Whether more follows the elements, as it does in a stream. */

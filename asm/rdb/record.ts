@@ -132,6 +132,13 @@ export function typeInForm(operations: TypeOperations, type: u32, form: u32): u3
 
 /** Where the reader knows no fields that expire, there must be none (`fieldExpiresAny`). */
 export function recordWrite(db: u32, entry: u32): void {
+  entryOperations(entry).save(entry, recordBegin(db, entry));
+}
+
+/** Writes all of a record but its value, and returns the value's type. */
+// @ts-ignore: decorator
+@inline
+export function recordBegin(db: u32, entry: u32): u32 {
   const operations = entryOperations(entry);
   const type = typeInForm(operations, operations.rdbType(entry), form);
   const saveAux = operations.saveAux;
@@ -144,7 +151,7 @@ export function recordWrite(db: u32, entry: u32): void {
     entryKey(entry),
     entryKeyLength(entry),
   );
-  operations.save(entry, type);
+  return type;
 }
 
 /** `recordWrite` of a document of this text. */

@@ -4,6 +4,8 @@
  *
  * A short string that was promoted goes straight back, except for one in ADMISSION_ODDS.
  * So keys that are used often end up in the first tier, and others cost no demotion.
+ *
+ * Pages of paged values leave in proportion to their share of the heap.
  */
 import {
   heapBytes,
@@ -19,8 +21,12 @@ import { databaseDict, databasesAll } from "../keyspace/database";
 import { keysLocate } from "../keyspace/database_keys";
 import { random32 } from "../keyspace/random";
 import { undoOpen } from "../keyspace/undo";
+import { pagesBytes, pagesDemote } from "../paged/evict";
+import { blockBytes } from "../paged/frame";
+import { pagingIsOn } from "../paged/value";
 import { demote, tierDemotions } from "./demote";
 import { tierKeysAlive, tierOf, tierTrim } from "./keys";
+import { convertGrown, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
 import { ADMISSION_ODDS, setFirstFull, tierOn, tierSetOn } from "./state";
@@ -43,6 +49,13 @@ const DEBT_BYTES_MAX: f64 = 128 * 1024;
 const STEPS_MAX: u32 = 256;
 /** When no key can leave, the search is repeated after the heap has grown by this much. */
 const RETRY_BYTES: f64 = 16 * 1024 * 1024;
+/** Paging stops when all data fit in this share of the first tier. */
+const UNPAGED_SHARE: f64 = 0.75;
+/** Pages below this share of the first tier leave only when no key can, however large. */
+const POOL_SHARE: f64 = 1.0 / 16;
+/** The bytes that a step of the keys counts as at least, and those of pages that a step moves at most. */
+const KEY_STEP_BYTES: f64 = 1024;
+const PAGE_STEP_BYTES: f64 = 32 * 1024;
 
 let secondBytesMax: f64 = 0;
 /** The size of the first tier that a test has chosen, or 0. */
@@ -53,6 +66,10 @@ let lastBytes: f64 = 0;
 let debtBytes: f64 = 0;
 /** No key is looked for while the heap has fewer bytes. */
 let retryAtBytes: f64 = 0;
+/** Bytes of pages that are to leave before the next key. */
+let pageDebtBytes: f64 = 0;
+/** Whether a value is being loaded that will not fit the first tier. */
+let expectsMore: bool = false;
 
 /** Sets the bytes that the second tier may take, and for tests those of the first; 0 for its usual size. */
 export function tierConfigure(second: f64, first: f64): void {
@@ -61,6 +78,10 @@ export function tierConfigure(second: f64, first: f64): void {
   retryAtBytes = 0;
   const watched = first != 0 ? 0 : <u32>(<u64>(memoryDataMax() * WATCHED_SHARE) >> PAGE_SHIFT);
   watchedPages = second == 0 ? u32.MAX_VALUE : watched;
+  if (!pagingIsOn || coldOn) return;
+  const wasStarted = pagingIsStarted();
+  pagingStart(tierFirstMax(), tierSecondMax(), isEager());
+  if (!wasStarted) pagingStop();
 }
 
 /** Bytes that the second tier may take. It is off with the LSM engine, and for a test's small heap unless it is chosen. */
@@ -80,6 +101,22 @@ function isEager(): bool {
 
 function hasRoom(): bool {
   return tieredBytes() < tierSecondMax();
+}
+
+function startPaging(): void {
+  if (!pagingIsStarted() && tierSecondMax() != 0) pagingStart(tierFirstMax(), tierSecondMax(), isEager());
+}
+
+/** A value of so many bytes is about to be loaded: starts paging if the first tier has no room for it. */
+export function tierExpect(bytes: f64): void {
+  if (heapBytes() + bytes <= tierFirstMax()) return;
+  expectsMore = true;
+  startPaging();
+}
+
+/** Loading has ended. */
+export function tierExpectNothing(): void {
+  expectsMore = false;
 }
 
 /** Bytes that the free pages fall short of a share of the heap. */
@@ -107,22 +144,43 @@ function settleArrivals(): void {
   }
 }
 
+function pageStep(): bool {
+  const bytes = pagingIsOn ? pagesDemote(PAGE_STEP_BYTES) : 0;
+  pageDebtBytes = bytes == 0 ? 0 : pageDebtBytes - bytes;
+  return bytes != 0;
+}
+
 /** One step of demotion; false if there is nothing that can leave. */
 function step(spares: bool): bool {
+  if (oldFormStep()) return true;
   if (!hasRoom() || heapBytes() < retryAtBytes) return false;
-  if (victimsStep(spares)) return true;
+  startPaging();
+  const hasPages = <f64>blockBytes > tierFirstMax() * POOL_SHARE;
+  if (hasPages && pageDebtBytes > 0 && pageStep()) return true;
+  const before = heapBytes();
+  const hasKeys = victimsStep(spares, !hasPages);
+  if (hasPages) {
+    const keyBytes = max<f64>(before - heapBytes(), KEY_STEP_BYTES);
+    pageDebtBytes += keyBytes * <f64>blockBytes / max<f64>(before - pagesBytes(), before * POOL_SHARE);
+  }
+  if (hasKeys || pageStep()) return true;
   retryAtBytes = heapBytes() + RETRY_BYTES;
   return false;
 }
 
 function demoteAll(): void {
+  if (tierSecondMax() == 0) return;
+  startPaging();
   victimsTakeAll();
-  while (hasRoom() && victimsStep(false));
+  while (hasRoom() && victimsStep(false, true));
+  while (oldFormStep());
+  if (pagingIsOn) pagesDemote(Infinity);
 }
 
 function balance(): void {
   if (undoOpen) return;
   if (arrivalCount != 0) settleArrivals();
+  if (pagingIsOn) convertGrown();
   const excess = excessBytes();
   setFirstFull(excess > -DEBT_BYTES_MAX);
   if (isEager()) return demoteAll();
@@ -149,7 +207,10 @@ export function tierBalance(): void {
 export function tierWork(steps: u32): bool {
   if (undoOpen) return false;
   tierBalance();
-  if (tierOn && tierKeysAlive == 0) tierSetOn(false);
+  convertGrown();
+  pagingTidy();
+  if (!expectsMore && heapBytes() + tieredBytes() < tierFirstMax() * UNPAGED_SHARE) pagingStop();
+  if (tierOn && tierKeysAlive == 0 && !pagingIsOn) tierSetOn(false);
   if (isEager()) return false;
   while (excessBytes() > 0 && step(missingBytes(FREE_SHARE_LOW) <= 0)) {
     if (--steps == 0) return true;
@@ -162,14 +223,15 @@ export function tierRetry(): void {
   retryAtBytes = 0;
 }
 
-/** For a command that has run out of memory: demotes so many bytes at once; true if any key has left. */
+/** For a command that has run out of memory: demotes so many bytes at once; true if any key or page has left. */
 export function tierMakeRoom(bytes: f64): bool {
   if (undoOpen) return false;
   const before = tierDemotions();
+  const tieredBefore = tieredBytes();
   const goal = memoryDataFree() + bytes;
   retryAtBytes = 0;
   settleArrivals();
   while (memoryDataFree() < goal && step(false));
   lastBytes = heapBytes();
-  return tierDemotions() != before;
+  return tierDemotions() != before || tieredBytes() > tieredBefore;
 }

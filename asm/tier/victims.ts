@@ -5,15 +5,17 @@
  */
 import { PAGE_SHIFT, wilderness } from "../base/memory";
 import { databaseDict, databaseKeys, databasesAll } from "../keyspace/database";
-import { entryMarks, entrySetMarks } from "../keyspace/entry";
+import { entryIsPaged, entryMarks, entrySetMarks } from "../keyspace/entry";
 import { entryUsage } from "../keyspace/entry_value";
 import { hasSlots } from "../keyspace/key_hash";
 import { slotDict, slotWithKeys } from "../keyspace/slot_keys";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
 import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
 import { tierPrepareFor } from "./ahead";
+import { BLOCK_BYTES_MAX } from "./blocks";
 import { demote } from "./demote";
 import { slotsEnd } from "./keys";
+import { convert, isConvertible } from "./paging";
 import { isFlat, recordHash } from "./record";
 import { MARK_REFERENCED } from "./state";
 
@@ -30,7 +32,7 @@ const STEP_BYTES: f64 = 65536;
  * rises only after a round in which nothing else could leave.
  */
 const VALUE_BYTES_FIRST: f64 = 1024 * 1024;
-const VALUE_BYTES_LAST: f64 = 1024 * 1024 * 1024;
+const VALUE_BYTES_LAST: f64 = 32.0 * 1024 * 1024 * 1024;
 const VALUE_BYTES_FACTOR: f64 = 32;
 
 const batch: u32 = <u32>memory.data(BATCH_ROOM * 4, 4);
@@ -59,11 +61,11 @@ export function victimsTakeAll(): void {
 }
 
 /** Moves to the next window; false after a round in which no key could leave. */
-function nextWindow(): bool {
+function nextWindow(mayRise: bool): bool {
   let mayFindMore = true;
   if (windowEnd >= wilderness) {
     const isFruitless = largestBytes == 0 && !hasSpared;
-    mayFindMore = windowEnd != u32.MAX_VALUE && (!isFruitless || valueBytesMax < VALUE_BYTES_LAST);
+    mayFindMore = windowEnd != u32.MAX_VALUE && (!isFruitless || mayRise && valueBytesMax < VALUE_BYTES_LAST);
     if (isFruitless && mayFindMore) valueBytesMax *= VALUE_BYTES_FACTOR;
     else if (largestBytes <= VALUE_BYTES_FIRST) valueBytesMax = VALUE_BYTES_FIRST;
     largestBytes = 0;
@@ -107,10 +109,19 @@ function gather(dict: u32): u32 {
   return count;
 }
 
-/** Demotes a few keys, or looks for some; false if none can leave. `spares` gives used keys a second chance. */
-export function victimsStep(spares: bool): bool {
+/** Converts or demotes a value of so many bytes; false if it stays. */
+function move(entry: u32, bytes: f64): bool {
+  if (bytes > 1 && isConvertible(entry, bytes)) return convert(entry, bytes);
+  return bytes <= <f64>BLOCK_BYTES_MAX && demote(db, entry, recordHash(entry));
+}
+
+/**
+ * Demotes a few keys, or looks for some; false if none can leave. `spares` gives used keys
+ * a second chance, and `mayRise` allows larger values.
+ */
+export function victimsStep(spares: bool, mayRise: bool): bool {
   const dict = nextDict();
-  if (dict == 0) return nextWindow();
+  if (dict == 0) return nextWindow(mayRise);
   const start = position;
   const end = batch + (gather(dict) << 2);
   let marks: u32 = 0;
@@ -120,13 +131,14 @@ export function victimsStep(spares: bool): bool {
   let stepBytes: f64 = 0;
   for (let at = batch; at < end; at += 4) {
     const entry = load<u32>(at);
+    if (entryIsPaged(entry)) continue;
     if (spares && (entryMarks(entry) & MARK_REFERENCED) != 0) {
       entrySetMarks(entry, 0);
       hasSpared = true;
       continue;
     }
     const bytes = isFlat(entry) ? 1 : entryUsage(entry);
-    if (bytes > valueBytesMax || !demote(db, entry, recordHash(entry))) continue;
+    if (bytes > valueBytesMax || !move(entry, bytes)) continue;
     largestBytes = max<f64>(largestBytes, bytes);
     stepBytes += bytes;
     if (stepBytes < STEP_BYTES) continue;

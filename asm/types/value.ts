@@ -32,6 +32,11 @@ export function valueFree(type: u32, encoding: u32, ptr: u32): void {
 export function valueDrop(type: u32, encoding: u32, ptr: u32): void {
   if (encoding == ENCODING_PAGED && !tagIsEscaped(type)) pagedPlaced(ptr);
   if (operationsOf(type).freeIfSmall(encoding, ptr, FREE_AT_ONCE_MAX)) return;
+  valueRetire(type, encoding, ptr);
+}
+
+/** Frees a value a slice at a time. */
+export function valueRetire(type: u32, encoding: u32, ptr: u32): void {
   const node = alloc(16);
   if (node == 0) {
     valueFree(type, encoding, ptr);

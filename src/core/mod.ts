@@ -51,6 +51,8 @@ export interface ColdStore {
 /** The errors that a lookup throws when a lower tier cannot give a key. */
 export interface FetchErrors {
   outOfMemory(): Error;
+  /** The error of a PAGE_* code. */
+  ofPage(code: number): Error;
   /** Whether an error is one of them, after which the server continues. */
   has(error: unknown): boolean;
 }
@@ -58,7 +60,6 @@ export interface FetchErrors {
 /** The host's functions for paged values; asm/paged/host.ts describes each function. */
 export interface PageHost {
   fetchPage(keyPtr: number, reader: number, isOptional: boolean): number;
-  pageFailed(code: number): never;
   swapOut(ptr: number, length: number): number;
   swapIn(ptr: number, length: number, offset: number): boolean;
   pagingDue(): void;
@@ -160,8 +161,10 @@ export class Core {
           started.core!.cold!.fetchFailed(problem),
         fetchPage: (key: number, reader: number, isOptional: number) =>
           started.core!.cold!.pages.fetchPage(key, reader, isOptional !== 0),
-        pageFailed: (code: number) =>
-          started.core!.cold!.pages.pageFailed(code),
+        pageFailed: (code: number) => {
+          throw started.core!.fetchErrors!.ofPage(code);
+        },
+        attempt: () => started.core!.#attempt(),
         swapOut: (ptr: number, length: number) =>
           started.core!.cold!.pages.swapOut(ptr, length),
         swapIn: (ptr: number, length: number, offset: number) =>
@@ -257,6 +260,17 @@ export class Core {
       return this.x.scriptCall(count);
     } catch (error) {
       return this.abortKernel(error);
+    }
+  }
+
+  /** The host's side of asm/base/attempt.ts. */
+  #attempt(): boolean {
+    try {
+      this.x.attemptRun();
+      return true;
+    } catch (error) {
+      if (!this.fetchErrors?.has(error)) throw error;
+      return false;
     }
   }
 

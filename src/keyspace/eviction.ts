@@ -140,12 +140,12 @@ export function evictBytes(
   return { result, leftBytes: x.memoryUsed() - target };
 }
 
-function evictTo(
+/** Frees deleted values; undefined if that is not enough. */
+function freeRetiredTo(
   keyspace: EvictedKeyspace,
-  settings: EvictionSettings,
   targetBytes: number,
   isTimeUp: () => boolean,
-): EvictionResult {
+): EvictionResult | undefined {
   const { x } = keyspace.core;
   while (x.retiredCount() > 0) {
     const hasMore = keyspace.freeRetired(FREE_BATCH);
@@ -154,6 +154,17 @@ function evictTo(
     if (!hasMore) break;
     if (isTimeUp()) return "running";
   }
+  return undefined;
+}
+
+function evictTo(
+  keyspace: EvictedKeyspace,
+  settings: EvictionSettings,
+  targetBytes: number,
+  isTimeUp: () => boolean,
+): EvictionResult {
+  const result = freeRetiredTo(keyspace, targetBytes, isTimeUp);
+  if (result !== undefined) return result;
   if (keyspace.engine !== undefined) {
     return keyspace.engine.evict(settings, isTimeUp, targetBytes);
   }
@@ -189,6 +200,9 @@ function evictKeys(
     if (entry === 0) return "fail";
     keyspace.evictEntry(x.evictDb(), entry, settings.lazyfreeLazyEviction);
     if (x.memoryUsed() <= targetBytes) return "ok";
+    // A large collection gives its memory back only now.
+    const result = freeRetiredTo(keyspace, targetBytes, isTimeUp);
+    if (result !== undefined) return result;
     if ((evicted & 15) === 0 && isTimeUp()) return "running";
   }
 }

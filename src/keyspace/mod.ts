@@ -11,6 +11,8 @@ import {
   EXPIRED,
   LOOKUP_STATS,
   LOOKUP_TOUCH,
+  PAGE_CORRUPT,
+  PAGE_NO_MEMORY,
 } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
 import { Capacity } from "./capacity.ts";
@@ -131,6 +133,7 @@ export class Keyspace {
     this.capacity = new Capacity(core);
     core.fetchErrors = {
       outOfMemory: () => new OutOfMemory(),
+      ofPage: pageError,
       has: isFetchFailure,
     };
     this.slots = core.hasSlots ? new SlotKeys(this) : undefined;
@@ -575,4 +578,14 @@ export class Keyspace {
 export function isFetchFailure(error: unknown): error is Error {
   return error instanceof StoreUnreadable || error instanceof OutOfMemory ||
     error instanceof FetchWouldBlock;
+}
+
+/** The error of a PAGE_* code. Only the LSM store has corrupt pages. */
+function pageError(code: number): Error {
+  if (code === PAGE_NO_MEMORY) return new OutOfMemory();
+  return new StoreUnreadable(
+    code === PAGE_CORRUPT
+      ? "ERR the key cannot be read from disk: a page of its value is missing or corrupt"
+      : "ERR the value would exceed 2147483647 elements",
+  );
 }

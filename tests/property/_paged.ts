@@ -14,6 +14,9 @@ import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 /** Pages every value that has a large encoding, in tiny pages that keep leaving memory. */
 export const CHURN = `${ENGINES.lsm}lsm-churn yes\n`;
 
+/** The same with the memory engine, whose second tier takes all pages before every command. */
+export const TIERED = `${ENGINES.memory}first-tier-size 1\n`;
+
 /** The commands of one type. They must be deterministic, so times are absolute. */
 export interface Workload {
   /** Keys that `fill` makes large. */
@@ -28,7 +31,10 @@ export interface Workload {
 }
 
 /** Whether a key of database 0 holds a paged value. */
-export function isPaged({ server }: SimulatedServer, key: string): boolean {
+export function isPaged(
+  { server }: Pick<SimulatedServer, "server">,
+  key: string,
+): boolean {
   const { core } = server!;
   const entry = core.tryFind(0, key)! >>> 0;
   return entry !== 0 && core.u8[entry] >> 4 === ENCODING_PAGED;
@@ -84,8 +90,9 @@ async function send(
 }
 
 /**
- * Runs `rounds` batches of a workload on both engines, with restarts in between, and
- * compares the replies and the digests. A workload has no blocking commands.
+ * Runs `rounds` batches of a workload on whole values, on pages of the LSM store and on
+ * pages of the second tier, with restarts in between, and compares the replies and the
+ * digests. A workload has no blocking commands.
  */
 export async function compareEngines(
   world: World,
@@ -95,7 +102,11 @@ export async function compareEngines(
   const { random } = world;
   const { keys, settings = "", normalize = (_, reply) => reply } = workload;
   world.build = "aikv_invariants";
-  const memory = await world.start("memory", ENGINES.memory + settings);
+  const memory = await world.start(
+    "memory",
+    `${ENGINES.memory}first-tier-size 0\n${settings}`,
+  );
+  const tiered = await world.start("tiered", TIERED + settings);
   const paged = await world.start(
     "paged",
     `${CHURN}lsm-block-cache-size 1\n${settings}`,
@@ -109,10 +120,13 @@ export async function compareEngines(
       reply instanceof Error ? reply.message : normalize(commands[i], reply)
     );
   let pagedRounds = 0;
+  let tieredRounds = 0;
   for (let round = 0; round < rounds; round++) {
     const small = keys.filter((key) => !isPaged(paged, key));
     const fills = small.flatMap((key) => workload.fill(random, key));
-    for (const server of [memory, paged]) await pipeline(server, fills);
+    for (const server of [memory, paged, tiered]) await pipeline(server, fills);
+    await tiered.call("PING");
+    if (keys.some((key) => isPaged(tiered, key))) tieredRounds++;
     if (keys.some((key) => isPaged(paged, key))) pagedRounds++;
     const commands = Array.from(
       { length: random.integer(1, 12) },
@@ -136,11 +150,20 @@ export async function compareEngines(
       );
     }
     nodeOf(paged).check(what);
+    assert.deepEqual(
+      comparable(commands, await send(tiered, way, commands)),
+      expected,
+      `the second tier in ${what}`,
+    );
+    nodeOf(tiered).check(what);
+    if (round % 50 === 49) await tiered.call("DEBUG", "RELOAD");
+    assert.equal(await tiered.digest(), await memory.digest(), what);
     // The cron starts a checkpoint, which the next commands may meet.
     if (random.chance(0.5)) await world.run(random.integer(0, 120));
     if (random.chance(0.03)) await restart(paged);
     assert.equal(await paged.digest(), await memory.digest(), what);
   }
+  assert(tieredRounds > rounds / 4, `tiered pages in ${tieredRounds} rounds`);
   assert(reads > 0, "no read could miss the page cache");
   assert(
     pagedRounds > rounds / 2,

@@ -53,6 +53,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/types/suite/replication",
   "unit/types/suite/slot_migration",
   "unit/types/suite/snapshot",
+  "unit/types/suite/tier_paged",
   "unit/commands/waiting",
   "unit/console/users/acl_user",
   "unit/replication/channel_sync",

@@ -1,6 +1,8 @@
 /** How hashes and sets in other encodings become paged: when they grow, and while they load. */
 import { ENCODING_HASHTABLE, entryEncoding, valuePtr } from "../../keyspace/entry";
-import { pagedFreeSome, pagingBytes } from "../../paged/value";
+import { addInHashOrder } from "../../paged/hash_order";
+import { pagesInTier } from "../../paged/tier_swap";
+import { nameHash, pagedFreeSome, pagingBytes } from "../../paged/value";
 import { problem, PROBLEM_MEMORY, problemNote } from "../../rdb/problem";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../../structures/dict/dict";
 import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
@@ -49,11 +51,17 @@ function absorbElement(paged: u32, element: u32, table: u32): bool {
   return pagedAdd(paged, fieldKey(element), fieldKeyLength(element), memberKey(value), memberKeyLength(value), whenMs);
 }
 
+function elementHash(element: u32, table: u32): u64 {
+  if (table == 0) return nameHash(memberKey(element), memberKeyLength(element));
+  return nameHash(fieldKey(element), fieldKeyLength(element));
+}
+
 /**
  * Adds the fields in the dict of a table, or the members of a dict if `table` is 0; false
  * at a duplicate. It leaves the walks of hashes and sets alone.
  */
 export function absorbDict(paged: u32, dict: u32, table: u32): bool {
+  if (pagesInTier) return addInHashOrder(paged, dict, table, elementHash, absorbElement);
   for (let position: u32 = 0; position < walkEnd(dict); position++) {
     for (let bucket = walkBucket(dict, position); bucket != 0; bucket = hasChild(bucket) ? childOf(bucket) : 0) {
       for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {

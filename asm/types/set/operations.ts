@@ -28,7 +28,7 @@ import { writeSet } from "./rewrite";
 import { TYPE_SET } from "./tag";
 import { pagedOperations } from "../../paged/operations";
 import { pagedAdd, pagedFieldsNew, pagedFieldsProbe } from "../hash/paged";
-import { dictWeight, hashAbsorb } from "../hash/paged_convert";
+import { absorbDict, dictWeight, hashAbsorb } from "../hash/paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "../hash/paged_save";
 import { tableDict } from "../../structures/field_table/table";
 
@@ -101,6 +101,7 @@ function weight(entry: u32): f64 {
 
 function absorb(paged: u32, entry: u32): bool {
   if (entryEncoding(entry) == ENCODING_TABLE) return hashAbsorb(paged, entry);
+  if (entryEncoding(entry) == ENCODING_HASHTABLE) return absorbDict(paged, valuePtr(entry), 0);
   eachBegin(entryEncoding(entry), valuePtr(entry));
   while (eachNext()) {
     viewAsText();

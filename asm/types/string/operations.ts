@@ -11,6 +11,7 @@ import {
 } from "../../keyspace/entry";
 import { entryFreeValue, isLongString } from "../../keyspace/entry_value";
 import { pagedOperations } from "../../paged/operations";
+import { pagesInTier } from "../../paged/tier_swap";
 import { pagedCopy, pagedFreeSome, pagedUsage, pagingIsEager } from "../../paged/value";
 import { readString } from "../../rdb/input";
 import { RDB_BITMAP, RDB_STRING } from "../../rdb/layout";
@@ -99,11 +100,11 @@ export class StringOperations {
   }
 }
 
-/** A HyperLogLog stays whole, and so does a string of moderate length that is not edited. */
+/** A HyperLogLog stays whole, and so does a string that is not edited, unless it is long and above a store. */
 function weight(entry: u32): f64 {
   if (!hasOwnBlock(entry)) return 0;
   const length = stringLength(entry);
-  const gains = length >= UNEDITED_BYTES_MIN || isEdited(entry) || pagingIsEager();
+  const gains = isEdited(entry) || !pagesInTier && (length >= UNEDITED_BYTES_MIN || pagingIsEager());
   return gains && !hllLooksRight(valuePtr(entry), length) ? <f64>length : 0;
 }
 

@@ -26,6 +26,7 @@ import {
 import { hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "../../paged/host";
 import { treeInsert, treeUpdate } from "../../paged/insert";
 import { pagedOwn, pagedTree, TREE_KEY_32, treePageBytes } from "../../paged/layout";
+import { pagesInTier } from "../../paged/tier_swap";
 import { pagedNew, pagingBytes, treeInit } from "../../paged/value";
 import { TYPE_STRING } from "./tag";
 
@@ -42,7 +43,7 @@ const cursor: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 // @ts-ignore: decorator
 @inline
 export function growsIntoPages(have: u32, length: u32): bool {
-  return length > INLINE_VALUE_BYTES_MAX && <f64>length - <f64>have > pagingBytes;
+  return length > INLINE_VALUE_BYTES_MAX && <f64>length - <f64>have > pagingBytes && !pagesInTier;
 }
 
 /** An empty string. The undo log must be suspended. */

@@ -10,11 +10,13 @@ import {
   treeEdge,
   treeSeek,
 } from "../../paged/cursor";
+import { addInHashOrder } from "../../paged/hash_order";
 import { treeInsert } from "../../paged/insert";
 import { pagedTree, TREE_KEY_64, TREE_SIZE, treeLength } from "../../paged/layout";
-import { pagedFreeSome, pagedNew, pagingIsEager, treeInit } from "../../paged/value";
+import { pagesInTier } from "../../paged/tier_swap";
+import { nameHash, pagedFreeSome, pagedNew, pagingIsEager, treeInit } from "../../paged/value";
 import { elementScore, leafAfter, leafElement, nodeCount, treeFirst } from "../../structures/btree";
-import { elementMember, elementMemberLength, largeRoot } from "./large";
+import { elementMember, elementMemberLength, largeDict, largeRoot } from "./large";
 import { BY_MEMBER, BY_SCORE, numberOf, pagedAddTo, scoreUnder } from "./paged";
 import { TYPE_ZSET } from "./tag";
 import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
@@ -31,8 +33,17 @@ const BUCKET_PAGE_SHIFT: u32 = 11;
 const source: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 const target: u32 = <u32>memory.data(CURSOR_BYTES, 8);
 
+function memberHash(element: u32, _large: u32): u64 {
+  return nameHash(elementMember(element), elementMemberLength(element));
+}
+
+function addByMember(paged: u32, element: u32, _large: u32): bool {
+  return pagedAddTo(paged, BY_MEMBER, elementMember(element), elementMemberLength(element), elementScore(element));
+}
+
 /** Adds a large set to one tree, without the shared walk; false if the tree has one of the keys. */
 export function pagedAddLarge(paged: u32, index: u32, large: u32): bool {
+  if (pagesInTier && index == BY_MEMBER) return addInHashOrder(paged, largeDict(large), large, memberHash, addByMember);
   for (let leaf = treeFirst(largeRoot(large)); leaf != 0; leaf = leafAfter(leaf)) {
     for (let i: u32 = 0; i < nodeCount(leaf); i++) {
       const element = leafElement(leaf, i);

@@ -3,13 +3,7 @@
  * the swap file, and converts values that have grown large.
  */
 
-import {
-  type Core,
-  PAGE_CORRUPT,
-  PAGE_KEY_BYTES,
-  PAGE_NO_MEMORY,
-  type PageHost,
-} from "../../core/mod.ts";
+import { type Core, PAGE_KEY_BYTES, type PageHost } from "../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import type { SwapFile } from "./swap_file.ts";
 
@@ -83,15 +77,6 @@ export class PageStore implements PageHost {
     core.u8.set(page, room >>> 0);
     this.#length = page.length > 0 ? page.length : -1;
   };
-
-  pageFailed(code: number): never {
-    if (code === PAGE_NO_MEMORY) throw new OutOfMemory();
-    throw new StoreUnreadable(
-      code === PAGE_CORRUPT
-        ? "ERR the key cannot be read from disk: a page of its value is missing or corrupt"
-        : "ERR the value would exceed 2147483647 elements",
-    );
-  }
 
   swapOut(ptr: number, length: number): number {
     return this.swap.append(this.#parts.core.view(ptr, length));

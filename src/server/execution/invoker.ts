@@ -107,10 +107,11 @@ export class Invoker {
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputLength(output) : 0;
     const isLogged = mayFail && call.client.isScript && x.undoIsOpen() !== 0;
+    const mayPage = hasEngine || isTiered;
     const hasSavepoint = isWrite &&
-      (isLogged || hasEngine && hasKeys(entry) && x.pagedNextId() > 1);
+      (isLogged || mayPage && hasKeys(entry) && this.#hasPagedValues());
     if (hasSavepoint) this.#savepoint.set();
-    if (hasEngine) x.pagedWorkBegin();
+    if (mayPage) x.pagedWorkBegin();
     const mayAbandon = hasEngine && mayWait &&
       this.#isRepeatable[entry.id] !== 0;
     if (mayAbandon) this.#abandonment.allow(call.client, dirty, hasSavepoint);
@@ -134,7 +135,7 @@ export class Invoker {
     } else if (hasSavepoint) this.#savepoint.release();
     // A read may have thrown while it had the script's undo log suspended.
     else if (failure !== undefined && isLogged) x.undoBegin();
-    if (failure !== undefined && hasEngine) x.pagedAbort();
+    if (failure !== undefined && mayPage) x.pagedAbort();
     if (failure instanceof FetchWouldBlock) {
       if (output !== 0) x.outputTruncate(output, mark);
       return this.#abandonment.postpone(call.client, entry);
@@ -164,6 +165,14 @@ export class Invoker {
       call.reply.error(isOutOfMemory ? errors.OUT_OF_MEMORY : message);
     }
     propagate(call, hasChanged);
+  }
+
+  /** The LSM store may have paged values that are not in memory. */
+  #hasPagedValues(): boolean {
+    const { x } = this.#services.core;
+    return this.#parts.engine !== undefined
+      ? x.pagedNextId() > 1
+      : x.pagedValues() !== 0;
   }
 
   /**
