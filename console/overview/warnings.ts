@@ -30,13 +30,18 @@ export function warningsOf(info: Info): string[] {
     );
   const effective = numberOf(info, "aikv_maxmemory_effective");
   if (effective > 0 && effective !== maxmemory) {
-    const limit = `the ${formatBytes(effective)} that one process can hold`;
+    const limit = `the ${
+      formatBytes(effective)
+    } that the server can hold on this machine`;
     warnOfMemory(
       "Memory is",
       shareOf("used_memory", "aikv_maxmemory_effective"),
       limit,
     );
-    warn(maxmemory > 0, `maxmemory is larger than ${limit}.`);
+    warn(
+      maxmemory > 0 && !hasLsmEngine(info),
+      `maxmemory is larger than ${limit}.`,
+    );
   } else {warnOfMemory(
       "Memory is",
       shareOf("used_memory", "maxmemory"),

@@ -7,6 +7,7 @@ import { formatBytes, formatCount, formatDuration } from "../keys/format.ts";
 import { Chart, type Line } from "../overview/chart.tsx";
 import { type History, historyOf, PACES_MS } from "../overview/history.ts";
 import { type Info, numberOf } from "../overview/info.ts";
+import { tierFacts } from "../overview/tiers.ts";
 import { formatMicroseconds, formatRate } from "../overview/units.ts";
 import { warningsOf } from "../overview/warnings.ts";
 import type { Session } from "../session.ts";
@@ -177,6 +178,7 @@ function Figures({ info, scope }: { info: Info; scope: KeyScope }) {
       formatBytes(numberOf(info, "used_memory")) +
       (limit > 0 ? ` of ${formatBytes(limit)}` : ""),
     ],
+    ...tierFacts(info),
     ["Hit ratio", lookups > 0 ? `${(hits / lookups * 100).toFixed(1)} %` : "–"],
     ["Expired keys", formatCount(numberOf(info, "expired_keys"))],
     ["Evicted keys", formatCount(numberOf(info, "evicted_keys"))],

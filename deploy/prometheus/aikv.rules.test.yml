@@ -45,7 +45,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
             exp_annotations:
-              summary: b uses 95% of the per-process memory limit
+              summary: b uses 95% of the memory that its machine or container has for data
               description: This limit applies regardless of maxmemory. See MEMORY DOCTOR for details.
       - eval_time: 2m
         alertname: AikvCannotSave

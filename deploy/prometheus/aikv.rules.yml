@@ -23,7 +23,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the per-process memory limit"
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the memory that its machine or container has for data"
           description: "This limit applies regardless of maxmemory. See MEMORY DOCTOR for details."
       - alert: AikvHeapNearlyFull
         expr: aikv_heap_used_bytes / aikv_heap_limit_bytes > 0.9

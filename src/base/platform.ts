@@ -35,6 +35,8 @@ export interface ProcessFigures {
   /** Blocks read from storage devices, not from the page cache; 0 where they are not counted. */
   blocksRead(): number;
   totalSystemMemoryBytes(): number;
+  /** The same, or the limit of the process's cgroup if that is lower. */
+  memoryLimitBytes(): number;
   operatingSystem(): string;
   /** Means by which the runtime waits for sockets: `epoll`, `kqueue`, `iocp`. */
   readonly multiplexing: string;

@@ -12,7 +12,7 @@ export const MEMORY_OPTIONS = [
     "maxmemory",
     0n,
     [0n, ULONG_MAX],
-    "Memory limit for data. At the limit, keys are evicted or writes are refused, according to `maxmemory-policy`; the LSM engine keeps the excess on disk. With 0, only the built-in limit of 3.75 GiB applies; the LSM engine takes 0 as 3 GiB.",
+    "Memory limit for data. At the limit, keys are evicted or writes are refused, according to `maxmemory-policy`; the LSM engine keeps the excess on disk. With 0, nothing is evicted, and writes are refused at about 85% of the memory of the machine or container; the LSM engine takes 0 as 3 GiB.",
     { form: "memory", isUnsigned: true },
   ),
   oneOf(
@@ -56,6 +56,13 @@ export const MEMORY_OPTIONS = [
     0n,
     [0n, BigInt(Number.MAX_SAFE_INTEGER)],
     "For tests: the memory engine moves keys to its second tier above this size instead of at 3 GiB. Below 1 MiB, all keys move before every command. 0 means the usual size.",
+    { form: "memory", since: "aikv" },
+  ),
+  number(
+    "second-tier-size",
+    BigInt(Number.MAX_SAFE_INTEGER),
+    [0n, BigInt(Number.MAX_SAFE_INTEGER)],
+    "For tests: the memory engine's second tier takes at most this size, even if the machine has more memory. 0 turns it off.",
     { form: "memory", since: "aikv" },
   ),
   number(

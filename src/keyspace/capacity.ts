@@ -6,8 +6,10 @@ import type { Core } from "../core/mod.ts";
 const SLACK_SHARE = 0.5;
 /** Eviction keeps JSON documents within this share of their limit. */
 const JSON_SHARE = 0.9;
-/** Data take at most this share of the system's memory, unless `maxmemory` is higher. */
-const SYSTEM_SHARE = 0.85;
+/** The share of the system's memory that data may take, and the least that is left to the rest. */
+const USUAL = { share: 0.85, reserveBytes: 256 * 2 ** 20 };
+/** The same where `maxmemory` asks for more. */
+const UTMOST = { share: 0.95, reserveBytes: 128 * 2 ** 20 };
 /** The least that the core's heap holds when it is full. */
 const FIRST_TIER_BYTES = 3.5 * 2 ** 30;
 
@@ -15,6 +17,10 @@ const FIRST_TIER_BYTES = 3.5 * 2 ** 30;
 export class Capacity {
   /** Bytes that the trees of JSON documents may take. */
   jsonBytesMax = Infinity;
+  /** The memory of the machine, or of the container. */
+  systemBytes = Infinity;
+  /** The `used_memory` that it has room for. The LSM engine has its own budget instead. */
+  systemBytesMax = Infinity;
   readonly #core: Core;
 
   constructor(core: Core) {
@@ -40,9 +46,17 @@ export class Capacity {
     return Math.max(0, this.#core.x.memoryDataFree());
   }
 
+  /** The `used_memory` that is checked before each command; `maxmemory` may be 0. */
+  checkedLimit(maxmemory: number): number {
+    return Math.min(maxmemory || Infinity, this.systemBytesMax);
+  }
+
   /** The `used_memory` at which writes are refused or keys evicted; `maxmemory` may be 0. */
   effectiveLimit(maxmemory: number): number {
-    return Math.min(maxmemory || Infinity, this.dataBytesMax + this.jsonBytes);
+    return Math.min(
+      this.checkedLimit(maxmemory),
+      this.dataBytesMax + this.jsonBytes,
+    );
   }
 
   /** Bytes to evict so that neither heap is about to run out; 0 or less if none. */
@@ -57,17 +71,17 @@ export class Capacity {
   }
 }
 
-/**
- * Bytes that the second tier may take on a machine or in a container of `systemBytes`.
- * A `maxmemory` above the usual share is followed as far as the memory exists.
- */
-export function secondTierBytes(
-  systemBytes: number,
-  maxmemory: number,
-): number {
-  const bytes = Math.max(
-    systemBytes * SYSTEM_SHARE,
-    Math.min(maxmemory, systemBytes),
+/** The `used_memory` that a machine or container of `systemBytes` has room for. */
+export function systemBytesMax(systemBytes: number, maxmemory: number): number {
+  const [usual, utmost] = [USUAL, UTMOST].map(({ share, reserveBytes }) =>
+    Math.min(systemBytes * share, systemBytes - reserveBytes)
   );
-  return Math.max(0, Math.floor(bytes - FIRST_TIER_BYTES));
+  return Math.floor(
+    Math.max(systemBytes / 2, usual, Math.min(maxmemory, utmost)),
+  );
+}
+
+/** Bytes that the second tier needs so that both tiers hold `dataBytes`. */
+export function secondTierBytes(dataBytes: number): number {
+  return Math.max(0, dataBytes - FIRST_TIER_BYTES);
 }

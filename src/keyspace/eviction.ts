@@ -61,7 +61,10 @@ export interface StorageEngine extends ColdSlots {
 interface EvictedKeyspace {
   readonly core: Core;
   readonly engine: StorageEngine | undefined;
-  readonly capacity: { readonly excessBytes: number };
+  readonly capacity: {
+    readonly excessBytes: number;
+    readonly systemBytesMax: number;
+  };
   /** Memory outside the core that counts for `maxmemory`. */
   readonly outsideBytes: number;
   /** Frees a batch of lazily deleted values; true if there are more. */
@@ -93,14 +96,16 @@ export function bytesOver(
 /**
  * Evicts until the data fits `maxmemory` and the heaps. `running` means that the
  * time was up: the rest is done by the caller's cron, and commands may run
- * meanwhile. Only `maxmemory` makes it fail; the heaps refuse writes themselves.
+ * meanwhile. Only `maxmemory` and the system's memory make it fail; the heaps refuse
+ * writes themselves.
  */
 export function evict(
   keyspace: EvictedKeyspace,
   settings: EvictionSettings,
   monotonicMs: () => number,
 ): EvictionResult {
-  const maxmemory = keyspace.engine?.memoryMax ?? settings.maxmemory;
+  const maxmemory = keyspace.engine?.memoryMax ??
+    Math.min(settings.maxmemory, keyspace.capacity.systemBytesMax);
   const overBytes = bytesOver(keyspace, maxmemory);
   const excessBytes = isEvicting(keyspace, settings)
     ? keyspace.capacity.excessBytes
@@ -182,7 +187,13 @@ function isTolerable(
 ): boolean {
   return keyspace.engine === undefined && maxmemoryPolicy !== "noeviction" &&
     keyspace.core.x.evictMetBlessed() !== 0 &&
-    bytesOver(keyspace, maxmemory * BLESSED_SHARE_MAX) === 0;
+    bytesOver(
+        keyspace,
+        Math.min(
+          maxmemory * BLESSED_SHARE_MAX,
+          keyspace.capacity.systemBytesMax,
+        ),
+      ) === 0;
 }
 
 function evictKeys(

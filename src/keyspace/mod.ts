@@ -22,7 +22,7 @@ import { FetchWouldBlock, StoreUnreadable } from "./unreadable.ts";
 import type { EventClass, TypeTable } from "./type_traits.ts";
 
 export type { Capacity };
-export { secondTierBytes } from "./capacity.ts";
+export { secondTierBytes, systemBytesMax } from "./capacity.ts";
 export {
   accessKind,
   bytesOver,

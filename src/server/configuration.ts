@@ -2,10 +2,16 @@
 
 import type { Clock } from "../base/interfaces.ts";
 import { ARGUMENTS_MAX } from "../base/limits.ts";
-import { limitText } from "../commands/server/memory_doctor.ts";
+import { humanBytes } from "../commands/server/_info_text.ts";
+import { limitWarning } from "../commands/server/memory_doctor.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
-import { accessKind, type Keyspace, secondTierBytes } from "../keyspace/mod.ts";
+import {
+  accessKind,
+  type Keyspace,
+  secondTierBytes,
+  systemBytesMax,
+} from "../keyspace/mod.ts";
 import type { CommandLogs } from "../monitoring/stats/command_log.ts";
 import type { LatencyMonitor } from "../monitoring/stats/latency.ts";
 import type { Logs } from "../monitoring/log/log.ts";
@@ -25,7 +31,7 @@ export interface ConfiguredParts {
   readonly config: Config;
   readonly clock: Clock;
   readonly log: Logs;
-  readonly process: { totalSystemMemoryBytes(): number };
+  readonly process: { memoryLimitBytes(): number };
   readonly access: Access;
   readonly clientEviction: ClientEviction;
   readonly keyspace: Keyspace;
@@ -96,11 +102,10 @@ export function followConfiguration(parts: ConfiguredParts): void {
   follow("latency-tracking", () => {
     parts.commandStats.isTracking = config.values.latencyTracking;
   });
-  follow(["maxmemory", "first-tier-size"], () => {
-    const { maxmemory, firstTierSize } = config.values;
-    const systemBytes = parts.process.totalSystemMemoryBytes();
-    x.tierConfigure(secondTierBytes(systemBytes, maxmemory), firstTierSize);
-  });
+  follow(
+    ["maxmemory", "first-tier-size", "second-tier-size"],
+    () => setCapacity(parts),
+  );
   follow("maxmemory", () => {
     if (parts.engine !== undefined) ensureMemoryLimit(config, parts.log);
     parts.limitLane(0);
@@ -141,14 +146,32 @@ export function followConfiguration(parts: ConfiguredParts): void {
   });
 }
 
+/** Fits the tiers to the memory of the machine or container. */
+function setCapacity(parts: ConfiguredParts): void {
+  const { config: { values }, core, keyspace: { capacity } } = parts;
+  capacity.systemBytes = parts.process.memoryLimitBytes();
+  const bytesMax = systemBytesMax(capacity.systemBytes, values.maxmemory);
+  if (values.storageEngine !== "lsm") capacity.systemBytesMax = bytesMax;
+  core.x.tierConfigure(
+    Math.min(secondTierBytes(bytesMax), values.secondTierSize),
+    values.firstTierSize,
+  );
+  parts.limitLane(0);
+}
+
 /** Says so if `maxmemory` is not the limit that applies. */
 function logLimit(
   { config, keyspace: { capacity }, log }: ConfiguredParts,
 ): void {
-  const { maxmemory } = config.values;
-  const text = limitText(maxmemory, capacity);
-  if (maxmemory > capacity.dataBytesMax) log.server.warning(text);
-  else if (maxmemory > capacity.jsonBytesMax) log.server.notice(text);
+  const warning = limitWarning(config.values, capacity);
+  if (warning !== undefined) log.server.warning(warning);
+  else if (config.values.maxmemory > capacity.jsonBytesMax) {
+    log.server.notice(
+      `Expanded JSON documents are limited to ${
+        humanBytes(capacity.jsonBytesMax)
+      }, which is less than maxmemory.`,
+    );
+  }
 }
 
 function followJsonCache(

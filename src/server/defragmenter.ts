@@ -72,7 +72,8 @@ export class Defragmenter {
       return;
     }
     const bytes = this.#fragmentedBytes;
-    const percent = bytes * 100 / x.memoryUsed();
+    // The second tier compacts itself, so its size must not hide the heap's fragmentation.
+    const percent = bytes * 100 / (x.memoryUsed() - x.tieredBytes());
     if (!this.#isRunning) {
       this.#remainderBytes = Math.min(this.#remainderBytes, bytes);
       if (bytes < ignoreBytes || !this.#start(bytes, percent)) return;

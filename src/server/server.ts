@@ -360,10 +360,9 @@ export class Server implements Services, ServerFigures {
 
   /** Makes the lane end a turn that adds much to the output of `bytes`. */
   limitLane(bytes: number): void {
-    const { maxmemory } = this.config.values;
-    const coreMax = maxmemory === 0
-      ? 0
-      : Math.max(1, maxmemory - this.keyspace.outsideBytes);
+    const { capacity, outsideBytes } = this.keyspace;
+    const limit = capacity.checkedLimit(this.config.values.maxmemory);
+    const coreMax = limit === Infinity ? 0 : Math.max(1, limit - outsideBytes);
     this.core.x.laneLimits(
       bytes + OUTPUT_STALL_BYTES,
       this.engine?.memoryMax ?? coreMax,

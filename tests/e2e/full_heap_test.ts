@@ -1,4 +1,4 @@
-/** Real processes at the real limit of the heap. Each takes up to 4 GiB of memory. */
+/** Real processes at the real limit of the heap, without a second tier. Each takes up to 4 GiB of memory. */
 
 import { strict as assert } from "node:assert";
 import { test } from "../_support/long_test.ts";
@@ -7,6 +7,7 @@ import { bytesToLatin1 } from "../_support/resp_value.ts";
 import { encodeCommands } from "../_support/resp_client.ts";
 
 const PATIENT = { timeoutMs: 300_000 };
+const ONE_TIER = ["--second-tier-size", "0"];
 const BYTES_NEEDED = 6 * 1024 ** 3;
 
 function largeTest(name: string, run: () => Promise<void>) {
@@ -35,7 +36,7 @@ async function until(client, field: string, value: string) {
 largeTest(
   "a server with 4 GiB of data replies, saves, deletes, stops, and loads its log",
   async () => {
-    const options = ["--appendonly", "yes", "--save", "3600 1"];
+    const options = [...ONE_TIER, "--appendonly", "yes", "--save", "3600 1"];
     await using server = await startServer({ options });
     using client = await server.connect(PATIENT);
     const keys = 4200 - await countErrors(client, fill(4200));
@@ -67,7 +68,7 @@ largeTest(
         `${directory}/appendonly.aof`,
         encodeCommands(fill(4400)),
       );
-      const options = ["--appendonly", "yes", "--dir", directory];
+      const options = [...ONE_TIER, "--appendonly", "yes", "--dir", directory];
       await using refusing = await spawnServer({ options });
       assert.equal((await refusing.waitForExit(PATIENT.timeoutMs)).code, 1);
       assert.match(refusing.logs, /Out of memory reading the append only file/);
@@ -86,7 +87,13 @@ largeTest(
 
 largeTest("maxmemory 8gb evicts at the heap's limit", async () => {
   await using server = await startServer({
-    options: ["--maxmemory", "8gb", "--maxmemory-policy", "allkeys-lru"],
+    options: [
+      ...ONE_TIER,
+      "--maxmemory",
+      "8gb",
+      "--maxmemory-policy",
+      "allkeys-lru",
+    ],
   });
   using client = await server.connect(PATIENT);
   assert.equal(await countErrors(client, fill(5000)), 0);

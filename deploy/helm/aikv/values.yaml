@@ -70,8 +70,8 @@ service:
 #       - from: [{ podSelector: {} }]
 networkPolicy: {}
 
-# Requests and limits of the server. It holds 4 GiB of data in memory at most, and
-# needs room beside them: maxmemory in valkeyConfig should be two thirds of the limit.
+# Requests and limits of the server. It needs room beside its data:
+# maxmemory in valkeyConfig should be two thirds of the limit.
 resources: {}
 initResources: {}
 

@@ -124,6 +124,10 @@ function configResetstatHandler(call: Call): void {
   // Calls that the fast lane ran before this are forgotten, too.
   figures.settle();
   stats.reset();
+  stats.tierMovesAtReset = {
+    promotions: call.x.tierPromotions(),
+    demotions: call.x.tierDemotions(),
+  };
   commandStats.reset();
   call.services.aof.resetStatistics();
   keyspace.stats.expiredKeys = 0;

@@ -133,7 +133,7 @@ export function debugQuicklistPackedThreshold(call: Call): void {
   call.reply.ok();
 }
 
-/** DEBUG HTSTATS db [FULL]: the table of keys, and the index of expiries. */
+/** DEBUG HTSTATS db [FULL]: the table of keys, the index of expiries, and the second tier. */
 export function debugHtstats(call: Call): void {
   const { x, keyspace } = call;
   const db = call.needInteger(2);
@@ -145,9 +145,14 @@ export function debugHtstats(call: Call): void {
   const expires = volatileKeys === 0
     ? EMPTY
     : `Expiry index stats:\n number of elements: ${volatileKeys}\n`;
+  const tierKeys = x.tierKeys(Number(db));
+  const tier = tierKeys === 0
+    ? ""
+    : `[Second tier]\n number of elements: ${tierKeys}\n` +
+      ` with an expiry: ${x.tierVolatileKeys(Number(db))}\n`;
   call.reply.verbatim(
     `[Dictionary HT]\n${tableStats(call, Number(db))}` +
-      `[Expires HT]\n${expires}`,
+      `[Expires HT]\n${expires}${tier}`,
   );
 }
 

@@ -4,6 +4,7 @@ import { AIKV_VERSION } from "../../base/version.ts";
 import type { Services } from "../services.ts";
 import { humanBytes } from "./_info_text.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
+import { tierFields } from "./memory_tiers.ts";
 
 /** Name of the allocator, for `mem_allocator`. */
 export const ALLOCATOR = `aikv-${AIKV_VERSION}`;
@@ -21,6 +22,9 @@ export function memoryLines(services: Services): string[] {
     ),
     ...scriptLines(services),
     ...limitLines(services),
+    ...tierFields(services).map(([name, value]) =>
+      `aikv_${name.replaceAll(" ", "_")}:${value}`
+    ),
     ...fragmentationLines(memory),
     `mem_not_counted_for_evict:${memory.uncounted}`,
     `mem_replication_backlog:${memory.backlog}`,
@@ -109,6 +113,7 @@ function limitLines({ config, keyspace: { capacity } }: Services): string[] {
     `maxmemory_policy:${maxmemoryPolicy}`,
     `aikv_maxmemory_effective:${effective}`,
     `aikv_maxmemory_effective_human:${humanBytes(effective)}`,
+    `aikv_system_memory_limit:${capacity.systemBytes}`,
     `aikv_free_pages_bytes:${capacity.heapFreeBytes}`,
     `aikv_json_memory:${capacity.jsonBytes}`,
     `aikv_json_maxmemory:${capacity.jsonBytesMax}`,

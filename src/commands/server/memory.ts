@@ -9,6 +9,7 @@ import { type CommandSpec, integer, key, keyAt } from "../spec.ts";
 import { allocatorReport } from "./memory_allocator.ts";
 import { memoryReport } from "./memory_doctor.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
+import { tierFields } from "./memory_tiers.ts";
 
 const memoryDoctor: CommandSpec = {
   name: "doctor",
@@ -164,6 +165,10 @@ function memoryStatsHandler(call: Call): void {
   const fields = [
     ...useFields(memory, scripting.figures, aof.figures.bufferedBytes),
     ...ratioFields(memory),
+    ...tierFields(call.services).map(([name, value]): StatsField => [
+      `aikv.${name.replaceAll(" ", "-")}`,
+      value,
+    ]),
   ];
   const { reply } = call;
   reply.map(fields.length + memory.databases.length);

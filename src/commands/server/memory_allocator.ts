@@ -12,13 +12,16 @@ export function allocatorReport(core: Core): string {
   const census = core.scratch(classes * 16 + 12);
   x.memoryCensus(census);
   const word = (index: number) => core.load32((census >>> 0) + index * 4);
+  const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes();
   const lines = [
     `___ Begin ${ALLOCATOR} statistics ___`,
-    `Allocated: ${x.memoryUsed()}, active: ${x.memoryActive()}, resident: ${
-      x.memoryActive() + x.memoryDirty()
+    `Allocated: ${x.memoryUsed()}, active: ${active}, resident: ${
+      active + x.memoryDirty() + x.tierDirtyBytes()
     }, retained: ${
       x.memoryReserved() - x.memoryActive() - x.memoryDirty()
-    }, mapped: ${core.memoryBytes}, peak: ${x.memoryPeak()}`,
+    }, mapped: ${
+      core.memoryBytes + core.tier.mappedBytes
+    }, peak: ${x.memoryPeak()}`,
     "",
     "size".padStart(8) + "blocks".padStart(12) + "slabs".padStart(10) +
     "pages".padStart(10) + "used".padStart(8),
@@ -42,6 +45,7 @@ export function allocatorReport(core: Core): string {
     "",
     `Blocks above ${PAGE_BYTES} bytes: ${largeBlocks}, pages: ${largePages}`,
     `Free pages: ${freePages}, of ${PAGE_BYTES} bytes each`,
+    `Second tier: allocated: ${x.tieredBytes()}, active: ${x.tierActiveBytes()}, dirty: ${x.tierDirtyBytes()}, mapped: ${core.tier.mappedBytes}`,
     `___ End ${ALLOCATOR} statistics ___`,
   );
   return `${lines.join("\n")}\n`;

@@ -3,6 +3,7 @@
 import type { Capacity } from "../../keyspace/mod.ts";
 import { humanBytes } from "./_info_text.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
+import { memoryTiers } from "./memory_tiers.ts";
 import type { Services } from "../services.ts";
 
 /** Below this, shares say nothing. */
@@ -11,11 +12,27 @@ const TOO_LITTLE_BYTES = 5 << 20;
 const NOTABLE_BYTES = 10 << 20;
 /** Less than this share of a limit left is worth a word. */
 const LOW_SHARE = 0.15;
+/** The same for the heap's free pages while demotion keeps them near that share. */
+const DEMOTING_LOW_SHARE = 0.05;
 const CLIENT_BYTES = 200 << 10;
 const REPLICA_BYTES = 10 << 20;
 
 /** The report, as a text of lines. */
 export function memoryReport(services: Services): string {
+  return findingsText(services) + tiersText(services);
+}
+
+function tiersText(services: Services): string {
+  const { first, second } = memoryTiers(services);
+  if (second.keys === 0) return "";
+  return `The first tier holds ${first.keys} keys in ${
+    humanBytes(first.bytes)
+  }, and the second tier ${second.keys} keys in ${
+    humanBytes(second.bytes)
+  } of at most ${humanBytes(second.bytesMax)}.\n`;
+}
+
+function findingsText(services: Services): string {
   const memory = memoryOverhead(services);
   const limits = limitFindings(services);
   if (memory.used < TOO_LITTLE_BYTES && limits.length === 0) {
@@ -41,17 +58,32 @@ export function memoryReport(services: Services): string {
 }
 
 /** Limits that apply before `maxmemory` does. */
-function limitFindings({ config, keyspace: { capacity } }: Services): string[] {
+function limitFindings(services: Services): string[] {
+  const { config, core: { x }, keyspace: { capacity } } = services;
   const { heapBytesMax, heapFreeBytes, jsonBytes, jsonBytesMax } = capacity;
   const findings: string[] = [];
-  if (config.values.maxmemory > heapBytesMax) {
-    findings.push(`Limit: ${limitText(config.values.maxmemory, capacity)}`);
+  const warning = limitWarning(config.values, capacity);
+  if (warning !== undefined) findings.push(`Limit: ${warning}`);
+  const { systemBytes, systemBytesMax } = capacity;
+  if (
+    config.values.maxmemory === 0 &&
+    x.memoryUsed() > systemBytesMax * (1 - LOW_SHARE)
+  ) {
+    findings.push(
+      `Capacity: data use ${humanBytes(x.memoryUsed())}, and may use ${
+        humanBytes(systemBytesMax)
+      } of the ${
+        humanBytes(systemBytes)
+      } that this machine or container has. At that limit, writes are rejected. Set maxmemory and an eviction policy to evict keys instead.`,
+    );
   }
-  if (heapFreeBytes < heapBytesMax * LOW_SHARE) {
+  const canDemote = x.tieredBytes() < x.tierSecondMax();
+  const lowShare = canDemote ? DEMOTING_LOW_SHARE : LOW_SHARE;
+  if (heapFreeBytes < heapBytesMax * lowShare) {
     findings.push(
       `Heap: only ${humanBytes(heapFreeBytes)} of ${
         humanBytes(heapBytesMax)
-      } is left in free pages. When they run out, writes that fit no free slot are rejected, or evict keys if maxmemory and an eviction policy are set. Use a cluster or 'storage-engine lsm' to store more, or 'activedefrag yes' to remove fragmentation.`,
+      } is left in free pages. When they run out, writes that fit no free slot are rejected, or evict keys if maxmemory and an eviction policy are set. Use more memory, a cluster or 'storage-engine lsm' to store more, or 'activedefrag yes' to remove fragmentation.`,
     );
   }
   if (jsonBytesMax - jsonBytes < jsonBytesMax * LOW_SHARE) {
@@ -64,15 +96,22 @@ function limitFindings({ config, keyspace: { capacity } }: Services): string[] {
   return findings;
 }
 
-/** Says which limits apply instead of a `maxmemory` that is above one of them. */
-export function limitText(maxmemory: number, capacity: Capacity): string {
-  return `maxmemory is ${
-    humanBytes(maxmemory)
-  }, but one process holds at most ${
-    humanBytes(capacity.heapBytesMax)
-  } of data in memory, and ${
-    humanBytes(capacity.jsonBytesMax)
-  } of expanded JSON documents. maxmemory-policy applies at whichever limit is reached first.`;
+/** Says why `maxmemory` cannot be reached; undefined if it can. */
+export function limitWarning(
+  { maxmemory, storageEngine }: { maxmemory: number; storageEngine: string },
+  capacity: Capacity,
+): string | undefined {
+  const start = `maxmemory is ${humanBytes(maxmemory)}, but`;
+  const system = humanBytes(capacity.systemBytes);
+  if (storageEngine === "lsm") {
+    if (maxmemory <= capacity.systemBytes) return undefined;
+    return `${start} this machine or container has only ${system} of memory.`;
+  }
+  const bytesMax = Math.min(capacity.systemBytesMax, capacity.dataBytesMax);
+  if (maxmemory <= bytesMax) return undefined;
+  return `${start} one process holds at most ${
+    humanBytes(bytesMax)
+  } of data on this machine or container, which has ${system} of memory. maxmemory-policy applies at that limit.`;
 }
 
 function findingsOf(

@@ -43,7 +43,7 @@ export interface MemoryOverhead {
   readonly bytesPerKey: number;
   readonly datasetPercent: number;
   readonly peakPercent: number;
-  /** Pages of the core in use, and the data that it counts outside of them. */
+  /** Pages of both tiers in use, and the data that the core counts outside of them. */
   readonly active: number;
   /** The same, and the free pages that have not been released. */
   readonly reserved: number;
@@ -85,7 +85,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     const leaving = x.databaseLeavingBytes(db);
     rehashing += leaving;
     if (leaving > 0) rehashingCount++;
-    const count = x.databaseKeys(db) >>> 0;
+    const count = (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
     keys += count;
     if (count > 0 || grown > 0) {
       const blessed = x.databaseBlessedUsage(db);
@@ -95,6 +95,8 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const overhead = startup + clientCoreBytes + stream + tables;
   const net = Math.max(1, used - startup);
   const dataset = Math.max(0, used - overhead);
+  const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +
+    stream;
   return {
     used,
     peak,
@@ -114,8 +116,8 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     bytesPerKey: keys === 0 ? 0 : Math.floor(net / keys),
     datasetPercent: dataset * 100 / net,
     peakPercent: used * 100 / peak,
-    active: x.memoryActive() + stream,
-    reserved: x.memoryActive() + stream + x.memoryDirty(),
+    active,
+    reserved: active + x.memoryDirty() + x.tierDirtyBytes(),
     resident: process.residentBytes(),
   };
 }

@@ -2,6 +2,10 @@
 
 import { AIKV_VERSION } from "../../base/version.ts";
 import { figureLines } from "../../commands/server/lsm.ts";
+import {
+  memoryTiers,
+  type TierUse,
+} from "../../commands/server/memory_tiers.ts";
 import type {
   ClusterControl,
   LsmControl,
@@ -47,6 +51,7 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
   );
   text.gauge("aikv_json_documents", "JSON documents in memory.", json.count);
   addLimitMetrics(text, services);
+  addTierMetrics(text, services);
   addReplicationMetrics(text, replication);
   if (lsm !== undefined) addLsmMetrics(text, lsm);
   if (cluster !== undefined) addClusterMetrics(text, cluster);
@@ -58,12 +63,17 @@ function addLimitMetrics(
 ): void {
   text.gauge(
     "aikv_memory_limit_bytes",
-    "Effective memory limit: maxmemory or the per-process limit, whichever is lower.",
+    "Effective memory limit: maxmemory or what the machine or container has room for, whichever is lower.",
     capacity.effectiveLimit(config.values.maxmemory),
   );
   text.gauge(
+    "aikv_system_memory_limit_bytes",
+    "Memory of the machine, or the limit of the cgroup if that is lower.",
+    capacity.systemBytes,
+  );
+  text.gauge(
     "aikv_memory_free_pages_bytes",
-    "Bytes in free pages, available for data of any size.",
+    "Bytes in free pages of the first tier, available for data of any size.",
     capacity.heapFreeBytes,
   );
   text.gauge(
@@ -75,6 +85,33 @@ function addLimitMetrics(
     "aikv_json_memory_limit_bytes",
     "Maximum bytes that JSON documents can use while they are not packed.",
     capacity.jsonBytesMax,
+  );
+}
+
+function addTierMetrics(text: MetricsText, services: Services): void {
+  const { first, second, promotions, demotions } = memoryTiers(services);
+  const add = (name: string, help: string, field: keyof TierUse): void =>
+    text.add(name, "gauge", help, [
+      { labels: labels({ tier: "first" }), value: first[field] },
+      { labels: labels({ tier: "second" }), value: second[field] },
+    ]);
+  add("aikv_tier_used_bytes", "Bytes used in a memory tier.", "bytes");
+  add("aikv_tier_limit_bytes", "Size of a memory tier.", "bytesMax");
+  add("aikv_tier_keys", "Number of keys in a memory tier.", "keys");
+  add(
+    "aikv_tier_dirty_bytes",
+    "Bytes in free pages that have not been returned to the operating system.",
+    "dirtyBytes",
+  );
+  text.counter(
+    "aikv_tier_promotions_total",
+    "Keys moved from the second tier to the first.",
+    promotions,
+  );
+  text.counter(
+    "aikv_tier_demotions_total",
+    "Keys moved from the first tier to the second.",
+    demotions,
   );
 }
 

@@ -94,6 +94,8 @@ export class ServerStats {
    * the monotonic clock; and the duration of the passes that have ended.
    */
   readonly defrag = { percent: 0, sinceMs: 0, totalMs: 0 };
+  /** The core's counts of keys that had changed tier at the last CONFIG RESETSTAT. */
+  tierMovesAtReset = { promotions: 0, demotions: 0 };
   outputLimitDisconnections = 0;
   queryLimitDisconnections = 0;
   /** Denials of access control. */

@@ -5,6 +5,7 @@ import process, { cpuUsage, threadCpuUsage } from "node:process";
 import { fileURLToPath } from "node:url";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { memoryLimitBytes } from "../_memory_limit.ts";
 
 /** Reads what the operating system tells of this process. */
 export class DenoProcess {
@@ -55,6 +56,10 @@ export class DenoProcess {
 
   totalSystemMemoryBytes(): number {
     return this.#systemBytes ??= Deno.systemMemoryInfo().total;
+  }
+
+  memoryLimitBytes(): number {
+    return memoryLimitBytes(this.totalSystemMemoryBytes());
   }
 
   operatingSystem(): string {

@@ -5,6 +5,7 @@ import os from "node:os";
 import process from "node:process";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { memoryLimitBytes } from "../_memory_limit.ts";
 import type { Platform } from "../../base/platform.ts";
 
 /** Ticks a second in which Linux counts the time of threads. */
@@ -57,6 +58,10 @@ export class NodeProcess {
 
   totalSystemMemoryBytes(): number {
     return os.totalmem();
+  }
+
+  memoryLimitBytes(): number {
+    return memoryLimitBytes(this.totalSystemMemoryBytes());
   }
 
   operatingSystem(): string {

@@ -191,7 +191,7 @@ export class HeapPressure {
     this.#loggedMs = nowMs;
     const { jsonBytes } = capacity;
     const [what, usedBytes, bytesMax] = isHeapFull
-      ? ["The heap", core.x.memoryUsed() - jsonBytes, capacity.heapBytesMax]
+      ? ["The heap", core.x.heapBytes(), capacity.heapBytesMax]
       : ["The memory for JSON documents", jsonBytes, capacity.jsonBytesMax];
     log.server.warning(
       `${what} has too little free space for a write (${

@@ -1,6 +1,7 @@
-/** Memory before a command: evicting what `maxmemory` asks for. */
+/** Memory before a command: evicting what `maxmemory` asks for, and the system's limit. */
 
 import type { Clock } from "../../base/interfaces.ts";
+import { humanBytes } from "../../commands/server/_info_text.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
 import {
@@ -10,12 +11,16 @@ import {
   isEvicting,
   type Keyspace,
 } from "../../keyspace/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+
+const LOG_INTERVAL_MS = 60_000;
 
 /** Parts of the server that the check uses. */
 export interface MemoryCheckParts {
   readonly keyspace: Keyspace;
   readonly config: Config;
   readonly clock: Clock;
+  readonly log: Logs;
   readonly effects: Effects;
   readonly json: { writeBack(isShort: () => boolean): boolean };
   readonly pause: { readonly mode: string | undefined };
@@ -37,6 +42,7 @@ export class MemoryCheck {
   /** A write must wait: for a checkpoint to make room, or for the write throttle. */
   isStalled = false;
   readonly #parts: MemoryCheckParts;
+  #loggedMs = -Infinity;
 
   constructor(parts: MemoryCheckParts) {
     this.#parts = parts;
@@ -67,7 +73,7 @@ export class MemoryCheck {
     if (parts.scripting.isBusy || parts.persistence.isLoading) return false;
     this.isOutOfMemory = false;
     this.isStalled = false;
-    if (!this.isAllowed) return false;
+    if (!this.isAllowed) return this.isOutOfMemory = this.#isSystemFull();
     const startMs = clock.monotonicMs();
     let result = evict(keyspace, config.values, () => clock.monotonicMs());
     if (result === "fail" && this.#packDocuments()) {
@@ -82,10 +88,49 @@ export class MemoryCheck {
     return this.isOutOfMemory;
   }
 
+  /** Whether a master without `maxmemory` has filled the machine. No key is evicted for that. */
+  #isSystemFull(): boolean {
+    const { clock, config, followsMaster, keyspace } = this.#parts;
+    const { systemBytesMax } = keyspace.capacity;
+    if (
+      bytesOver(keyspace, systemBytesMax) === 0 ||
+      config.values.maxmemory !== 0 || followsMaster
+    ) return false;
+    this.#packDocuments();
+    const settings = {
+      maxmemory: systemBytesMax,
+      maxmemoryPolicy: "noeviction",
+      maxmemorySamples: 0,
+      maxmemoryEvictionTenacity: config.values.maxmemoryEvictionTenacity,
+      lazyfreeLazyEviction: false,
+    };
+    // This frees only what has been deleted.
+    if (evict(keyspace, settings, () => clock.monotonicMs()) !== "fail") {
+      return false;
+    }
+    this.#logSystemFull();
+    return true;
+  }
+
+  #logSystemFull(): void {
+    const { clock, keyspace: { capacity }, log } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (nowMs - this.#loggedMs < LOG_INTERVAL_MS) return;
+    this.#loggedMs = nowMs;
+    log.server.warning(
+      `Memory is full: data may use ${
+        humanBytes(capacity.systemBytesMax)
+      } of the ${
+        humanBytes(capacity.systemBytes)
+      } that this machine or container has. Rejecting writes; set maxmemory and an eviction policy to evict keys instead.`,
+    );
+  }
+
   /** Edited JSON documents count several times their text until they are packed. */
   #packDocuments(): boolean {
     const { config, json, keyspace } = this.#parts;
-    const maxmemory = keyspace.engine?.memoryMax ?? config.values.maxmemory;
+    const maxmemory = keyspace.engine?.memoryMax ??
+      keyspace.capacity.checkedLimit(config.values.maxmemory);
     return json.writeBack(() => bytesOver(keyspace, maxmemory) > 0);
   }
 }

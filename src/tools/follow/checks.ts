@@ -17,7 +17,7 @@ type Check = (
   options: MovingOptions,
 ) => Found;
 
-/** A heap of 4 GiB without its headroom. */
+/** The limit of a release that reports none: a heap of 4 GiB without its headroom. */
 const AIKV_MEMORY_BYTES_MAX = 2 ** 32 - 2 ** 28;
 /** Settings that clients notice, and those that keep data. */
 const COPIED_SETTINGS = [
@@ -216,7 +216,8 @@ export function checkMemoryOf(
     from.number("lsm_file_bytes"),
   );
   const isInMemory = to.isAikv && toSettings.get("storage-engine") !== "lsm";
-  const ownLimitBytes = AIKV_MEMORY_BYTES_MAX * serverCount;
+  const ownLimitBytes = to.number("aikv_maxmemory_effective") ||
+    AIKV_MEMORY_BYTES_MAX * serverCount;
   const limitBytes = Math.min(
     to.number("maxmemory") || Infinity,
     isInMemory ? ownLimitBytes : Infinity,
@@ -228,8 +229,8 @@ export function checkMemoryOf(
     `The old server has ${
       megabytes(dataBytes)
     } of data, but the new one can hold only ${megabytes(limitBytes)}. ` +
-      (limitBytes === ownLimitBytes
-        ? "Start it with --storage-engine lsm to keep the data on disk."
+      (isInMemory && limitBytes !== to.number("maxmemory")
+        ? "Give it more memory, or start it with --storage-engine lsm to keep the data on disk."
         : "Raise its maxmemory or use a larger machine."),
   );
 }

@@ -42,8 +42,8 @@ export const USAGE =
        aikv-cluster status [--dir DIRECTORY]
        aikv-cluster stop [--dir DIRECTORY]
 
-Runs an AiKv cluster on this machine, to use more cores and more memory than one
-process can. Nodes that crash are restarted.
+Runs an AiKv cluster on this machine, to use more cores than one process can.
+Nodes that crash are restarted.
 
   --nodes N         total number of nodes (default: one per core)
   --replicas R      replicas per master, counted in --nodes (default 0)

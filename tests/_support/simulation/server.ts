@@ -92,6 +92,8 @@ export class SimulatedServer implements Clock {
   heapPages = 65535;
   /** Size of V8's heap, as its next process believes. */
   v8HeapBytes = 4 * 1024 ** 3;
+  /** The memory of its container. */
+  memoryLimitBytes = 8 * 1024 ** 3;
   /** The `madvise` of its next process, if it has one. */
   releasePages: ReleasePages | undefined = undefined;
   readonly #world: ServerWorld;
@@ -277,6 +279,7 @@ export class SimulatedServer implements Clock {
       mainThreadCpuSeconds: () => ({ user: 0, system: 0 }),
       blocksRead: () => 0,
       totalSystemMemoryBytes: () => 8 * 1024 ** 3,
+      memoryLimitBytes: () => this.memoryLimitBytes,
       operatingSystem: () => "simulated",
       multiplexing: "simulated",
     };

@@ -195,6 +195,7 @@ export class TestServer {
         mainThreadCpuSeconds: () => this.mainThreadCpuSeconds,
         blocksRead: () => this.blocksRead,
         totalSystemMemoryBytes: () => 8 * 1024 ** 3,
+        memoryLimitBytes: () => 8 * 1024 ** 3,
       },
       lifecycle: {},
       afterWaitingEvents: (callback: () => void) => {

@@ -5,6 +5,7 @@ import {
   parseInfo,
   percentiles,
 } from "../../../console/overview/info.ts";
+import { tierFacts } from "../../../console/overview/tiers.ts";
 import { warningsOf } from "../../../console/overview/warnings.ts";
 import type { Reply, Session } from "../../../console/session.ts";
 
@@ -75,4 +76,24 @@ Deno.test("troubles are told in words, and only troubles", () => {
     "Memory is at 95 % of maxmemory. At the limit, writes are refused.",
     "The link to the master has been down for 1 min 30 s.",
   ]);
+});
+
+Deno.test("the tiers are listed once the second holds data", () => {
+  assert.deepEqual(tierFacts(parseInfo("aikv_second_tier_bytes:0\r\n")), []);
+  const fields = {
+    first_tier_bytes: 1,
+    first_tier_max_bytes: 2,
+    first_tier_keys: 3,
+    second_tier_bytes: 4,
+    second_tier_max_bytes: 5,
+    second_tier_keys: 6,
+    tier_promotions: 7,
+    tier_demotions: 8,
+  };
+  const text = Object.entries(fields)
+    .map(([name, value]) => `aikv_${name}:${value}\r\n`).join("");
+  assert.deepEqual(
+    tierFacts(parseInfo(text)).map(([, value]) => value),
+    ["1 B of 2 B", "3", "4 B of 5 B", "6", "7", "8"],
+  );
 });

@@ -18,6 +18,7 @@ export interface ClusterFacts extends ServerFacts {
 /** Fields of INFO that are added up over the masters. */
 const SUMMED = [
   ...["used_memory", "used_memory_dataset", "maxmemory"],
+  "aikv_maxmemory_effective",
   ...["total_system_memory", "json_documents", "lsm_file_bytes"],
   ...DATA_TYPES.flatMap(({ oldestServer }) => oldestServer?.infoField ?? []),
   ...["blessed_keys", "set_members_expire", "stream_idmp_or_nack_used"],

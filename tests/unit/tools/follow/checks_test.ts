@@ -123,6 +123,14 @@ Deno.test("data that may not fit are a risk, by AiKv's memory or by maxmemory", 
     found(large, { settings: { "storage-engine": "lsm" } }),
     [],
   );
+  const holding = (gibibytes: number) => ({
+    info: [`aikv_maxmemory_effective:${gibibytes * 2 ** 30}`],
+  });
+  assert.deepEqual(found(large, holding(6)), []);
+  assertFound(
+    found(large, holding(2)),
+    /only 2,048\.0 MB\. Give it more memory/,
+  );
   assertFound(
     found({ info: ["used_memory:3000000"] }, { info: ["maxmemory:2000000"] }),
     /^risk: .*Raise its maxmemory/,
