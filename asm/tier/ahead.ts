@@ -17,25 +17,39 @@ const LINE_BYTES: u32 = 64;
 /** Slots beyond these bytes are not prefetched. */
 const SLOTS_BYTES_MAX: u32 = 4 * LINE_BYTES;
 
-/** Of each key: u64 hash, u32 segment, u32 a word that keeps the loads alive. */
+/** Of each key: u64 hash, u32 segment, u32 bucket in the first tier. */
 const wanted: u32 = <u32>memory.data(KEYS_MAX * 16, 8);
-let wantedEnd: u32 = 0;
+/** Keeps loads alive. */
+const unwanted: u32 = <u32>memory.data(4, 4);
 
-/** Notes a key and reads its descriptor. */
-function want(keys: u32, hash: u64): void {
+/** Notes a key at `at`, unless its table is empty; returns where the next one goes. */
+// @ts-ignore: decorator
+@inline
+function want(at: u32, keys: u32, hash: u64): u32 {
   const table = tableOf(tierOf(keys), hashSlotOf(hash));
-  if (table.count == 0 || wantedEnd == wanted + KEYS_MAX * 16) return;
-  const segment = segmentOf(table, hash);
-  store<u64>(wantedEnd, hash);
-  store<u32>(wantedEnd, changetype<u32>(segment), 8);
-  store<u32>(wantedEnd, <u32>segment.handle + segment.bytes + load<u32>(keysBucket(keys, hash)), 12);
-  wantedEnd += 16;
+  if (table.count == 0 || at == wanted + KEYS_MAX * 16) return at;
+  store<u64>(at, hash);
+  store<u32>(at, changetype<u32>(segmentOf(table, hash)), 8);
+  store<u32>(at, keysBucket(keys, hash), 12);
+  return at + 16;
 }
 
-function prefetchSlots(segment: Segment): void {
-  const bytes = min<u32>(<u32>segment.slots << 2, SLOTS_BYTES_MAX);
-  for (let offset: u32 = 0; offset < bytes; offset += LINE_BYTES) blockPrefetch(changetype<u32>(segment), offset);
-  if (bytes != 0) blockPrefetch(changetype<u32>(segment), bytes - 1);
+/** Reads descriptors and buckets. Only a loop this short has many misses under way at once. */
+function readWanted(end: u32): void {
+  let sum: u32 = 0;
+  for (let at = wanted; at != end; at += 16) sum += load<u32>(load<u32>(at, 8), 4) + load<u32>(load<u32>(at, 12));
+  store<u32>(unwanted, sum);
+}
+
+/** Notes the slots of all segments, line by line: the first line of each misses the TLB, too. */
+function prefetchSlots(end: u32): void {
+  for (let offset: u32 = 0; offset < SLOTS_BYTES_MAX; offset += LINE_BYTES) {
+    for (let at = wanted; at != end; at += 16) {
+      const segment = changetype<Segment>(load<u32>(at, 8));
+      const bytes = <u32>segment.slots << 2;
+      if (bytes != 0 && offset < bytes + (LINE_BYTES >> 1)) blockPrefetch(load<u32>(at, 8), min<u32>(offset, bytes - 1));
+    }
+  }
 }
 
 function hasTag(bucket: u32, hash: u64): bool {
@@ -45,31 +59,31 @@ function hasTag(bucket: u32, hash: u64): bool {
 
 /** Prefetches for lookups of the hashes at `first`, `first + step`… before `behind`. */
 export function tierLookAhead(keys: u32, first: u32, behind: u32, step: u32): void {
-  wantedEnd = wanted;
-  for (let at = first; at != behind; at += step) want(keys, load<u64>(at));
-  for (let at = wanted; at != wantedEnd; at += 16) {
-    const hash = load<u64>(at);
-    if (hasTag(keysBucket(keys, hash), hash)) store<u32>(at, 0, 8);
-    else prefetchSlots(changetype<Segment>(load<u32>(at, 8)));
+  let end = wanted;
+  for (let at = first; at != behind; at += step) end = want(end, keys, load<u64>(at));
+  readWanted(end);
+  let kept = wanted;
+  for (let at = wanted; at != end; at += 16) {
+    v128.store(kept, v128.load(at));
+    kept += <u32>!hasTag(load<u32>(at, 12), load<u64>(at)) << 4;
   }
+  prefetchSlots(kept);
   pagesPrefetchAll();
-  for (let at = wanted; at != wantedEnd; at += 16) {
-    if (load<u32>(at, 8) != 0) segmentPrefetchRecord(changetype<Segment>(load<u32>(at, 8)), load<u64>(at));
-  }
+  for (let at = wanted; at != kept; at += 16) segmentPrefetchRecord(changetype<Segment>(load<u32>(at, 8)), load<u64>(at));
   pagesPrefetchAll();
 }
 
 /** Prefetches for the demotion of the entries from `first` to `behind`, u32 each. */
 export function tierPrepareFor(keys: u32, first: u32, behind: u32): void {
-  wantedEnd = wanted;
-  for (let at = first; at != behind; at += 4) want(keys, recordHash(load<u32>(at)));
-  for (let at = wanted; at != wantedEnd; at += 16) {
+  let end = wanted;
+  for (let at = first; at != behind; at += 4) end = want(end, keys, recordHash(load<u32>(at)));
+  readWanted(end);
+  prefetchSlots(end);
+  for (let at = wanted; at != end; at += 16) {
     const handle = load<u32>(at, 8);
     const segment = changetype<Segment>(handle);
-    if (segment.count == 0) continue;
-    prefetchSlots(segment);
     // The next record ends here, unless some are dead.
-    blockPrefetch(handle, blockCapacity(handle) - segment.bytes + (<u32>segment.count << 2) - 1);
+    if (segment.count != 0) blockPrefetch(handle, blockCapacity(handle) - segment.bytes + (<u32>segment.count << 2) - 1);
   }
   pagesPrefetchAll();
 }

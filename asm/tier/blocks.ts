@@ -79,6 +79,8 @@ export function blockWrite(handle: u32, offset: u32, from: u32, length: u32): vo
 }
 
 /** Notes a byte of a block for `pagesPrefetchAll`. */
+// @ts-ignore: decorator
+@inline
 export function blockPrefetch(handle: u32, offset: u32): void {
   if (INVARIANTS) if (offset >= blockCapacity(handle)) unreachable();
   pagesPrefetch(load<u32>(handle), <u32>load<u16>(handle, 4) + HEADER_BYTES + offset);

@@ -8,7 +8,7 @@ export declare function hostRead(page: u32, offset: u32, to: u32, length: u32): 
 @external("host", "tierWrite")
 export declare function hostWrite(page: u32, offset: u32, from: u32, length: u32): void;
 
-/** Reads a byte at each of `count` places: u32 page, u32 offset. */
+/** Reads a byte at each of `count` places: u32 arena, u32 offset in it. */
 // @ts-ignore: declared by the host
 @external("host", "tierPrefetch")
 export declare function hostPrefetch(places: u32, count: u32): void;

@@ -106,7 +106,7 @@ export function pagesCopy(page: u32, offset: u32, ptr: u32, length: u32, isWrite
 export function pagesPrefetch(page: u32, offset: u32): void {
   if (placeCount == PLACES_MAX) return;
   for (; offset >= TIER_PAGE_BYTES; offset -= TIER_PAGE_BYTES) page = pageNext(page);
-  store<u64>(places + (placeCount++ << 3), <u64>offset << 32 | <u64>page);
+  store<u64>(places + (placeCount++ << 3), <u64>((page % TIER_ARENA_PAGES) << TIER_PAGE_SHIFT | offset) << 32 | <u64>(page / TIER_ARENA_PAGES));
 }
 
 export function pagesPrefetchAll(): void {

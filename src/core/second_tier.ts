@@ -60,6 +60,8 @@ function copyShort(
 export class SecondTier {
   readonly #core: TieredCore;
   #arenas: Arena[] = [];
+  /** Their bytes alone, for the loop of `prefetch`. */
+  #bytes: Uint8Array[] = [];
 
   constructor(core: TieredCore) {
     this.#core = core;
@@ -91,14 +93,11 @@ export class SecondTier {
 
   prefetch(places: number, count: number): void {
     const { i32 } = this.#core;
-    const arenas = this.#arenas;
-    const first = places >>> 2;
+    const bytes = this.#bytes;
+    const first = places >> 2;
+    const end = first + 2 * count | 0;
     let bits = 0;
-    for (let at = first; at < first + 2 * count; at += 2) {
-      const page = i32[at];
-      bits |= arenas[page >>> ARENA_SHIFT]
-        .u8[((page & PAGE_MASK) << PAGE_SHIFT) + i32[at + 1]];
-    }
+    for (let at = first; at < end; at += 2) bits |= bytes[i32[at]][i32[at + 1]];
     // The store keeps the loads from being optimised away.
     i32[first] = bits;
   }
@@ -115,6 +114,7 @@ export class SecondTier {
         i32: new Int32Array(buffer),
         view: new DataView(buffer),
       });
+      this.#bytes = this.#arenas.map(({ u8 }) => u8);
       return true;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
@@ -138,6 +138,7 @@ export class SecondTier {
   vacate(): boolean {
     if (this.#core.x.tierVacate() === 0) return false;
     this.#arenas = [];
+    this.#bytes = [];
     return true;
   }
 }
