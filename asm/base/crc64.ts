@@ -3,8 +3,8 @@
  * polynomial 0xAD93D23594C935A9, reflected, starting at 0.
  */
 
-/** Eight tables of 256 u64, for eight bytes a step. */
-const TABLES: u32 = <u32> memory.data(8 * 256 * 8, 16);
+/** Sixteen tables of 256 u64 (slicing-by-16). */
+const TABLES: u32 = <u32> memory.data(16 * 256 * 8, 16);
 
 /** The polynomial with its bits reversed. */
 const REFLECTED: u64 = 0x95ac9329ac4bc9b5;
@@ -17,7 +17,7 @@ function fillTables(): void {
     }
     store<u64>(TABLES + (byte << 3), crc);
   }
-  for (let i: u32 = 256; i < 2048; i++) {
+  for (let i: u32 = 256; i < 4096; i++) {
     const before = load<u64>(TABLES + (i - 256 << 3));
     const step = load<u64>(TABLES + ((<u32> before & 255) << 3));
     store<u64>(TABLES + (i << 3), before >> 8 ^ step);
@@ -31,17 +31,27 @@ function table(index: u32, byte: u32): u64 {
   return load<u64>(TABLES + (index << 11) + (byte << 3));
 }
 
+/** The remainder of eight bytes that `behind` more bytes follow. */
+// @ts-ignore: decorator
+@inline
+function slice(behind: u32, word: u64): u64 {
+  const low = <u32> word;
+  const high = <u32> (word >> 32);
+  return (table(behind + 7, low & 255) ^ table(behind + 6, low >> 8 & 255)) ^
+    (table(behind + 5, low >> 16 & 255) ^ table(behind + 4, low >> 24)) ^
+    ((table(behind + 3, high & 255) ^ table(behind + 2, high >> 8 & 255)) ^
+      (table(behind + 1, high >> 16 & 255) ^ table(behind, high >> 24)));
+}
+
 /** Continues `crc` (0 to begin) over a byte string. */
 export function crc64(crc: u64, ptr: u32, length: u32): u64 {
   let i: u32 = 0;
-  while (length - i >= 8) {
-    const word = load<u64>(ptr + i) ^ crc;
-    const low = <u32> word;
-    const high = <u32> (word >> 32);
-    crc = table(7, low & 255) ^ table(6, low >> 8 & 255) ^
-      table(5, low >> 16 & 255) ^ table(4, low >> 24) ^
-      table(3, high & 255) ^ table(2, high >> 8 & 255) ^
-      table(1, high >> 16 & 255) ^ table(0, high >> 24);
+  for (; length - i >= 16; i += 16) {
+    // The second word does not wait for the step before.
+    crc = slice(0, load<u64>(ptr + i, 8)) ^ slice(8, load<u64>(ptr + i) ^ crc);
+  }
+  if (length - i >= 8) {
+    crc = slice(0, load<u64>(ptr + i) ^ crc);
     i += 8;
   }
   for (; i < length; i++) {
