@@ -93,7 +93,7 @@ import {
   problemNoteAbout,
   problemReset,
 } from "./problem";
-import { tierBalance, tierExpectNothing } from "../tier/balance";
+import { tierBalance, tierExpectNothing, tierLoaded } from "../tier/balance";
 import { tierOn } from "../tier/state";
 
 /** Results of `loadStep`. */
@@ -367,6 +367,7 @@ function readKey(type: u32): u32 {
     return LOAD_BAD;
   }
   if (!finishKey(entry)) problemNote(PROBLEM_MEMORY);
+  else if (tierOn) tierLoaded(db, entry);
   return takeRecounted() ? LOAD_RECOUNTED : LOAD_MORE;
 }
 

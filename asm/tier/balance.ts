@@ -19,6 +19,8 @@ import {
 import { coldOn } from "../keyspace/cold";
 import { databaseDict, databasesAll } from "../keyspace/database";
 import { keysLocate } from "../keyspace/database_keys";
+import { entryIsPaged } from "../keyspace/entry";
+import { entryUsage } from "../keyspace/entry_value";
 import { random32 } from "../keyspace/random";
 import { undoOpen } from "../keyspace/undo";
 import { pagesBytes, pagesDemote } from "../paged/evict";
@@ -29,7 +31,7 @@ import { tierKeysAlive, tierOf, tierTrim } from "./keys";
 import { convertGrown, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
-import { ADMISSION_ODDS, setFirstFull, tierOn, tierSetOn } from "./state";
+import { ADMISSION_ODDS, isFirstFull, setFirstFull, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
 /** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
@@ -49,6 +51,8 @@ const DEBT_BYTES_MAX: f64 = 128 * 1024;
 const STEPS_MAX: u32 = 256;
 /** When no key can leave, the search is repeated after the heap has grown by this much. */
 const RETRY_BYTES: f64 = 16 * 1024 * 1024;
+/** Larger values that are loaded wait for the CLOCK, which may page them. */
+const LOADED_BYTES_MAX: f64 = 16 * 1024;
 /** Paging stops when all data fit in this share of the first tier. */
 const UNPAGED_SHARE: f64 = 0.75;
 /** Pages below this share of the first tier leave only when no key can, however large. */
@@ -112,6 +116,12 @@ export function tierExpect(bytes: f64): void {
   if (heapBytes() + bytes <= tierFirstMax()) return;
   expectsMore = true;
   startPaging();
+}
+
+/** A small key has been loaded. If the first tier is full, it leaves at once, while the processor's cache has it. */
+export function tierLoaded(db: u32, entry: u32): void {
+  if (!isFirstFull || undoOpen || !hasRoom() || entryIsPaged(entry)) return;
+  if (isFlat(entry) || entryUsage(entry) <= LOADED_BYTES_MAX) demote(db, entry, recordHash(entry));
 }
 
 /** Loading has ended. */
