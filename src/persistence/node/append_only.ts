@@ -65,6 +65,7 @@ export interface AppendOnlyParts {
   readonly latency: LatencyMonitor;
   readonly trace: Trace;
   readonly effects: Effects;
+  readonly json: { vacateHeap(): boolean };
   readonly replyGate: Confirmations;
   readonly keyspace: Keyspace;
   readonly lifecycle: Lifecycle;
@@ -476,6 +477,8 @@ export class AppendOnly implements AofControl {
         this.#parts.turns.tick();
         step = loading.next();
       }
+      // The log may have filled the headroom, which replies and snapshots need.
+      this.#parts.json.vacateHeap();
       return step.value;
     } finally {
       this.#provenance?.end();
