@@ -14,12 +14,12 @@ import { segmentAt, segmentOf, Table } from "./table";
 const record: u32 = <u32>memory.data(INVARIANTS ? RECORD_BYTES_MAX : 8, 8);
 const again: u32 = <u32>memory.data(INVARIANTS ? RECORD_BYTES_MAX : 8, 8);
 
-/** What the walk has met in the database. */
+/** The counts that the walk has found in the database. */
 let volatileCount: u32 = 0;
 let timedCount: u32 = 0;
 let timedSetCount: u32 = 0;
 let scheduledCount: u32 = 0;
-/** What it has met in the table. */
+/** The bytes that it has found in the table. */
 let recordBytes: u64 = 0;
 let blockBytes: u64 = 0;
 
