@@ -489,7 +489,7 @@ export { loadFromValkey } from "./rdb/dialect";
 export { loadCutSegment, loadIsWhole, loadWanted } from "./rdb/measure";
 export {
   snapshotBegin, snapshotBreak, snapshotDocument, snapshotDocumentText,
-  snapshotDone, snapshotEnd, snapshotKept, snapshotStep, snapshotTotal,
+  snapshotDone, snapshotEnd, snapshotHasViews, snapshotKept, snapshotStep, snapshotTotal,
 } from "./keyspace/snapshot";
 export { replyBulkRoom } from "./resp/reply";
 export { frameRoom, scriptCall, scriptReply } from "./commands/script_call";

@@ -232,9 +232,15 @@ export function snapshotBegin(
   return true;
 }
 
-/** Whether an entry is written from a view. Not for a slot's migration, where a key must precede its changes. */
+/** Whether an entry is written from a view. A migration of slots must then hold back effects, so it takes few. */
 function isViewed(entry: u32): bool {
-  return pagesInTier && entryIsPaged(entry) && (format == FORMAT_RDB || chosen == 0);
+  if (!pagesInTier || !entryIsPaged(entry)) return false;
+  return format == FORMAT_RDB || chosen == 0 || entryUsage(entry) > <f64>memoryBufferMax();
+}
+
+/** Whether a key is yet to be written that may have changed already. */
+export function snapshotHasViews(): bool {
+  return viewsWait();
 }
 
 /** Whether a part of the entry's value has been written, so that its form must not change. */

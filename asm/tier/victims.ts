@@ -120,6 +120,7 @@ function move(entry: u32, bytes: f64): bool {
  * a second chance, and `mayRise` allows larger values.
  */
 export function victimsStep(spares: bool, mayRise: bool): bool {
+  if (!mayRise) valueBytesMax = VALUE_BYTES_FIRST;
   const dict = nextDict();
   if (dict == 0) return nextWindow(mayRise);
   const start = position;

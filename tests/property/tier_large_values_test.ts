@@ -8,14 +8,17 @@ import {
 } from "../_support/simulation/mod.ts";
 import {
   isOom,
+  limitHeap,
   MIB,
   restart,
   saveInBackground,
   startSmall,
 } from "../_support/simulation/small_heap.ts";
+import { startCluster } from "../unit/cluster/node/_nodes.ts";
+import { TAG } from "../unit/types/suite/_commands.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
-import { pipeline } from "../unit/types/suite/_simulated.ts";
+import { nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import { isPaged } from "./_paged.ts";
 
 const HEAP_MIB = 16;
@@ -149,7 +152,12 @@ Deno.test("a hash larger than the heap reaches a replica and a rewritten log", (
       HEAP_MIB,
       `${SETTINGS}appendonly yes\naof-use-rdb-preamble no\n`,
     );
-    const replica = await startSmall(world, "replica", HEAP_MIB, SETTINGS);
+    const replica = await startSmall(
+      world,
+      "replica",
+      HEAP_MIB,
+      `${SETTINGS}repl-diskless-load swapdb\n`,
+    );
     await grow(master, SHAPES.hash, "big", 0, ELEMENTS);
     await replica.call("REPLICAOF", master.machine.address, "6379");
     await grow(master, SHAPES.hash, "big", ELEMENTS, ELEMENTS + 1000);
@@ -165,6 +173,30 @@ Deno.test("a hash larger than the heap reaches a replica and a rewritten log", (
     assert.equal(await saveInBackground(world, master, "BGREWRITEAOF"), "ok");
     await restart(master);
     assert.equal(await master.digest(), digest);
+  }));
+
+Deno.test("a list larger than the heap moves with its slot while it is written to", () =>
+  simulate(async (world) => {
+    const [source, target] = await startCluster(world, 2, SETTINGS);
+    for (const node of [source, target]) limitHeap(node, HEAP_MIB);
+    const key = `${TAG}big`;
+    const slot = await source.call("CLUSTER", "KEYSLOT", key) as number;
+    await grow(source, SHAPES.list, key, 0, ELEMENTS);
+    await target.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+    const { x } = target.server!.core;
+    assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+    assert(source.server!.core.x.snapshotHasViews() !== 0);
+    const node = nodeOf(source);
+    node.run("LPOP", key, "100");
+    node.run("LSET", key, "-1", "last");
+    node.run("RPUSH", key, "new");
+    node.run("SET", `${key}:other`, "1");
+    const digest = node.run("DEBUG", "DIGEST");
+    await world.until(
+      "the slot has moved",
+      async () => await source.call("DBSIZE") === 0,
+    );
+    assert.equal(await target.digest(), digest);
   }));
 
 Deno.test("pages count for maxmemory, and their key is evicted", () =>

@@ -207,6 +207,11 @@ export class Snapshot {
     return this.#core.x.snapshotKept();
   }
 
+  /** Whether a paged value is yet to be written that may have changed already. */
+  get hasViews(): boolean {
+    return !this.#isClosed && this.#core.x.snapshotHasViews() !== 0;
+  }
+
   /**
    * Serialises keys until the time is up, some at least; true while more remain.
    * Throws `OutOfMemory`: the snapshot is of no use then, and to be closed.

@@ -3,7 +3,8 @@
  * meanwhile, in one order. A snapshot serialises a key before anything changes it
  * (docs/internals/decisions/0017), so what it has pending is put before the next effects: then
  * each key comes before the first change of it, and nothing has to wait until all keys
- * are there. Only effects on keys that come from a store on disk have to.
+ * are there. Effects wait only if keys come from a store on disk, or while a long paged
+ * value is yet to be sent.
  *
  * Bytes gather in a feed of the core's, and wait outside of its memory for the other
  * node to take them. Between them are marks, which say how long the log was.
@@ -13,6 +14,7 @@ import {
   MOVE_WAITING_BYTES,
   MOVE_WAITING_BYTES_MAX,
 } from "../../../base/limits.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Flow } from "../../bus/flow.ts";
 import type { Core } from "../../../core/mod.ts";
 import {
@@ -64,7 +66,7 @@ export class CopyStream
   readonly #slots: SlotTable;
   /** Those being copied. */
   #group: SlotGroup = { slots: [], bytes: 0 };
-  /** Present while they are copied from the store on disk. */
+  /** Present while their effects have to wait. */
   #held: HeldEffects | undefined = undefined;
   readonly #closeEffects: () => void;
   /** Bytes that the other node has not taken. */
@@ -135,8 +137,14 @@ export class CopyStream
   fix(): void {
     if (this.#isClosed) return;
     this.#closeEffects();
+    this.#hold();
+  }
+
+  /** Keeps the further effects on the group until its keys have been sent. Throws `OutOfMemory`. */
+  #hold(): void {
     this.#held = new HeldEffects(this.#core);
     this.#held.slots.add(this.#group.slots);
+    this.#slots.remove(this.#group.slots);
   }
 
   addLater(ptr: number, length: number): Promise<void> {
@@ -207,6 +215,12 @@ export class CopyStream
   append(batch: EffectBatch): void {
     if (this.#isClosed) return;
     this.#takePending();
+    try {
+      if (this.#held === undefined && this.#snapshot?.hasViews) this.#hold();
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+      return this.#fail("out of memory");
+    }
     const before = this.#feed.length;
     this.#check(batch.addSlotsTo(this.#feed, this.#slots.ptr));
     const held = this.#held;

@@ -1,7 +1,7 @@
 /**
- * Effects on slots whose keys are being copied from the store on disk, as they were a
- * while ago: they wait until the keys have been sent. Meanwhile they stand outside of the
- * core's memory.
+ * Effects on slots whose keys are being copied as they were a while ago, from the store on
+ * disk or from views of paged values: they wait until the keys have been sent. Meanwhile
+ * they stand outside of the core's memory.
  */
 
 import { type Core, SLOT_COUNT } from "../../../core/mod.ts";
@@ -36,6 +36,11 @@ export class SlotTable {
   add(slots: readonly number[]): void {
     const bytes = this.#bytes;
     for (const slot of slots) bytes[slot] = 1;
+  }
+
+  remove(slots: readonly number[]): void {
+    const bytes = this.#bytes;
+    for (const slot of slots) bytes[slot] = 0;
   }
 
   /** Takes the slots of another set out of it. */
