@@ -438,6 +438,9 @@ export function moveEntry(
   return moved;
 }
 
+/** The entry of a copy whose paged value has thrown, which the next copy frees; or 0. */
+let unfinishedCopy: u32 = 0;
+
 /**
  * Copies the entry's value and expiry to a key, whatever that key held before;
  * the copy counts as accessed now. Returns the copy, or 0 when out of memory.
@@ -460,7 +463,11 @@ export function copyEntry(
   memory.copy(entryBody(copy), entryBody(entry), bodyBytes);
   fieldExpiresForget(copy);
   if (entryExpires(entry)) entrySetWhen(copy, entryWhen(entry));
-  if (!entryCopyValue(entry, copy)) {
+  free(unfinishedCopy);
+  unfinishedCopy = copy;
+  const isCopied = entryCopyValue(entry, copy);
+  unfinishedCopy = 0;
+  if (!isCopied) {
     free(copy);
     return 0;
   }
