@@ -7,7 +7,7 @@ const SLACK_SHARE = 0.5;
 /** Eviction keeps JSON documents within this share of their limit. */
 const JSON_SHARE = 0.9;
 /** The share of the system's memory that data may take, and the least that is left to the rest. */
-const USUAL = { share: 0.85, reserveBytes: 256 * 2 ** 20 };
+const USUAL = { share: 0.85, reserveBytes: 160 * 2 ** 20 };
 /** The same where `maxmemory` asks for more. */
 const UTMOST = { share: 0.95, reserveBytes: 128 * 2 ** 20 };
 /** The least that the core's heap holds when it is full. */

@@ -44,7 +44,7 @@ Deno.test("data leave a share of the memory, and less of it for a high maxmemory
       [20_000, 100, 17_000],
       [20_000, 18_000, 18_000],
       [20_000, 32_000, 19_000],
-      [1024, 0, 768],
+      [1024, 0, 864],
       [1024, 1024, 896],
       [200, 0, 100],
     ]
