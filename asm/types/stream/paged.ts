@@ -8,6 +8,7 @@
  *                       the 64 bytes of the stream from its length on (layout.ts)
  *                       count and nodes, then groups and producers, as in that RDB type
  */
+import { attempt } from "../../base/attempt";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
@@ -50,9 +51,13 @@ export function pagedStreamNew(): u32 {
   return adopt(headNew(), streamNew());
 }
 
-/** Gives a stream that nobody sees yet a head, which owns it. `nodesSeal` must follow. */
-export function pagedStreamAround(stream: u32): void {
+function giveHead(stream: u32, _unused: u32): void {
   adopt(headNew(), stream);
+}
+
+/** Gives a stream that nobody sees yet a head, which owns it; false when out of memory. `nodesSeal` must follow. */
+export function pagedStreamAround(stream: u32): bool {
+  return attempt(giveHead, stream, 0);
 }
 
 /**

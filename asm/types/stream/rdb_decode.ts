@@ -463,8 +463,8 @@ export function decodeStream(type: u32): u64 {
   isRecounted = false;
   let bytes: f64 = 0;
   for (let left = readCount(); left != 0 && problem == 0; left--) {
-    if (bytes >= pagingBytes && pagesOf(stream) == 0) pagedStreamAround(stream);
-    readNodes(stream, 1);
+    if (bytes >= pagingBytes && pagesOf(stream) == 0 && !pagedStreamAround(stream)) problemNote(PROBLEM_MEMORY);
+    else readNodes(stream, 1);
     bytes += <f64>textLength;
   }
   readTrailer(stream, type);
