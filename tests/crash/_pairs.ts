@@ -26,6 +26,7 @@ function storeOf(name: string): Store {
 
 const LOG = storeOf("append-only file, appendfsync everysec");
 const CHURNING = storeOf("LSM store whose keys leave memory all the time");
+const TIERED = storeOf("append-only file, tiny first tier");
 const LSM = storeOf("LSM store, appendfsync everysec");
 /** Nothing is there after a restart. */
 const NOTHING: Store = {
@@ -41,6 +42,7 @@ export const SETUPS: readonly Setup[] = [
   { stores: [LOG, LOG], isGated: false },
   { stores: [LOG, LOG], isGated: true },
   { stores: [NOTHING, NOTHING], isGated: true },
+  { stores: [TIERED, TIERED], isGated: false },
   { stores: [CHURNING, LOG], isGated: false },
   { stores: [LSM, CHURNING], isGated: false },
 ].map(({ stores, isGated }) => ({

@@ -98,6 +98,15 @@ export const STORES: readonly Store[] = [
     disturb: rewrite,
   },
   {
+    name: "append-only file, tiny first tier",
+    options: [
+      ...[...APPEND_ONLY, "--appendfsync", "always"],
+      ...["--first-tier-size", "1"],
+    ],
+    keeps: 0,
+    disturb: rewrite,
+  },
+  {
     name: "RDB file",
     options: ["--save", "", "--appendonly", "no"],
     keeps: "saved",

@@ -19,6 +19,7 @@ import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 import { addReplicas, startCluster } from "../unit/cluster/node/_nodes.ts";
 import { pipeline } from "./_damaged_store.ts";
 import { randomCommand } from "./_script_commands.ts";
+import { assertCrossed, TINY_TIER } from "./_tiers.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const ROUNDS = scaled(16, "AIKV_OBSERVER_ROUNDS");
@@ -134,6 +135,7 @@ const SERVERS = {
   "RDB file": "repl-diskless-load swapdb\n",
   "append-only file": "appendonly yes\n",
   "append-only file of commands": "appendonly yes\naof-use-rdb-preamble no\n",
+  "tiny first tier": `repl-diskless-load swapdb\n${TINY_TIER}`,
   "LSM store": LSM,
   "LSM store, keys on disk": `${LSM}lsm-churn yes\n`,
 };
@@ -178,6 +180,7 @@ for (const [name, options] of Object.entries(SERVERS)) {
       await world.run(200);
       assert.equal(mirrorsOf(master)[0].counts.loads, 1);
       await assertMirrored(world, master);
+      if (options.includes(TINY_TIER)) assertCrossed(master, replica);
     }, 1));
 }
 
@@ -196,6 +199,7 @@ function taggedCommand(random: SeededRandom, tag: string): Command {
 
 const NODES = {
   "memory": "appendonly yes\n",
+  "tiny first tier": `appendonly yes\n${TINY_TIER}`,
   "LSM store": `${LSM}lsm-churn yes\n`,
 };
 
@@ -244,5 +248,6 @@ for (const [name, options] of Object.entries(NODES)) {
         assert.equal(mirrorsOf(target)[0].values.get(key), `round=${round}`);
         assert.equal(mirrorsOf(source)[0].values.get(key), undefined);
       }
+      if (options.includes(TINY_TIER)) assertCrossed(...masters);
     }, 1));
 }

@@ -13,6 +13,7 @@ import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 import { randomCommand } from "./_script_commands.ts";
 import { stateOf } from "./_state_of.ts";
+import { assertCrossed } from "./_tiers.ts";
 
 const CUTS = scaled(25, "AIKV_REPLAY_CUTS");
 const COMMANDS_MAX = 120;
@@ -74,6 +75,10 @@ const STORES: readonly (readonly [name: string, settings: Settings])[] = [
     appendonly: "yes",
     "aof-use-rdb-preamble": "no",
   }],
+  ["append-only file, tiny first tier", {
+    appendonly: "yes",
+    "first-tier-size": "1",
+  }],
   ["LSM store", {
     "storage-engine": "lsm",
     "lsm-churn": "yes",
@@ -110,6 +115,7 @@ for (const [name, options] of STORES) {
       client = new DirectClient(test);
       assert.deepEqual(stateOf(client), before, `seed ${seed}, cut ${cut}`);
     }
+    if ("first-tier-size" in options) assertCrossed(test);
   });
 
   Deno.test(`however full the disk was, a key is the same at every look (${name})`, async () => {

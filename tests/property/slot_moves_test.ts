@@ -21,6 +21,7 @@ import {
 import { ClusterCounter } from "./_cluster_counter.ts";
 import { makeTrouble } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";
+import { assertCrossed, TINY_TIER } from "./_tiers.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const MOVES = 20;
@@ -111,6 +112,7 @@ const LSM = "storage-engine lsm\nlsm-churn yes\n";
  */
 const CLUSTERS = {
   "logs": [3, 0, LOG, "power"],
+  "logs and tiny first tiers": [3, 0, LOG + TINY_TIER, "power"],
   "LSM stores": [3, 0, LOG + LSM, "power"],
   "replicas and no files": [2, 2, "", "spare"],
   "all copies gone now and then": [2, 1, "", "several"],
@@ -232,6 +234,7 @@ for (
         "nothing is left over",
         () => isInPlace(nodes, keys),
       );
+      if (more.includes(TINY_TIER)) assertCrossed(...nodes);
       moved += counters.reduce((sum, one) => sum + one.redirections, 0);
     }, 1);
     assert(moved > 0);

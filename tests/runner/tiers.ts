@@ -51,6 +51,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/types/suite/lsm",
   "unit/types/suite/paged",
   "unit/types/suite/replication",
+  "unit/types/suite/second_tier",
   "unit/types/suite/slot_migration",
   "unit/types/suite/snapshot",
   "unit/types/suite/tier_paged",

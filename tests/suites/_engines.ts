@@ -13,6 +13,7 @@ import {
 
 export const ENGINES: Readonly<Record<string, readonly string[]>> = {
   memory: [],
+  "memory, keys changing tiers all the time": ["--first-tier-size", "1"],
   lsm: ["--storage-engine", "lsm", "--maxmemory", "16mb"],
   "lsm, keys leaving memory all the time": [
     ...["--storage-engine", "lsm", "--lsm-churn", "yes"],
@@ -38,9 +39,12 @@ export function suite(
         options: [...options, "--enable-debug-command", "yes", "--save", ""],
       });
       using client = await server.connect({ timeoutMs: 60_000 });
-      const isLsm = engine !== "memory";
+      const isLsm = engine.startsWith("lsm");
       const repeatedMax = engine === "lsm" ? 1 : isLsm ? 1000 : 0;
       await run({ server, client, isLsm, repeatedMax });
+      const isTiered = options.includes("--first-tier-size");
+      if (!isTiered || await client.call("DBSIZE") === 0) return;
+      assert(Number(await infoField(client, "aikv_tier_demotions")) > 0);
     });
   }
 }

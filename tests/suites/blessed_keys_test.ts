@@ -10,6 +10,9 @@ const PERSISTENCE: Readonly<Record<string, readonly string[]>> = {
   "append-only file of commands": [
     ...["--appendonly", "yes", "--aof-use-rdb-preamble", "no"],
   ],
+  "append-only file, tiny first tier": [
+    ...["--appendonly", "yes", "--first-tier-size", "1"],
+  ],
   "LSM store": ENGINES.lsm,
 };
 

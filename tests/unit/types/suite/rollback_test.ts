@@ -52,7 +52,9 @@ for (const fixture of FIXTURES) {
 
   Deno.test(`${fixture.folder}: the undo log rolls back to a mark, and then to its start`, async () => {
     const random = new SeededRandom(testSeed());
-    const node = await LocalNode.start(fixture.lowThresholds);
+    // Writes to paged values release their savepoints, which no outer mark survives.
+    const settings = { ...fixture.lowThresholds, "first-tier-size": "0" };
+    const node = await LocalNode.start(settings);
     const { x } = node.server.core;
     const keys = ["", ...times(fixture.samples.length, sampleKey)];
     const encodings = (): unknown =>

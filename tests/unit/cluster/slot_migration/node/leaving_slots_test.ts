@@ -147,6 +147,7 @@ Deno.test("keys of a slot that another node claims go at replicas, too", async (
 
 const ENGINES = {
   "in memory": "",
+  "in the second tier": "first-tier-size 1\n",
   "on disk": "storage-engine lsm\nlsm-churn yes",
 };
 

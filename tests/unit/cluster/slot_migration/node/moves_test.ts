@@ -36,6 +36,7 @@ const SLOT = 3300;
 const USER_SLOT = 5474;
 const ENGINES = {
   "in memory": "",
+  "in the second tier": "first-tier-size 1\n",
   "on disk": "storage-engine lsm\nlsm-churn yes\n",
 };
 
