@@ -10,8 +10,8 @@ const JSON_SHARE = 0.9;
 const USUAL = { share: 0.85, reserveBytes: 160 * 2 ** 20 };
 /** The same where `maxmemory` asks for more. */
 const UTMOST = { share: 0.95, reserveBytes: 128 * 2 ** 20 };
-/** The least that the core's heap holds when it is full. */
-const FIRST_TIER_BYTES = 3.5 * 2 ** 30;
+/** The usual size of the first tier. The rest of the heap stays free for commands. */
+const FIRST_TIER_BYTES = 3 * 2 ** 30;
 
 /** The sizes of the two tiers and of the share of V8's heap that holds edited JSON documents. */
 export class Capacity {

@@ -60,7 +60,7 @@ Deno.test("the second tier follows the container and maxmemory", async () => {
     assert.equal(await field("aikv_system_memory_limit"), 20 * GIB);
     assert.equal(await field("total_system_memory"), 8 * GIB);
     assert.equal(await field("aikv_maxmemory_effective"), 17 * GIB);
-    assert.equal(await field("aikv_second_tier_max_bytes"), 13.5 * GIB);
+    assert.equal(await field("aikv_second_tier_max_bytes"), 14 * GIB);
     await node.call("CONFIG", "SET", "maxmemory", "18gb");
     assert.equal(await field("aikv_maxmemory_effective"), 18 * GIB);
     assert.doesNotMatch(node.log.join("\n"), /holds at most/);
