@@ -14,6 +14,8 @@ import {
 import type { Logs } from "../../monitoring/log/log.ts";
 
 const LOG_INTERVAL_MS = 60_000;
+/** The share of the limit that the cache of small JSON trees may take. */
+const TREES_SHARE = 1 / 16;
 
 /** Parts of the server that the check uses. */
 export interface MemoryCheckParts {
@@ -75,6 +77,7 @@ export class MemoryCheck {
     this.isStalled = false;
     if (!this.isAllowed) return this.isOutOfMemory = this.#isSystemFull();
     const startMs = clock.monotonicMs();
+    this.#packSurplus();
     let result = evict(keyspace, config.values, () => clock.monotonicMs());
     if (result === "fail" && this.#packDocuments()) {
       result = evict(keyspace, config.values, () => clock.monotonicMs());
@@ -96,6 +99,7 @@ export class MemoryCheck {
       bytesOver(keyspace, systemBytesMax) === 0 ||
       config.values.maxmemory !== 0 || followsMaster
     ) return false;
+    this.#packSurplus();
     this.#packDocuments();
     const settings = {
       maxmemory: systemBytesMax,
@@ -124,6 +128,14 @@ export class MemoryCheck {
         humanBytes(capacity.systemBytes)
       } that this machine or container has. Rejecting writes; set maxmemory and an eviction policy to evict keys instead.`,
     );
+  }
+
+  /** A script can edit far more documents than the cache of trees holds. No key may be evicted for those. */
+  #packSurplus(): void {
+    const { config, keyspace: { capacity, core } } = this.#parts;
+    const bytesMax = capacity.checkedLimit(config.values.maxmemory) *
+      TREES_SHARE;
+    while (core.x.jsonUnpackedBytes() > bytesMax && this.#packDocuments());
   }
 
   /** Edited JSON documents count several times their text until they are packed. */

@@ -190,3 +190,20 @@ Deno.test("at maxmemory, edited documents are packed before a write is refused",
     assert(node.usedBytes() <= maxmemory);
   }
 });
+
+for (const policy of ["allkeys-lru", "noeviction"]) {
+  Deno.test(`documents that one script has edited are packed, not evicted or in the way (${policy})`, async () => {
+    const node = await start({ "maxmemory-policy": policy });
+    for (let i = 0; i < 500; i++) {
+      node.run("JSON.SET", `k${i}`, "$", records(100));
+    }
+    const maxmemory = node.usedBytes() * 2;
+    node.run("CONFIG", "SET", "maxmemory", String(maxmemory));
+    const script =
+      "for i = 0, 499 do redis.call('JSON.SET', 'k' .. i, '$.n', '1') end";
+    node.run("EVAL", script, "0");
+    assert(node.usedBytes() > 2 * maxmemory);
+    assert.equal(node.server.memoryCheck.isExceeded(), false);
+    assert.equal(node.server.keyspace.size(0), 500);
+  });
+}
