@@ -120,6 +120,7 @@ export {
   outputGive,
   outputLength,
   outputNew,
+  outputRecover,
   outputSelect,
   outputSend,
   outputSelected,

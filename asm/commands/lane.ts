@@ -17,7 +17,7 @@ import { coldOn } from "../keyspace/cold";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
-import { outputSelect, outputSelected, outputTruncate, outputWritten } from "../resp/output";
+import { outputFlags, outputRecover, outputSelect, outputSelected, outputTruncate, outputWritten } from "../resp/output";
 import { replyBulk, replyPong, replySetProtocol } from "../resp/reply";
 import {
   aheadEnd,
@@ -416,6 +416,15 @@ let kernelReplyStart: u32 = 0;
 let kernelHits: f64 = 0;
 let kernelMisses: f64 = 0;
 
+/** A reply that finds no memory is left to the handler, for which keys can be demoted. */
+function runReadingAboveTier(kernel: u32): bool {
+  const wasWhole = outputFlags(outputSelected()) == 0;
+  if (!runReading(kernel)) return false;
+  if (!wasWhole || !outputRecover(kernelReplyStart)) return true;
+  lookupsSet(kernelHits, kernelMisses);
+  return false;
+}
+
 /** Runs a kernel; false when the handler must run instead. `laneHashForget` must follow. */
 export function laneRun(kernel: u32): bool {
   const reads = isReading(kernel) || isReadingTypeKernel(kernel);
@@ -431,7 +440,7 @@ export function laneRun(kernel: u32): bool {
     kernelHits = hits;
     kernelMisses = misses;
   }
-  if (reads) return !hasFetchedTooMuch() && runReading(kernel);
+  if (reads) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
   const hasRun = runWriting(kernel);

@@ -156,6 +156,19 @@ export function outputTruncate(output: u32, length: u32): void {
 }
 
 /**
+ * If memory ran out for the current output, takes back that and all after `length`, and
+ * returns true. No bytes before `length` may have been dropped.
+ */
+export function outputRecover(length: u32): bool {
+  if (current == 0 || load<u32>(current, FLAGS) != OUTPUT_OUT_OF_MEMORY) return false;
+  store<u32>(current, load<u32>(current, HEAD) + length, TAIL);
+  store<u32>(current, 0, FLAGS);
+  if (length == 0) outputClear(current);
+  else reload();
+  return true;
+}
+
+/**
  * Detaches an output's block, to be sent while new replies gather in another:
  * the caller gives it to `free`. Its bytes are at `outputTakenStart`,
  * `outputTakenLength` of them. 0 when there is nothing to send.

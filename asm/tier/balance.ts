@@ -7,6 +7,7 @@
  *
  * Pages of paged values leave in proportion to their share of the heap.
  */
+import { memoryDirty } from "../base/decay";
 import {
   heapBytes,
   memoryDataFree,
@@ -27,11 +28,12 @@ import { pagesBytes, pagesDemote } from "../paged/evict";
 import { blockBytes } from "../paged/frame";
 import { pagingIsOn } from "../paged/value";
 import { demote, tierDemotions } from "./demote";
+import { hostRelease } from "./host";
 import { tierKeysAlive, tierOf, tierTrim } from "./keys";
 import { convertGrown, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
-import { ADMISSION_ODDS, isFirstFull, setFirstFull, tierOn, tierSetOn } from "./state";
+import { ADMISSION_ODDS, isFirstFull, setFullness, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
 /** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
@@ -53,6 +55,8 @@ const STEPS_MAX: u32 = 256;
 const RETRY_BYTES: f64 = 16 * 1024 * 1024;
 /** Larger values that are loaded wait for the CLOCK, which may page them. */
 const LOADED_BYTES_MAX: f64 = 16 * 1024;
+/** The free pages of the heap that `tierMakeRoom` leaves resident. */
+const DIRTY_BYTES_MAX: f64 = 64 * 1024 * 1024;
 /** Paging stops when all data fit in this share of the first tier. */
 const UNPAGED_SHARE: f64 = 0.75;
 /** Pages below this share of the first tier leave only when no key can, however large. */
@@ -95,7 +99,7 @@ export function tierSecondMax(): f64 {
 
 /** Bytes of the heap from which keys are demoted. */
 export function tierFirstMax(): f64 {
-  const bytes = memoryDataMax() * FIRST_SHARE;
+  const bytes = floor<f64>(memoryDataMax() * FIRST_SHARE);
   return chosenBytes == 0 ? bytes : min<f64>(chosenBytes, bytes);
 }
 
@@ -192,7 +196,7 @@ function balance(): void {
   if (arrivalCount != 0) settleArrivals();
   if (pagingIsOn) convertGrown();
   const excess = excessBytes();
-  setFirstFull(excess > -DEBT_BYTES_MAX);
+  setFullness(excess > -DEBT_BYTES_MAX, !hasRoom());
   if (isEager()) return demoteAll();
   if (excess > 0) {
     const isUrgent = missingBytes(FREE_SHARE_URGENT) > 0 || heapBytes() > tierFirstMax() * 1.25;
@@ -241,7 +245,10 @@ export function tierMakeRoom(bytes: f64): bool {
   const goal = memoryDataFree() + bytes;
   retryAtBytes = 0;
   settleArrivals();
-  while (memoryDataFree() < goal && step(false));
+  while (memoryDataFree() < goal && step(false)) {
+    if (memoryDirty() > DIRTY_BYTES_MAX) hostRelease(true);
+  }
+  setFullness(isFirstFull, !hasRoom());
   lastBytes = heapBytes();
   return tierDemotions() != before || tieredBytes() > tieredBefore;
 }

@@ -25,7 +25,8 @@ export const HANDLE_BYTES: u32 = 8;
 /** A block holds at most 1 GiB. */
 export const BLOCK_BYTES_MAX: u32 = 1 << 30;
 
-const HEADER_BYTES: u32 = 4;
+/** V8 copies shared memory byte by byte unless both ends have the same alignment to eight. */
+const HEADER_BYTES: u32 = 8;
 const CLASS_BYTES_MAX: u32 = 1 << 20;
 /** Steps of 32 bytes to 512, then eight a doubling. */
 const CHAIN: u32 = 104;

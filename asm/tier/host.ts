@@ -18,6 +18,11 @@ export declare function hostPrefetch(places: u32, count: u32): void;
 @external("host", "tierGrow")
 export declare function hostGrow(): bool;
 
+/** Returns free pages to the operating system now: all of the heap's, or the due ones of the second tier. */
+// @ts-ignore: declared by the host
+@external("host", "tierRelease")
+export declare function hostRelease(ofHeap: bool): void;
+
 /** Throws: the first tier has no memory for a key that a lookup has found. */
 // @ts-ignore: declared by the host
 @external("host", "tierFailed")

@@ -7,12 +7,16 @@
  * A free page is dirty until the host has returned it to the operating system.
  */
 import { free, resizeBuffer } from "../base/memory";
-import { hostGrow, hostPrefetch, hostRead, hostWrite } from "./host";
+import { hostGrow, hostPrefetch, hostRead, hostRelease, hostWrite } from "./host";
 
 export const TIER_PAGE_SHIFT: u32 = 16;
 export const TIER_PAGE_BYTES: u32 = 1 << TIER_PAGE_SHIFT;
 /** 1 GiB. */
 export const TIER_ARENA_PAGES: u32 = 16384;
+
+/** Above 64 MiB of dirty pages, some are released at once, or promoted keys would be resident twice. */
+const DIRTY_PAGES_MAX: u32 = 1024;
+const RELEASED_PAGES: u32 = 16;
 
 const PLACES_MAX: u32 = 128;
 /** The places that wait to be prefetched. */
@@ -83,6 +87,9 @@ export function pageFree(page: u32): void {
   dirty = page;
   dirtyCount++;
   usedCount--;
+  if (dirtyCount <= DIRTY_PAGES_MAX) return;
+  dueCount = RELEASED_PAGES;
+  hostRelease(false);
 }
 
 /** Copies bytes from or to a chain. `offset` counts from the start of `page`, and may lie behind it. */

@@ -3,7 +3,8 @@
  * commands never see the second tier. Whether the key stays is decided after the command
  * (balance.ts), from the list of arrivals kept here.
  */
-import { RECORD_BYTES_MAX } from "./state";
+import { isSecondFull, RECORD_BYTES_MAX } from "./state";
+import { CAP_DATA, memoryCap, memoryRecap, memoryUncap } from "../base/memory";
 import { attach } from "../keyspace/attach";
 import { expiryMs } from "../keyspace/clock";
 import { databaseDict } from "../keyspace/database";
@@ -16,7 +17,7 @@ import { undoResume, undoSuspend } from "../keyspace/undo";
 import { entryIsSet } from "../types/set/tag";
 import { hostFailed } from "./host";
 import { hashSlotOf, tableOf, tierOf, tierRemove, tierTrim } from "./keys";
-import { recordDue, recordHash, recordIsTimed } from "./record";
+import { recordBlockBytes, recordDue, recordHash, recordIsTimed } from "./record";
 import { entryFreeNow, recordEntry } from "./record_value";
 import { NEVER, Segment, segmentFind, segmentLoad, segmentSchedule, slotIsLive, slotRead } from "./segment";
 import { segmentOf } from "./table";
@@ -49,14 +50,23 @@ export function tierPromotions(): f64 {
   return promotions;
 }
 
+/** Whether nothing can make room for the record in `found`, or it is too small to be worth that. */
+function mayUseHeadroom(): bool {
+  return isSecondFull || recordBlockBytes(found) == 0;
+}
+
 /** Moves the record in `found` out of a segment's slot: its entry, or PROMOTION_FAILED. */
 function promoteFound(db: u32, segment: Segment, index: u32): u32 {
   const wasOpen = undoSuspend();
+  // Data in the headroom would leave no place for a long reply. The command can run again after demotion.
+  const cap = memoryUncap();
+  if (!mayUseHeadroom()) memoryCap(CAP_DATA);
   let entry = recordEntry(found);
   if (entry != 0 && !attach(db, entry)) {
     entryFreeNow(entry);
     entry = 0;
   }
+  memoryRecap(cap);
   undoResume(wasOpen);
   if (entry == 0) return PROMOTION_FAILED;
   tierRemove(tierOf(databaseDict(db)), segment, index, found);

@@ -49,7 +49,7 @@ let loaded: u32 = 0;
 
 /** A copy of the block that is rebuilt from, and the slots and records of the result. */
 const source: u32 = <u32>memory.data(16, 8);
-const builtSlots: u32 = <u32>memory.data(SLOTS_MAX * 4, 4);
+const builtSlots: u32 = <u32>memory.data(SLOTS_MAX * 4, 8);
 const built: u32 = <u32>memory.data(16, 8);
 let builtEnd: u32 = 0;
 let builtCount: u32 = 0;
@@ -231,6 +231,8 @@ export function imageRecord(segment: Segment, buffer: u32, index: u32): u32 {
 
 /** Begins a segment of at most so many bytes of records; false when out of memory. */
 export function buildBegin(bytes: u32): bool {
+  // The end is aligned as that of a block is.
+  bytes = bytes + 7 & ~7;
   if (bytes > BYTES_MAX || !bufferReserve(built, bytes)) return false;
   builtEnd = bufferData(built) + bytes;
   builtCount = builtBytes = 0;

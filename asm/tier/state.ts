@@ -30,6 +30,10 @@ export const ADMISSION_ODDS: u32 = 32;
 /** Whether the first tier was full, or nearly so, at the last balance. */
 export let isFirstFull: bool = false;
 
-export function setFirstFull(value: bool): void {
-  isFirstFull = value;
+/** The same of the second tier. */
+export let isSecondFull: bool = false;
+
+export function setFullness(first: bool, second: bool): void {
+  isFirstFull = first;
+  isSecondFull = second;
 }

@@ -180,6 +180,8 @@ export class Core {
         ) => started.core!.tier.write(page, offset, from, length),
         tierPrefetch: (places: number, count: number) =>
           started.core!.tier.prefetch(places, count),
+        tierRelease: (ofHeap: number) =>
+          started.core!.tier.onSurplus(ofHeap !== 0),
         tierGrow: () => started.core!.tier.grow(),
         tierFailed: () => {
           throw started.core!.fetchErrors!.outOfMemory();

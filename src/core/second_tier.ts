@@ -8,6 +8,7 @@ import { TIER_ARENA_PAGES, TIER_PAGE_BYTES } from "../../wasm/constants.ts";
 
 const ARENA_SHIFT = Math.log2(TIER_ARENA_PAGES);
 const PAGE_SHIFT = Math.log2(TIER_PAGE_BYTES);
+const ARENA_BYTES = TIER_ARENA_PAGES * TIER_PAGE_BYTES;
 const PAGE_MASK = TIER_ARENA_PAGES - 1;
 /** Up to this length a loop is faster than making a view. */
 const LOOP_BYTES_MAX = 96;
@@ -25,11 +26,14 @@ interface TieredCore {
   };
 }
 
-/** A WASM memory, because its pages are aligned and cost nothing until they are touched. */
+/**
+ * A growable `SharedArrayBuffer`. It starts on a page, and costs nothing until it is
+ * touched. V8 counts other buffers as garbage, and collects without pause above 8 GiB.
+ */
 interface Arena {
-  readonly u8: Uint8Array<ArrayBuffer>;
-  readonly i32: Int32Array<ArrayBuffer>;
-  readonly view: DataView<ArrayBuffer>;
+  readonly u8: Uint8Array<SharedArrayBuffer>;
+  readonly i32: Int32Array<SharedArrayBuffer>;
+  readonly view: DataView<SharedArrayBuffer>;
 }
 
 function copyWords(
@@ -58,6 +62,8 @@ function copyShort(
 
 /** The host's functions of asm/tier/host.ts, and the release of free pages. */
 export class SecondTier {
+  /** Called within the core, when free pages of the heap or of the arenas must not wait for the cron. */
+  onSurplus: (ofHeap: boolean) => void = () => {};
   readonly #core: TieredCore;
   #arenas: Arena[] = [];
   /** Their bytes alone, for the loop of `prefetch`. */
@@ -69,7 +75,7 @@ export class SecondTier {
 
   /** Bytes of address space that the arenas take. */
   get mappedBytes(): number {
-    return this.#arenas.length * TIER_ARENA_PAGES * TIER_PAGE_BYTES;
+    return this.#arenas.length * ARENA_BYTES;
   }
 
   read(page: number, offset: number, to: number, length: number): void {
@@ -105,14 +111,13 @@ export class SecondTier {
   /** Adds an arena; false if the system refuses. */
   grow(): boolean {
     try {
-      const buffer = new WebAssembly.Memory({
-        initial: TIER_ARENA_PAGES,
-        maximum: TIER_ARENA_PAGES,
-      }).buffer as ArrayBuffer;
+      const buffer = new SharedArrayBuffer(ARENA_BYTES, {
+        maxByteLength: ARENA_BYTES,
+      });
       this.#arenas.push({
-        u8: new Uint8Array(buffer),
-        i32: new Int32Array(buffer),
-        view: new DataView(buffer),
+        u8: new Uint8Array(buffer, 0, ARENA_BYTES),
+        i32: new Int32Array(buffer, 0, ARENA_BYTES / 4),
+        view: new DataView(buffer, 0, ARENA_BYTES),
       });
       this.#bytes = this.#arenas.map(({ u8 }) => u8);
       return true;
@@ -128,7 +133,8 @@ export class SecondTier {
     for (let page = x.tierTakeDue(); page !== 0; page = x.tierTakeDue()) {
       const { u8 } = this.#arenas[page >>> ARENA_SHIFT];
       const start = (page & PAGE_MASK) << PAGE_SHIFT;
-      releasePages(u8.subarray(start, start + TIER_PAGE_BYTES));
+      const bytes: Uint8Array = u8.subarray(start, start + TIER_PAGE_BYTES);
+      releasePages(bytes as Uint8Array<ArrayBuffer>);
       if (isTimeUp()) return true;
     }
     return false;

@@ -44,6 +44,13 @@ export class MemoryRelease implements MemoryReleaseControl {
   constructor(parts: MemoryReleaseParts, releasePages?: ReleasePages) {
     this.#parts = parts;
     this.#releasePages = releasePages;
+    if (releasePages === undefined) return;
+    const { core } = parts;
+    core.tier.onSurplus = (ofHeap) => {
+      if (!ofHeap) return void core.tier.release(releasePages, () => false);
+      core.x.memoryDecay(PURGE_SECONDS);
+      releaseDue(core, releasePages, () => false);
+    };
   }
 
   get canReleasePages(): boolean {

@@ -289,3 +289,36 @@ checkedWorld(
     assert.equal(await master.digest(), digest);
   },
 );
+
+checkedWorld(
+  "long replies, requests and snapshots find room in a fragmented heap",
+  async (world) => {
+    const server = await startSmall(world, "server", 64, TIERED);
+    const longBytes = 6 * MIB;
+    await server.call("SETRANGE", "long", longBytes - 1, "x");
+    assert.equal(await fill(server, 200_000, 500), 500);
+    for (let round = 0; round < 3; round++) {
+      await pipeline(
+        server,
+        times(
+          300,
+          () => ["GETRANGE", `k${world.random.integer(0, 499)}`, 0, 0],
+        ),
+      );
+      assert.equal(String(await server.call("GET", "long")).length, longBytes);
+      const values = await server.call(
+        "MGET",
+        ...times(60, (i) => `k${7 * i + round}`),
+      );
+      assert(values.every((value) => value.length === 200_000));
+      await server.call("SET", "other", "y".repeat(longBytes));
+      await server.call("SAVE");
+    }
+    await assert.rejects(
+      server.call("MGET", ...times(200, (i) => `k${i}`)),
+      /OOM/,
+    );
+    assert.equal(await server.call("DBSIZE"), 502);
+    checkTiers(server);
+  },
+);

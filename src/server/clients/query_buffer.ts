@@ -95,8 +95,18 @@ export class QueryBuffer {
       ? Math.max(bytes, LOGIN_QUERY_BYTES_MIN)
       : Math.max(bytes, this.needed, QUERY_BYTES_MIN);
     if (wanted === bytes && bytes > EXACT_BYTES_MAX) wanted += bytes >>> 1;
-    return this.#resize(Math.min(wanted, QUERY_BYTES_MAX)) ||
-      this.#resize(bytes);
+    wanted = Math.min(wanted, QUERY_BYTES_MAX);
+    return this.#resize(wanted) || this.#resize(bytes) ||
+      this.#resizeAfterDemotion(wanted);
+  }
+
+  /** Moves ever more keys to the second tier until the heap has room in one piece. */
+  #resizeAfterDemotion(bytes: number): boolean {
+    const { x } = this.#core;
+    for (let freed = bytes; x.tierMakeRoom(freed) !== 0; freed *= 2) {
+      if (this.#resize(bytes)) return true;
+    }
+    return false;
   }
 
   #reserve(bytes: number): void {

@@ -106,6 +106,8 @@ export class Invoker {
     const mayFail = isWrite || runsScript || hasEngine || isTiered;
     const output = mayFail ? x.outputSelected() : 0;
     const mark = output !== 0 ? x.outputLength(output) : 0;
+    const mayReplyAgain = isTiered && !isWrite &&
+      this.#isRepeatable[entry.id] !== 0 && x.outputFlags(output) === 0;
     const isLogged = mayFail && call.client.isScript && x.undoIsOpen() !== 0;
     const mayPage = hasEngine || isTiered;
     const hasSavepoint = isWrite &&
@@ -128,6 +130,9 @@ export class Invoker {
       if (mayAbandon) this.#services.core.isAbandonable = undefined;
       if (isWrite) x.memoryCap(CAP_NONE);
       if (isNoTouch) x.setNoTouch(0);
+    }
+    if (mayReplyAgain && x.outputRecover(mark) !== 0) {
+      failure ??= new OutOfMemory();
     }
     if (failure !== undefined && hasSavepoint) {
       this.#savepoint.rollBack(dirty);
