@@ -415,12 +415,13 @@ function runWriting(kernel: u32): bool {
 let kernelReplyStart: u32 = 0;
 let kernelHits: f64 = 0;
 let kernelMisses: f64 = 0;
+/** Whether the output had dropped no bytes then. */
+let wasOutputWhole: bool = false;
 
 /** A reply that finds no memory is left to the handler, for which keys can be demoted. */
 function runReadingAboveTier(kernel: u32): bool {
-  const wasWhole = outputFlags(outputSelected()) == 0;
   if (!runReading(kernel)) return false;
-  if (!wasWhole || !outputRecover(kernelReplyStart)) return true;
+  if (!wasOutputWhole || !outputRecover(kernelReplyStart)) return true;
   lookupsSet(kernelHits, kernelMisses);
   return false;
 }
@@ -439,6 +440,7 @@ export function laneRun(kernel: u32): bool {
     kernelReplyStart = outputWritten();
     kernelHits = hits;
     kernelMisses = misses;
+    wasOutputWhole = outputFlags(outputSelected()) == 0;
   }
   if (reads) return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
@@ -465,6 +467,7 @@ export function laneNext(): i32 {
  */
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
+  if (wasOutputWhole) outputRecover(kernelReplyStart);
   outputTruncate(outputSelected(), kernelReplyStart);
   lookupsSet(kernelHits, kernelMisses);
   laneHashForget();
