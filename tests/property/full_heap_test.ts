@@ -101,9 +101,11 @@ async function writeSomehow(random, client, oracle, serial: number) {
 
 Deno.test("what a full server has acknowledged to clients is complete, and survives every restart", async () => {
   await simulate(async (world) => {
-    const node = await startSmall(world, "small", HEAP_MIB, LOGGING);
+    // A replica's margin is half of the headroom, which at 16 MiB is a single large slab.
+    const mebibytes = 2 * HEAP_MIB;
+    const node = await startSmall(world, "small", mebibytes, LOGGING);
     const oracle = await world.start("oracle");
-    const replica = await startSmall(world, "replica", HEAP_MIB);
+    const replica = await startSmall(world, "replica", mebibytes);
     await replica.call("REPLICAOF", node.host, node.port);
     await world.run(10_000);
     const client = await node.connect();
