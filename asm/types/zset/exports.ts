@@ -13,6 +13,7 @@ export { zsetLimits } from "./limits";
 export {
   lexParse,
   zsetBefore,
+  zsetHasOneScore,
   zsetLexRange,
   zsetRangeCount,
   zsetRangeStart,

@@ -15,12 +15,13 @@ import {
 import { pagedBefore, pagedBeforeMember, pagedCompareAt, pagedRank, pagedScoreAt } from "./paged";
 import {
   memberCompare,
+  scoreAt,
   smallBefore,
   smallFind,
   smallLength,
   smallRank,
 } from "./small";
-import { BY_MEMBER, BY_SCORE, treeBefore, treeRank, treeSelect } from "../../structures/btree";
+import { BY_MEMBER, BY_SCORE, elementScore, treeBefore, treeRank, treeSelect } from "../../structures/btree";
 
 /** The range that `zsetLexRange` found last. */
 let rangeStart: u32 = 0;
@@ -164,6 +165,17 @@ function largeIsOutside(entry: u32, length: u32): bool {
   if (maxKind == LEX_GREATEST) return false;
   const order = compareAt(entry, 0, maxPtr, maxLength);
   return maxKind == LEX_EXCLUDED ? order >= 0 : order > 0;
+}
+
+/** Whether all members have the same score. Only then do all encodings agree on a range of members. */
+export function zsetHasOneScore(entry: u32): bool {
+  const value = valuePtr(entry);
+  const least = isSmall(entry)
+    ? scoreAt(lpNext(value, lpFirst(value)))
+    : isPaged(entry)
+    ? pagedScoreAt(value, 0)
+    : elementScore(treeSelect(largeRoot(value), 0));
+  return zsetBefore(entry, least, true) == zsetCount(entry);
 }
 
 /** The order of the member at a rank of a large or paged set and another one. */

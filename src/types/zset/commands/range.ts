@@ -342,7 +342,11 @@ function range(call: Call, form: RangeForm): void {
   if (entry === WRONG) return;
   const span = spanIn(call, entry, given, isReverse, options);
   if (form.isStore) {
+    // With different scores, a range of members depends on the encoding, which a replica may not share.
+    const isAmbiguous = kind === "lex" && entry !== 0 &&
+      x.zsetHasOneScore(entry) === 0;
     store(call, entry, span, isReverse, kind === "rank");
+    if (isAmbiguous) propagateRanks(call, span);
     return;
   }
   if (span.count === 0) {
@@ -370,6 +374,16 @@ function spanIn(
   const span = spanOf(call, entry, range, isReverse);
   if (range.kind === "rank") return span;
   return limited(span, isReverse, options.offset, options.limit);
+}
+
+function propagateRanks(call: Call, { start, count }: Span): void {
+  const ranks = count === 0 ? [1, 0] : [start, start + count - 1];
+  call.rewrite([
+    "ZRANGESTORE",
+    call.effectArg(1),
+    call.effectArg(2),
+    ...ranks.map(String),
+  ]);
 }
 
 function store(

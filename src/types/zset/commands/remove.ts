@@ -120,7 +120,17 @@ function removeRange(call: Call, kind: RangeKind): void {
   }
   const { start, count } = spanOf(call, entry, range, false);
   if (count > 0) {
+    // With different scores, a range of members depends on the encoding, which a replica may not share.
+    const isAmbiguous = kind === "lex" && x.zsetHasOneScore(entry) === 0;
     call.keyspace.need(x.zsetRemoveRange(call.db, entry, start, count));
+    if (isAmbiguous) {
+      call.rewrite([
+        "ZREMRANGEBYRANK",
+        call.effectArg(1),
+        String(start),
+        String(start + count - 1),
+      ]);
+    }
     call.notify("zset", call.entry.fullName, 1);
     call.removeIfEmpty(entry, 1, x.zsetCount(entry));
   }

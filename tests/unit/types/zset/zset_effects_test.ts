@@ -207,3 +207,35 @@ Deno.test("sorted set commands tell of what they did", async () => {
     assert.equal(server.run(command).events.join(", "), expected, command);
   }
 });
+
+Deno.test("ZREMRANGEBYLEX propagates ranks if the scores differ", async () => {
+  for (const entries of [128, 0]) {
+    assert.deepEqual(
+      await effectsOf([
+        "ZREMRANGEBYLEX same [b [c",
+        "ZREMRANGEBYLEX mixed [b [c",
+      ], [
+        `CONFIG SET zset-max-listpack-entries ${entries}`,
+        "ZADD same 0 a 0 b 0 c 0 d",
+        "ZADD mixed 1 a 2 b 3 c 4 d",
+      ]),
+      ["0 ZREMRANGEBYLEX same [b [c", "0 ZREMRANGEBYRANK mixed 1 2"],
+    );
+  }
+});
+
+Deno.test("ZRANGESTORE BYLEX propagates ranks if the scores differ", async () => {
+  assert.deepEqual(
+    await effectsOf([
+      "ZRANGESTORE to same [b [c BYLEX",
+      "ZRANGESTORE to mixed [d [b BYLEX REV LIMIT 0 2",
+      "ZRANGESTORE to mixed [x [y BYLEX",
+      "ZRANGESTORE to mixed [x [y BYLEX",
+    ], ["ZADD same 0 a 0 b 0 c 0 d", "ZADD mixed 1 a 2 b 3 c 4 d"]),
+    [
+      "0 ZRANGESTORE to same [b [c BYLEX",
+      "0 ZRANGESTORE to mixed 2 3",
+      "0 ZRANGESTORE to mixed 1 0",
+    ],
+  );
+});
