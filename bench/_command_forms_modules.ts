@@ -1,0 +1,118 @@
+/** Forms of the commands that Redis has in modules: vector sets, JSON and Bloom filters. */
+
+import {
+  each,
+  type Fixture,
+  type Form,
+  forms,
+  REBUILDS,
+  small,
+  values,
+} from "./_command_form.ts";
+
+/** Vector sets with attributes. */
+function vectorSets(keys: number, elements: number): Fixture {
+  const setup = Array.from(
+    { length: elements },
+    (_, at) => `VADD k:# FP32 <vector> m:${at} SETATTR {"year":${at}}`,
+  );
+  return { label: `${elements} vectors`, keys, elements, setup };
+}
+
+const VECTOR_SET: readonly Form[] = [
+  ...forms(vectorSets(1, 500), [
+    "VCARD k:#",
+    "VDIM k:#",
+    "VINFO k:#",
+    "VISMEMBER k:# m:@",
+    "VEMB k:# m:@",
+    "VGETATTR k:# m:@",
+    'VSETATTR k:# m:@ {"year":%}',
+    "VLINKS k:# m:@",
+    "VRANDMEMBER k:#",
+    "VRANGE k:# [m:@ + 10",
+    // Without NOTHREAD, Redis searches in short-lived threads, whose time cannot be read.
+    "VSIM k:# FP32 <vector> COUNT 10 NOTHREAD",
+    "VSIM k:# ELE m:@ WITHSCORES COUNT 10 NOTHREAD",
+    "VSIM k:# ELE m:@ COUNT 10 FILTER .year>250 NOTHREAD",
+  ]),
+  ...forms(vectorSets(128, 16), [
+    "VADD k:# FP32 <vector> new:@",
+    "VREM k:# m:@",
+  ], REBUILDS),
+];
+
+const DOCUMENT = JSON.stringify({
+  name: "Example",
+  count: 1,
+  isActive: true,
+  address: { city: "Berlin", zip: "10115" },
+  items: Array.from({ length: 16 }, (_, index) => index),
+});
+const DOCUMENTS = small("", `JSON.SET k:# $ ${DOCUMENT}`);
+const MANY_DOCUMENTS = values("", ...DOCUMENTS.setup);
+const JSON_FORMS: readonly Form[] = [
+  ...forms(DOCUMENTS, [
+    "JSON.GET k:#",
+    "JSON.GET k:# $.address.city",
+    "JSON.GET k:# $..city",
+    "JSON.GET k:# $.name $.count",
+    "JSON.MGET k:# k:@ $.name",
+    'JSON.SET k:# $ {"name":"Example","count":%,"items":[1,2,3]}',
+    "JSON.SET k:# $.count %",
+    "JSON.MSET k:# $.count % k:@ $.count %",
+    'JSON.MERGE k:# $.address {"zip":"%"}',
+    "JSON.NUMINCRBY k:# $.count 1",
+    "JSON.NUMMULTBY k:# $.count 1",
+    "JSON.NUMPOWBY k:# $.count 1",
+    "JSON.TOGGLE k:# $.isActive",
+    "JSON.TYPE k:# $.name",
+    "JSON.STRLEN k:# $.name",
+    "JSON.OBJKEYS k:# $",
+    "JSON.OBJLEN k:# $",
+    "JSON.ARRLEN k:# $.items",
+    "JSON.ARRINDEX k:# $.items @",
+    "JSON.RESP k:# $.address",
+    "JSON.DEBUG MEMORY k:#",
+  ]),
+  ...forms(DOCUMENTS, [
+    'JSON.STRAPPEND k:# $.name "more"',
+    "JSON.ARRAPPEND k:# $.items 7",
+    "JSON.ARRINSERT k:# $.items @ 7",
+    "JSON.ARRPOP k:# $.items",
+    "JSON.ARRTRIM k:# $.items 1 -1",
+    "JSON.DEL k:# $.items[0]",
+  ], REBUILDS),
+  ...forms(MANY_DOCUMENTS, [
+    "JSON.CLEAR k:# $.items",
+    "JSON.FORGET k:# $.address",
+  ], REBUILDS),
+];
+
+const FILTERS = small(
+  "",
+  "BF.RESERVE k:# 0.01 1000",
+  `BF.MADD k:# ${each("m:@", 16)}`,
+);
+const BLOOM: readonly Form[] = [
+  ...forms(FILTERS, [
+    "BF.EXISTS k:# m:@",
+    "BF.MEXISTS k:# m:1 m:5 other m:@",
+    "BF.CARD k:#",
+    "BF.INFO k:#",
+    "BF.SCANDUMP k:# 0",
+  ]),
+  ...forms(FILTERS, [
+    "BF.ADD k:# new:@",
+    "BF.MADD k:# a:@ b:@ c:@ d:@",
+    "BF.INSERT k:# ITEMS a:@ b:@",
+  ], REBUILDS),
+  ...forms(values(""), ["BF.RESERVE k:# 0.01 1000"], REBUILDS),
+];
+
+/** The forms of this file. */
+export const MODULE_FORMS: readonly Form[] = [
+  ...VECTOR_SET,
+  ...JSON_FORMS,
+  ...BLOOM,
+];
