@@ -10,15 +10,13 @@
  */
 
 import { parseArgs } from "node:util";
-import { infoField, type RawClient, sleep } from "./_client.ts";
 import { lagUnderHalfLoad } from "./_lag.ts";
 import { Load } from "./_load.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { inTurn, Medians } from "./_rounds.ts";
+import { follows, Shard, until } from "./_shard.ts";
 import { percentile } from "./_statistics.ts";
 
-const POLL_MS = 20;
-const SETTLE_MS_MAX = 30_000;
 const CLIENTS = 50;
 const PIPELINES = [16, 1];
 const WARM_UP_TURNS = 200;
@@ -35,59 +33,6 @@ const { values } = parseArgs({
     server: { ...text, default: DEFAULT_SERVER },
   },
 });
-
-async function until(isSo: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + SETTLE_MS_MAX;
-  while (!await isSo()) {
-    if (performance.now() > deadlineMs) throw new Error("no replica in sync");
-    await sleep(POLL_MS);
-  }
-}
-
-/** A master of all slots, with a replica. `await using` stops both. */
-class Shard {
-  private constructor(
-    readonly master: BenchServer,
-    readonly replica: BenchServer,
-    readonly store: string,
-  ) {}
-
-  static async start(): Promise<Shard> {
-    const store = await Deno.makeTempDir({ prefix: "aikv-store-" });
-    const options = [
-      ...["--cluster-enabled", "yes", "--cluster-store", `file:${store}`],
-    ];
-    const [master, replica] = await Promise.all(
-      ["master", "replica"].map((name) =>
-        BenchServer.start(name, values.server, options)
-      ),
-    );
-    using client = await master.connect();
-    using other = await replica.connect();
-    await client.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
-    await client.call("CLUSTER", "MEET", "127.0.0.1", replica.port);
-    const id = await client.call("CLUSTER", "MYID");
-    await until(async () =>
-      (await other.call("CLUSTER", "NODES")).includes(id)
-    );
-    await other.call("CLUSTER", "REPLICATE", id);
-    const field = "cluster_shard_nodes_in_sync";
-    await until(async () => await infoField(client, "cluster", field) === 2);
-    return new Shard(master, replica, store);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    // The replica first: it has nobody to hand over to, and nothing to do so for.
-    await this.replica.stop();
-    await this.master.stop();
-    await Deno.remove(this.store, { recursive: true });
-  }
-}
-
-async function follows(client: RawClient): Promise<boolean> {
-  const info = await client.call("INFO", "replication");
-  return info.includes("master_link_status:up");
-}
 
 /** Requests a second of each side, which take turns burst by burst. */
 async function measureSet(
@@ -123,7 +68,7 @@ async function measureSet(
 async function set(): Promise<void> {
   const medians = new Medians();
   for (let round = 0; round < Number(values.rounds); round++) {
-    await using shard = await Shard.start();
+    await using shard = await Shard.start(values.server);
     await using alone = await BenchServer.start("alone", values.server);
     await using redis = await BenchServer.start("Redis", values.reference);
     await using copy = await BenchServer.start("its copy", values.reference);
@@ -151,7 +96,7 @@ async function set(): Promise<void> {
 async function lag(): Promise<void> {
   const medians = new Medians();
   for (let round = 0; round < Number(values.rounds); round++) {
-    await using shard = await Shard.start();
+    await using shard = await Shard.start(values.server);
     const { master, replica } = shard;
     medians.add(
       "lag",

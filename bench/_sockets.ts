@@ -1,0 +1,125 @@
+/**
+ * Loopback TCP connections and an epoll set, through libc. Every argument is a 32-bit integer
+ * or a buffer, so V8 calls the functions directly and nothing is allocated.
+ */
+
+const AF_INET = 2;
+const SOCK_STREAM = 1;
+const CLOSE_ON_EXEC = 0x80000;
+const SOL_SOCKET = 1;
+const SO_RCVTIMEO = 20;
+const SO_SNDTIMEO = 21;
+const IPPROTO_TCP = 6;
+const TCP_NODELAY = 1;
+const MSG_NOSIGNAL = 0x4000;
+const EPOLL_CTL_ADD = 1;
+const EPOLLIN = 1;
+const SOCKADDR_BYTES = 16;
+const LOOPBACK = [127, 0, 0, 1];
+
+/** 32-bit words of `struct epoll_event`, which is packed on x86-64. The last two are its data. */
+const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
+const DATA_WORD = EVENT_WORDS - 2;
+const SOCKETS_MAX = 2048;
+
+/** The longest that a server may take to read or to answer before the run fails. */
+export const STALL_MS_MAX = 10_000;
+
+if (Deno.build.os !== "linux") {
+  console.error("This benchmark runs only on Linux: its load uses epoll.");
+  Deno.exit(1);
+}
+
+const libc = Deno.dlopen("libc.so.6", {
+  socket: { parameters: ["i32", "i32", "i32"], result: "i32" },
+  setsockopt: {
+    parameters: ["i32", "i32", "i32", "buffer", "u32"],
+    result: "i32",
+  },
+  connect: { parameters: ["i32", "buffer", "u32"], result: "i32" },
+  send: { parameters: ["i32", "buffer", "u32", "i32"], result: "i32" },
+  recv: { parameters: ["i32", "buffer", "u32", "i32"], result: "i32" },
+  close: { parameters: ["i32"], result: "i32" },
+  epoll_create1: { parameters: ["i32"], result: "i32" },
+  epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
+  epoll_wait: { parameters: ["i32", "buffer", "i32", "i32"], result: "i32" },
+}).symbols;
+const { send, recv, epoll_wait: epollWait } = libc;
+
+function checked(result: number, call: string): number {
+  if (result < 0) throw new Error(`${call} failed`);
+  return result;
+}
+
+function setOption(
+  fd: number,
+  level: number,
+  name: number,
+  value: Int32Array<ArrayBuffer> | BigInt64Array<ArrayBuffer>,
+): void {
+  const result = libc.setsockopt(fd, level, name, value, value.byteLength);
+  checked(result, "setsockopt");
+}
+
+/** Blocking connections to one port, numbered from 0 in the order of {@linkcode connect}. */
+export class Sockets {
+  readonly #port: number;
+  readonly #epoll = checked(libc.epoll_create1(CLOSE_ON_EXEC), "epoll_create1");
+  readonly #fds: number[] = [];
+  readonly #events = new Int32Array(SOCKETS_MAX * EVENT_WORDS);
+  readonly #eventBytes = new Uint8Array(this.#events.buffer);
+
+  constructor(port: number) {
+    this.#port = port;
+  }
+
+  /** Opens one more connection and returns its number. */
+  connect(): number {
+    const fd = libc.socket(AF_INET, SOCK_STREAM | CLOSE_ON_EXEC, 0);
+    checked(fd, "socket (is `ulimit -n` too low?)");
+    const index = this.#fds.push(fd) - 1;
+    const timeout = BigInt64Array.of(BigInt(STALL_MS_MAX / 1000), 0n);
+    setOption(fd, SOL_SOCKET, SO_RCVTIMEO, timeout);
+    setOption(fd, SOL_SOCKET, SO_SNDTIMEO, timeout);
+    setOption(fd, IPPROTO_TCP, TCP_NODELAY, Int32Array.of(1));
+    const port = this.#port;
+    const address = new Uint8Array(SOCKADDR_BYTES);
+    address.set([AF_INET, 0, port >> 8, port & 0xff, ...LOOPBACK]);
+    checked(libc.connect(fd, address, address.length), `connect to ${port}`);
+    const event = new Int32Array(EVENT_WORDS);
+    event[0] = EPOLLIN;
+    event[DATA_WORD] = index;
+    checked(libc.epoll_ctl(this.#epoll, EPOLL_CTL_ADD, fd, event), "epoll_ctl");
+    return index;
+  }
+
+  /** Waits until connections are readable and returns how many; 0 after a timeout or a signal. */
+  wait(timeoutMs: number): number {
+    const events = this.#eventBytes;
+    return Math.max(0, epollWait(this.#epoll, events, SOCKETS_MAX, timeoutMs));
+  }
+
+  /** The number of a connection that the last {@linkcode wait} found readable. */
+  readable(position: number): number {
+    return this.#events[position * EVENT_WORDS + DATA_WORD];
+  }
+
+  /** Sends all the bytes. */
+  send(index: number, bytes: Uint8Array<ArrayBuffer>): void {
+    const sent = send(this.#fds[index], bytes, bytes.length, MSG_NOSIGNAL);
+    if (sent === bytes.length) return;
+    if (sent <= 0) throw new Error("the server does not read requests");
+    this.send(index, bytes.subarray(sent));
+  }
+
+  /** Reads at least one byte and returns how many. */
+  receive(index: number, into: Uint8Array<ArrayBuffer>): number {
+    const length = recv(this.#fds[index], into, into.length, 0);
+    if (length > 0) return length;
+    throw new Error("the server closed a connection or does not answer");
+  }
+
+  [Symbol.dispose](): void {
+    for (const fd of [...this.#fds, this.#epoll]) libc.close(fd);
+  }
+}
