@@ -8,6 +8,8 @@ export const PASS_LENGTH = 2048;
 const DIMENSIONS = 64;
 /** Coprime to every number of elements, so that a pass visits each element at most once. */
 const ELEMENT_STRIDE = 7;
+/** The `#!` that begins a function library is no placeholder. */
+const PLACEHOLDERS = /#(?!!)|[@%]/g;
 /** What `<payload>` stands for: the string "value" as DUMP serializes it. */
 const PAYLOAD = Buffer.from("000576616c75650900510490f4952cf8df", "hex")
   .toString("latin1");
@@ -29,8 +31,6 @@ export interface Traits {
   readonly rebuilds?: boolean;
   /** Null replies are expected. Otherwise a null means that the fixture is wrong. */
   readonly allowsNull?: boolean;
-  /** The peer that has the command but not this option. */
-  readonly unknownTo?: "Redis" | "Valkey";
 }
 
 /** One way to call a command. */
@@ -38,6 +38,7 @@ export interface Form extends Traits {
   /**
    * Commands separated by `; `, with spaces between their arguments. `#` stands for the
    * number of a key, `@` for that of an element, and `%` for the position in the pass.
+   * The arguments `<vector>` and `<payload>` stand for binary strings.
    */
   readonly text: string;
   readonly fixture: Fixture;
@@ -125,7 +126,7 @@ function encode(
       : word === "<payload>"
       ? PAYLOAD
       : word.replace(
-        /#(?!!)|[@%]/g,
+        PLACEHOLDERS,
         (sign) =>
           String(sign === "#" ? key : sign === "@" ? element : position),
       );

@@ -7,9 +7,14 @@ import type { BenchServer } from "./_process.ts";
 import { ReplyCounter } from "./_reply_counter.ts";
 
 /** Commands that a connection sends before it reads their replies. */
-export const PIPELINE = 16;
+const PIPELINE = 16;
 /** Connections that send at the same time. */
-export const CONNECTIONS = 8;
+const CONNECTIONS = 8;
+/** A warm-up ends after this many slices in a row in which V8 compiles nothing. */
+const QUIET_SLICES = 4;
+const SLICE_MS = 25;
+/** Threads that use more than this share of the main thread's CPU time are compiling. */
+const QUIET_SHARE = 0.06;
 
 /** Commands that are written together. */
 interface Batch {
@@ -80,6 +85,20 @@ export class FormLoad {
     }
     await this.#clients[0].call("FLUSHALL", "SYNC");
     await send(this.#clients[0], this.prepared.setup);
+  }
+
+  /** Sends the form until V8's compiler threads are idle, or for this long at most. */
+  async warmUp(durationMsMax: number): Promise<void> {
+    const { server } = this;
+    const endMs = performance.now() + durationMsMax;
+    for (let quiet = 0; quiet < QUIET_SLICES && performance.now() < endMs;) {
+      const startNs = server.cpuNs();
+      const mainStartNs = server.mainThreadCpuNs();
+      await this.measure(SLICE_MS);
+      const mainNs = server.mainThreadCpuNs() - mainStartNs;
+      const othersNs = server.cpuNs() - startNs - mainNs;
+      quiet = othersNs > QUIET_SHARE * mainNs ? 0 : quiet + 1;
+    }
   }
 
   /**

@@ -157,6 +157,12 @@ export class BenchServer {
     return sum;
   }
 
+  /** The part of {@linkcode cpuNs} that the main thread used. */
+  mainThreadCpuNs(): number {
+    const text = Deno.readTextFileSync(`/proc/${this.pid}/schedstat`);
+    return Number(text.split(" ")[0]);
+  }
+
   /** Kills the process and starts it again; how long until it answers, in milliseconds. */
   async restart(): Promise<number> {
     this.#signal("SIGKILL");

@@ -8,6 +8,7 @@
  *
  * A NAME is a command (`zadd`) or a group of the command table (`sorted-set`). `--match`
  * keeps the forms whose name contains the text. The reference may be another build of AiKv.
+ * AiKv is sent each form until V8 has compiled its code, for `--warm-up-ms` at most.
  * Progress goes to standard error. A form that gets an error reply fails the run.
  */
 
@@ -33,9 +34,9 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     match: { ...text, default: "" },
-    rounds: { ...text, default: "3" },
-    "round-ms": { ...text, default: "25" },
-    "warm-up-ms": { ...text, default: "150" },
+    rounds: { ...text, default: "5" },
+    "round-ms": { ...text, default: "15" },
+    "warm-up-ms": { ...text, default: "1000" },
     json: { type: "boolean", default: false },
     server: { ...text, default: DEFAULT_SERVER },
     reference: { ...text, default: latestBinary("redis") },
@@ -77,11 +78,6 @@ function selectForms(): Form[] {
   return selected;
 }
 
-async function canRun({ program, server }: Side, form: Form): Promise<boolean> {
-  if (program.title.split(" ")[0] === form.unknownTo) return false;
-  return await hasCommands(server, commandNames(form));
-}
-
 /** Puts the name of the server in front of an error. */
 function naming<T>({ server }: FormLoad, work: Promise<T>): Promise<T> {
   return work.catch((error: Error) => {
@@ -95,11 +91,12 @@ async function timeForm(sides: readonly Side[], form: Form): Promise<Timing> {
   const prepared = prepare(form);
   const runs: { side: Side; load: FormLoad; roundsNs: number[] }[] = [];
   for (const side of sides) {
-    if (side !== sides[0] && !await canRun(side, form)) continue;
+    const isPeer = side !== sides[0];
+    if (isPeer && !await hasCommands(side.server, commandNames(form))) continue;
     const load = stack.use(new FormLoad(side.server, prepared));
-    const warmUpMs = side.program.isAikv ? WARM_UP_MS : NATIVE_WARM_UP_MS;
     await naming(load, load.setUp());
-    await naming(load, load.measure(warmUpMs));
+    if (side.program.isAikv) await naming(load, load.warmUp(WARM_UP_MS));
+    else await naming(load, load.measure(NATIVE_WARM_UP_MS));
     runs.push({ side, load, roundsNs: [] });
   }
   for (let round = 0; round < ROUNDS; round++) {
