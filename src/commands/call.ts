@@ -4,11 +4,12 @@
  * must not keep it.
  */
 
-import { lowerCase, untilNul } from "../base/byte_string.ts";
+import { untilNul } from "../base/byte_string.ts";
 import { INT64_MAX, INT64_MIN } from "../base/int64.ts";
 import { type Core, type Exports, Reply } from "../core/mod.ts";
 import type { EffectArgument } from "../effects/mod.ts";
 import type { EventClass, Keyspace } from "../keyspace/mod.ts";
+import { isWordAt, shortIntegerAt, wordAt } from "./argument_bytes.ts";
 import type { Client } from "./client.ts";
 import { type CommandEntry, FLAG_BITS } from "./entries.ts";
 import * as errors from "./errors.ts";
@@ -116,22 +117,19 @@ export class Call {
 
   /** An option word as Redis compares it: a C string, in lower case (ASCII). */
   argWord(index: number): string {
-    return lowerCase(this.argPrinted(index));
+    const { x } = this;
+    return wordAt(
+      this.core.u8,
+      x.argPtr(index) >>> 0,
+      x.argLength(index) >>> 0,
+    );
   }
 
   /** Whether an argument, read as a C string, is this lower-case word. */
   argIs(index: number, word: string): boolean {
-    const length = this.x.argLength(index);
-    if (length < word.length) return false;
-    const start = this.x.argPtr(index) >>> 0;
-    const u8 = this.core.u8;
-    if (length > word.length && u8[start + word.length] !== 0) return false;
-    for (let i = 0; i < word.length; i++) {
-      let byte = u8[start + i];
-      if (byte >= 65 && byte <= 90) byte += 32;
-      if (byte !== word.charCodeAt(i)) return false;
-    }
-    return true;
+    const length = this.x.argLength(index) >>> 0;
+    return length >= word.length &&
+      isWordAt(this.core.u8, this.x.argPtr(index) >>> 0, length, word);
   }
 
   /** An argument that is one digit, which is read faster than an integer. */
@@ -178,7 +176,13 @@ export class Call {
     max: number,
     error = errors.NOT_AN_INTEGER,
   ): number | undefined {
-    const value = this.argInteger(index);
+    const { x } = this;
+    const value = shortIntegerAt(
+      this.core.u8,
+      x.argPtr(index) >>> 0,
+      x.argLength(index) >>> 0,
+    ) ??
+      this.argInteger(index);
     if (value === undefined || value < min || value > max) {
       this.reply.error(error);
       return undefined;

@@ -30,6 +30,8 @@ export interface CommandEntry {
   /** The container of a subcommand. */
   readonly parent: CommandEntry | undefined;
   readonly subcommands: readonly CommandEntry[];
+  /** The spec's, which is slower to read: specs have many shapes. */
+  readonly arity: number;
   /** Position of the first key; 0: none at a fixed position. */
   readonly firstKey: number;
   /** Position of the last key; negative: counted from the last argument (-1). */
@@ -187,6 +189,14 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
   }
 }
 
+/** A set of names as an array by command id, which is faster to ask: 1 for its members. */
+export function marksOf(
+  entries: readonly CommandEntry[],
+  fullNames: ReadonlySet<string>,
+): Uint8Array {
+  return Uint8Array.from(entries, (one) => fullNames.has(one.fullName) ? 1 : 0);
+}
+
 function newEntry(
   id: number,
   spec: CommandMetadata,
@@ -209,6 +219,7 @@ function newEntry(
     spec,
     parent,
     subcommands,
+    arity: spec.arity,
     firstKey: range.firstKey,
     lastKey: range.lastKey,
     keyStep: range.keyStep,

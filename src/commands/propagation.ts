@@ -16,7 +16,12 @@ export function propagate(call: Call, hasChanged: boolean): void {
   const { effect, entry, services: { effects, replication } } = call;
   if (entry.mayBeUnfit && hasChanged) replication.refuseUnfit();
   if (!effects.isRecording || effect.isSuppressed) return;
-  if (!hasChanged && !effect.isForced) return;
+  if (hasChanged || effect.isForced) recordForAudience(call);
+}
+
+/** Records the command for those who are to get it. */
+function recordForAudience(call: Call): void {
+  const { effect, entry, services: { effects, replication } } = call;
   if (effect.isForReplicas) {
     effects.forReplicas(() => record(call));
     return;

@@ -33,27 +33,25 @@ export const spublish: CommandSpec = {
 };
 
 function publishHandler(call: Call): void {
-  const receivers = call.services.pubsub.publish(...messageOf(call));
-  spread(call, "channel");
-  call.reply.integer(receivers);
+  send(call, "channel");
 }
 
 function spublishHandler(call: Call): void {
-  const receivers = call.services.pubsub.publishShard(...messageOf(call));
-  spread(call, "shard");
-  call.reply.integer(receivers);
+  send(call, "shard");
 }
 
-/** Addresses and lengths of channel and message. */
-function messageOf(call: Call): [number, number, number, number] {
-  return [
-    ...[call.argPtr(1), call.argLength(1)] as const,
-    ...[call.argPtr(2), call.argLength(2)] as const,
-  ];
-}
-
-/** Has subscribers elsewhere hear it, too. */
-function spread(call: Call, audience: "channel" | "shard"): void {
+/** Delivers the message here, and has subscribers elsewhere hear it, too. */
+function send(call: Call, audience: "channel" | "shard"): void {
   const { pubsub } = call.services;
-  if (!pubsub.spread(audience, ...messageOf(call))) call.forceReplication();
+  const channel = call.argPtr(1);
+  const channelLength = call.argLength(1);
+  const message = call.argPtr(2);
+  const length = call.argLength(2);
+  const receivers = audience === "channel"
+    ? pubsub.publish(channel, channelLength, message, length)
+    : pubsub.publishShard(channel, channelLength, message, length);
+  if (!pubsub.spread(audience, channel, channelLength, message, length)) {
+    call.forceReplication();
+  }
+  call.reply.integer(receivers);
 }

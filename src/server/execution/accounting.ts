@@ -117,8 +117,7 @@ export class Accounting {
 
   /** Notes a command that has replied; its arguments are still there. */
   note(client: Client, entry: CommandEntry, microseconds: number): void {
-    const { stats, commandStats, latency, config, commandLogs, clock } =
-      this.#services;
+    const { stats, commandStats, latency, config, clock } = this.#services;
     stats.commandsProcessed++;
     client.commandsProcessed++;
     commandStats.record(entry.id, 1, microseconds);
@@ -139,28 +138,36 @@ export class Accounting {
     if (
       threshold >= 0 && microseconds >= threshold &&
       (entry.flagBits & SKIP_SLOWLOG) === 0
-    ) {
-      if (commandLogs.slow.maxLength > 0) {
-        commandStats.figures[entry.id].slow.note(microseconds / 1000);
-      }
-      commandLogs.slow.add({
-        time: Math.floor(clock.nowMs() / 1000),
-        amount: Math.floor(microseconds),
-        args: this.#parts.shownArguments.of(entry),
-        clientAddress: client.address,
-        clientName: client.name,
-        cpuMicroseconds: Math.round(
-          this.#parts.cpuTime.ofCommand(microseconds),
-        ),
-      });
-      this.#parts.trace.tracer?.noteCommand({
-        name: entry.fullName,
-        db: client.db,
-        milliseconds: microseconds / 1000,
-        errorCode: hasFailed ? stats.lastErrorCode : undefined,
-        arguments: () => this.#parts.shownArguments.of(entry),
-      });
+    ) this.#noteSlow(client, entry, microseconds, hasFailed);
+  }
+
+  #noteSlow(
+    client: Client,
+    entry: CommandEntry,
+    microseconds: number,
+    hasFailed: boolean,
+  ): void {
+    const { stats, commandStats, commandLogs, clock } = this.#services;
+    if (commandLogs.slow.maxLength > 0) {
+      commandStats.figures[entry.id].slow.note(microseconds / 1000);
     }
+    commandLogs.slow.add({
+      time: Math.floor(clock.nowMs() / 1000),
+      amount: Math.floor(microseconds),
+      args: this.#parts.shownArguments.of(entry),
+      clientAddress: client.address,
+      clientName: client.name,
+      cpuMicroseconds: Math.round(
+        this.#parts.cpuTime.ofCommand(microseconds),
+      ),
+    });
+    this.#parts.trace.tracer?.noteCommand({
+      name: entry.fullName,
+      db: client.db,
+      milliseconds: microseconds / 1000,
+      errorCode: hasFailed ? stats.lastErrorCode : undefined,
+      arguments: () => this.#parts.shownArguments.of(entry),
+    });
   }
 
   /**

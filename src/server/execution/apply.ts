@@ -43,7 +43,7 @@ import type { Dispatcher } from "./dispatch.ts";
 import type { CommandExecutor } from "./executor.ts";
 import { flagTransaction } from "./transaction_queue.ts";
 import type { Lane } from "./lane.ts";
-import { malformed } from "./refusals.ts";
+import { malformed } from "./malformed.ts";
 import type { Turns } from "./turns.ts";
 import { noteUnexpectedError } from "./unexpected_error.ts";
 import { unknownCommand } from "./unknown_command.ts";

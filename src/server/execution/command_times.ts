@@ -6,8 +6,10 @@
 
 import {
   LANE_SLOWLOG_MIN_MICROSECONDS,
+  SHORT_TURN_BYTES_MAX,
   TIMED_ONE_IN,
 } from "../../base/limits.ts";
+import type { Client } from "../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import type { Services } from "../../commands/services.ts";
 import type { Turns } from "./turns.ts";
@@ -15,18 +17,34 @@ import type { Turns } from "./turns.ts";
 const FAST = FLAG_BITS.fast;
 
 /**
- * Commands that are fast, but not when they are told to do much, or have many to tell.
- * Each is timed: the fast lane runs their plain shapes.
+ * Commands that are fast, but not when they are told to do much. Each is timed: the
+ * fast lane runs their plain shapes.
  */
 const MAY_DO_MUCH: ReadonlySet<string> = new Set([
   ...["lpop", "rpop", "spop", "zpopmin", "zpopmax"],
-  ...["xadd", "xautoclaim", "publish", "spublish"],
+  ...["xadd", "xautoclaim"],
 ]);
 
+/** Commands without the flag `fast` whose work is bounded by their request and reply. */
+const ALSO_FAST: ReadonlySet<string> = new Set(
+  ["set", "setex", "psetex", "getrange", "substr"],
+);
+
+/** A command that is always timed. */
+const UNBOUNDED = 0;
+/** A command that takes about as long each time. */
+const BOUNDED = 1;
+/** A command that does so while there are few subscriptions. */
+const MESSAGE = 2;
+/** A command whose script has a time of its own. */
+const SCRIPT = 3;
+
+/** More subscribers and patterns may take longer than usual. */
+const USUAL_SUBSCRIPTIONS_MAX = 8;
 /** More arguments may take longer than usual. */
 const USUAL_ARGUMENTS_MAX = 64;
-/** Scripts that took longer are always timed. */
-const SHORT_SCRIPT_MICROSECONDS = 100;
+/** A command or script that took longer is timed the next time, too. */
+const SHORT_MICROSECONDS = 100;
 /** A longer reply may have taken longer than usual. */
 const USUAL_REPLY_BYTES_MAX = 16384;
 
@@ -54,12 +72,15 @@ export class CommandTimes {
   readonly #parts: CommandTimesParts;
   /** Microseconds that commands took when they were timed last, by id; 0: to be timed. */
   readonly #usual: Float64Array;
+  /** `kindOf` the commands, by id. */
+  readonly #kinds: Uint8Array;
   #count = 0;
 
   constructor(parts: CommandTimesParts, services: Services) {
     this.#parts = parts;
     this.#services = services;
     this.#usual = new Float64Array(services.commandStats.figures.length);
+    this.#kinds = Uint8Array.from(services.table.entries, kindOf);
   }
 
   /**
@@ -70,13 +91,11 @@ export class CommandTimes {
   start(entry: CommandEntry): number | undefined {
     const { turns, scripting } = this.#parts;
     if (turns.isTimed) return turns.commandStartMs();
-    const isShort = isScript(entry)
-      ? scripting.times.next(entry.fullName === FCALL) <
-        SHORT_SCRIPT_MICROSECONDS
-      : this.#isFast(entry);
-    return isShort && this.#isNextUntimed()
-      ? undefined
-      : turns.commandStartMs();
+    const isUntimed = this.#kinds[entry.id] === SCRIPT
+      ? scripting.times.next(entry.fullName === FCALL) < SHORT_MICROSECONDS &&
+        this.#isNextUntimed()
+      : this.#isFast(entry) && this.#maySample();
+    return isUntimed ? undefined : turns.commandStartMs();
   }
 
   /** Microseconds that a command has taken; `endMs` is undefined as its start was. */
@@ -86,19 +105,42 @@ export class CommandTimes {
     endMs: number | undefined,
   ): number {
     const { scripting, turns } = this.#parts;
-    const { x } = this.#services.core;
-    if (startMs !== undefined) {
-      const microseconds = (endMs! - startMs) * 1000;
-      if (isScript(entry)) scripting.times.note(microseconds);
-      else this.#note(entry, microseconds);
-      return microseconds;
+    const isScript = this.#kinds[entry.id] === SCRIPT;
+    if (startMs === undefined) {
+      return isScript
+        ? scripting.times.usual ?? turns.microseconds
+        : this.#estimate(entry);
     }
-    const usual = isScript(entry)
-      ? scripting.times.usual
-      : x.outputLength(x.outputSelected()) <= USUAL_REPLY_BYTES_MAX
-      ? this.#usual[entry.id]
-      : undefined;
-    return usual ?? turns.microseconds;
+    const microseconds = (endMs! - startMs) * 1000;
+    if (isScript) scripting.times.note(microseconds);
+    else this.#note(entry, microseconds);
+    return microseconds;
+  }
+
+  /** Microseconds that a fast command is charged that was not timed. */
+  #estimate({ id }: CommandEntry): number {
+    return this.#services.core.x.outputWritten() >>> 0 <= USUAL_REPLY_BYTES_MAX
+      ? this.#usual[id]
+      : this.#parts.turns.microseconds;
+  }
+
+  /** `start` of a command that EXEC runs. */
+  startQueued(client: Client, entry: CommandEntry): number | undefined {
+    const { core, clock } = this.#services;
+    // A master's commands come in no turn, and a turn's time includes long replies before.
+    const isUntimed = !this.#parts.turns.isTimed && !client.isMaster &&
+      client.multiBytes <= SHORT_TURN_BYTES_MAX && this.#isFast(entry) &&
+      core.x.outputWritten() >>> 0 <= USUAL_REPLY_BYTES_MAX &&
+      this.#maySample();
+    return isUntimed ? undefined : clock.monotonicMs();
+  }
+
+  /** Microseconds that it has taken. */
+  tookQueued(entry: CommandEntry, startMs: number | undefined): number {
+    if (startMs === undefined) return this.#estimate(entry);
+    const microseconds = (this.#services.clock.monotonicMs() - startMs) * 1000;
+    this.#note(entry, microseconds);
+    return microseconds;
   }
 
   /** `start` of a command that a script calls. */
@@ -117,29 +159,43 @@ export class CommandTimes {
     return microseconds;
   }
 
-  #note({ id, fullName }: CommandEntry, microseconds: number): void {
-    if (!MAY_DO_MUCH.has(fullName)) this.#usual[id] = microseconds;
+  #note({ id }: CommandEntry, microseconds: number): void {
+    const isUsual = microseconds < SHORT_MICROSECONDS && this.#isBounded(id);
+    this.#usual[id] = isUsual ? microseconds : 0;
+  }
+
+  #isBounded(id: number): boolean {
+    const kind = this.#kinds[id];
+    if (kind !== MESSAGE) return kind === BOUNDED;
+    const { clientCount, patternCount } = this.#services.pubsub;
+    return clientCount + patternCount <= USUAL_SUBSCRIPTIONS_MAX;
   }
 
   /** Whether a command takes as long as it did when it was timed last. */
-  #isFast({ id, flagBits }: CommandEntry): boolean {
-    return (flagBits & FAST) !== 0 && this.#usual[id] !== 0 &&
+  #isFast({ id }: CommandEntry): boolean {
+    return this.#usual[id] !== 0 && this.#isBounded(id) &&
       this.#services.core.x.frameCount() <= USUAL_ARGUMENTS_MAX;
   }
 
-  /** Whether the next command that takes as long as usual is left untimed. */
+  /** Whether the next script, or command of one, that takes as long as usual is left untimed. */
   #isNextUntimed(): boolean {
+    return (++this.#count & TIMED_ONE_IN - 1) !== 0 && this.#maySample();
+  }
+
+  /** Whether nothing needs the time of each short command. */
+  #maySample(): boolean {
     const { config, latency, lsm } = this.#services;
     const threshold = config.values.slowlogLogSlowerThan;
-    return (++this.#count & TIMED_ONE_IN - 1) !== 0 &&
-      latency.thresholdMs === 0 &&
+    return latency.thresholdMs === 0 &&
       // Any command may have to wait for the disk.
       lsm === undefined &&
       (threshold < 0 || threshold >= LANE_SLOWLOG_MIN_MICROSECONDS);
   }
 }
 
-/** Scripts take as long as they like: each has a time of its own. */
-function isScript({ fullName }: CommandEntry): boolean {
-  return fullName === "evalsha" || fullName === FCALL;
+function kindOf({ fullName, flagBits }: CommandEntry): number {
+  if (fullName === "evalsha" || fullName === FCALL) return SCRIPT;
+  if (fullName === "publish" || fullName === "spublish") return MESSAGE;
+  const isFast = (flagBits & FAST) !== 0 || ALSO_FAST.has(fullName);
+  return isFast && !MAY_DO_MUCH.has(fullName) ? BOUNDED : UNBOUNDED;
 }

@@ -8,6 +8,7 @@ import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
+  marksOf,
 } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
@@ -91,10 +92,7 @@ export class Dispatcher {
     this.#executor = parts.executor;
     this.#rejections = new Rejections(parts, services);
     this.#entries = table.entries;
-    this.#neverQueued = new Uint8Array(table.entries.length);
-    for (const entry of table.entries) {
-      if (NEVER_QUEUED.has(entry.fullName)) this.#neverQueued[entry.id] = 1;
-    }
+    this.#neverQueued = marksOf(table.entries, NEVER_QUEUED);
   }
 
   /** Processes the command in the current frame. */
@@ -111,7 +109,7 @@ export class Dispatcher {
   #decide(client: Client, entry: CommandEntry): void {
     const { cluster, engine, forwarding, migration: { inTransit } } =
       this.#parts;
-    this.#parts.churn();
+    if (engine !== undefined) this.#parts.churn();
     const { refusals, memoryCheck, tracking } = this.#parts;
     const reason = refusals.forClient(client, entry);
     if (client.isClosed) return;

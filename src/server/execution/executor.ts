@@ -5,7 +5,7 @@
 
 import { Call } from "../../commands/call.ts";
 import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
+import { type CommandEntry, marksOf } from "../../commands/entries.ts";
 import type { Executor, Services } from "../../commands/services.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
@@ -46,12 +46,18 @@ export class CommandExecutor implements Executor {
   readonly #services: Services;
   readonly #accounting: Accounting;
   readonly #times: CommandTimes;
+  /** The handlers by command id. */
+  readonly #handlers: readonly ((call: Call) => void)[];
+  readonly #touchesArbitraryKeys: Uint8Array;
 
   constructor(parts: ExecutorParts, services: Services) {
     this.#parts = parts;
     this.#services = services;
     this.#accounting = new Accounting(parts, services);
     this.#times = new CommandTimes(parts, services);
+    const { entries, specs } = services.table;
+    this.#handlers = specs.map(({ handler }) => handler!);
+    this.#touchesArbitraryKeys = marksOf(entries, TOUCHES_ARBITRARY_KEYS);
     this.invoker = new Invoker(parts, services);
     this.call = new Call(services);
     this.call.reply.onError = (text) => {
@@ -79,23 +85,26 @@ export class CommandExecutor implements Executor {
     turns.closeEffects(client);
     this.#accounting.noteRequest(client, entry);
     const startMs = this.#times.start(entry);
-    this.invoker.invoke(
-      call,
-      entry,
-      this.#services.table.specs[entry.id].handler!,
-      true,
-    );
-    const { scripting } = this.#parts;
-    if (scripting.isSuspended(client)) {
-      const { startedMs } = scripting;
-      tracking.isExecuting = false;
-      this.#services.scripting.whenDone(() => {
-        tracking.begin(client);
-        this.#accounting.beginAgain();
-        this.#complete(client, entry, startMs ?? startedMs);
-        tracking.current = undefined;
-      });
+    this.invoker.invoke(call, entry, this.#handlers[entry.id], true);
+    if (this.#parts.scripting.isSuspended(client)) {
+      this.#completeLater(client, entry, startMs);
     } else this.#complete(client, entry, startMs);
+  }
+
+  /** Completes a command when its suspended script has ended. */
+  #completeLater(
+    client: Client,
+    entry: CommandEntry,
+    startMs: number | undefined,
+  ): void {
+    const { scripting: { startedMs }, tracking } = this.#parts;
+    tracking.isExecuting = false;
+    this.#services.scripting.whenDone(() => {
+      tracking.begin(client);
+      this.#accounting.beginAgain();
+      this.#complete(client, entry, startMs ?? startedMs);
+      tracking.current = undefined;
+    });
   }
 
   /** Everything that follows a command that has run. */
@@ -118,7 +127,7 @@ export class CommandExecutor implements Executor {
       }
       this.#accounting.tellMonitors(client, entry);
     }
-    turns.closeEffects(client, !TOUCHES_ARBITRARY_KEYS.has(entry.fullName));
+    turns.closeEffects(client, this.#touchesArbitraryKeys[entry.id] === 0);
     if (tracking.isActive) tracking.afterCommand(client, entry);
     tracking.isExecuting = false;
     client.port.endReply();
@@ -228,7 +237,7 @@ export class CommandExecutor implements Executor {
   #invoke(
     call: Call,
     entry: CommandEntry,
-    handler = this.#services.table.specs[entry.id].handler!,
+    handler = this.#handlers[entry.id],
   ): void {
     this.invoker.invoke(call, entry, handler, false);
   }
@@ -277,28 +286,36 @@ export class CommandExecutor implements Executor {
   #executeInExec(client: Client, entry: CommandEntry): void {
     const services = this.#services;
     const call = this.#setUp(client, entry);
-    const startMs = services.clock.monotonicMs();
+    const startMs = this.#times.startQueued(client, entry);
     const replyStart = this.#accounting.outputBytes;
     services.effects.beginTransaction();
     this.#invoke(call, entry);
     if (this.#parts.scripting.isSuspended(client)) {
-      services.scripting.whenDone(() =>
-        call.nested(() => this.#completeInExec(client, entry, startMs, 0))
-      );
+      this.#completeInExecLater(client, entry, startMs);
     } else this.#completeInExec(client, entry, startMs, replyStart);
+  }
+
+  #completeInExecLater(
+    client: Client,
+    entry: CommandEntry,
+    startMs: number | undefined,
+  ): void {
+    this.#services.scripting.whenDone(() =>
+      this.call.nested(() => this.#completeInExec(client, entry, startMs, 0))
+    );
   }
 
   #completeInExec(
     client: Client,
     entry: CommandEntry,
-    startMs: number,
+    startMs: number | undefined,
     replyStart: number,
   ): void {
-    const { clock, effects } = this.#services;
+    const { effects } = this.#services;
     const { tracking } = this.#parts;
     effects.endTransaction();
     if (tracking.isActive) tracking.afterNested(client, entry);
-    const microseconds = (clock.monotonicMs() - startMs) * 1000;
+    const microseconds = this.#times.tookQueued(entry, startMs);
     this.call.client = client;
     this.call.entry = entry;
     this.#accounting.noteOwn(client, entry, microseconds, replyStart);

@@ -6,6 +6,7 @@ import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
+  marksOf,
 } from "../../commands/entries.ts";
 import { OUT_OF_MEMORY } from "../../commands/errors.ts";
 import type { Core } from "../../core/mod.ts";
@@ -46,25 +47,35 @@ export class HeapDemand {
   readonly #room: HeapRoom;
   /** Bytes of the heap for a byte of an argument, by command id; 0 keeps nothing. */
   readonly #kept: Uint8Array;
+  readonly #neverQueued: Uint8Array;
 
   constructor(core: Core, table: CommandTable, room: HeapRoom) {
     this.#core = core;
     this.#room = room;
+    this.#neverQueued = marksOf(table.entries, NEVER_QUEUED);
     this.#kept = Uint8Array.from(table.entries, ({ fullName, flagBits }) => {
       const waits = (flagBits & FLAG_BITS.blocking) !== 0;
       return KEPT[fullName] ?? (waits ? TEXT : 0);
     });
   }
 
+  /** Whether a command of `argc` arguments leaves nothing in the heap. */
+  isNone(client: Client, entry: CommandEntry, argc: number): boolean {
+    return this.#kept[entry.id] === 0 && argc < MANY_ARGUMENTS &&
+      !this.#isQueued(client, entry);
+  }
+
+  #isQueued(client: Client, { id }: CommandEntry): boolean {
+    return client.inMulti && this.#neverQueued[id] === 0;
+  }
+
   /** An error text if there is no room for the command in the current frame, to be run or to be queued. */
   refusal(client: Client, entry: CommandEntry): string | undefined {
     const { x } = this.#core;
-    const isQueued = client.inMulti && !NEVER_QUEUED.has(entry.fullName);
     const argc = x.frameCount();
+    if (this.isNone(client, entry, argc)) return undefined;
+    const isQueued = this.#isQueued(client, entry);
     const bytesAByte = this.#kept[entry.id];
-    if (bytesAByte === 0 && !isQueued && argc < MANY_ARGUMENTS) {
-      return undefined;
-    }
     let bytes = (isQueued ? 1 : argc) * HEAP_BYTES_AN_ARGUMENT;
     if (bytesAByte !== 0) {
       for (let i = 1; i < argc; i++) {

@@ -6,7 +6,11 @@
 import type { Call } from "../../commands/call.ts";
 import { propagate } from "../../commands/propagation.ts";
 import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
+import {
+  type CommandEntry,
+  FLAG_BITS,
+  marksOf,
+} from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
@@ -24,6 +28,18 @@ const WRITE = FLAG_BITS.write;
 const DENYOOM = FLAG_BITS.denyoom;
 
 type Handler = (call: Call) => void;
+
+/** A run of a handler, as needed to repeat it. */
+interface Attempt {
+  readonly handler: Handler;
+  readonly mayWait: boolean;
+  readonly hasFreed: boolean;
+  /** The output of its reply, or 0, and the output's length before it. */
+  readonly output: number;
+  readonly mark: number;
+  /** `Invoker.resourceFailures` before it. */
+  readonly resourceFailures: number;
+}
 
 function hasKeys(entry: CommandEntry): boolean {
   return entry.firstKey !== 0 || (entry.flagBits & FLAG_BITS.movablekeys) !== 0;
@@ -68,10 +84,7 @@ export class Invoker {
     this.#parts = parts;
     this.#services = services;
     this.#savepoint = new Savepoint(parts, services);
-    this.#runsScript = Uint8Array.from(
-      services.table.entries,
-      ({ fullName }) => RUN_SCRIPTS.has(fullName) ? 1 : 0,
-    );
+    this.#runsScript = marksOf(services.table.entries, RUN_SCRIPTS);
     this.#abandonment = new Abandonment(parts, services);
     this.#isRepeatable = Uint8Array.from(
       services.table.entries,
@@ -141,7 +154,7 @@ export class Invoker {
     // A read may have thrown while it had the script's undo log suspended.
     else if (failure !== undefined && isLogged) x.undoBegin();
     if (failure !== undefined && mayPage) x.pagedAbort();
-    if (failure instanceof FetchWouldBlock) {
+    if (failure !== undefined && failure instanceof FetchWouldBlock) {
       if (output !== 0) x.outputTruncate(output, mark);
       return this.#abandonment.postpone(call.client, entry);
     }
@@ -149,27 +162,35 @@ export class Invoker {
     // A script that failed for a command's lack of memory has been rolled back.
     const isShort = runsScript
       ? this.#memoryFailures !== memoryFailures && !call.client.isBlocked
-      : (isWrite || isTiered && hasKeys(entry)) &&
+      : failure !== undefined && (isWrite || isTiered && hasKeys(entry)) &&
         failure instanceof OutOfMemory;
     if (isShort && !hasChanged) {
-      const undoReply = () => output !== 0 && x.outputTruncate(output, mark);
-      const again = (hasFreed: boolean) => {
-        undoReply();
-        this.resourceFailures = resourceFailures;
-        this.invoke(call, entry, handler, mayWait, hasFreed);
+      const attempt = {
+        handler,
+        mayWait,
+        hasFreed,
+        output,
+        mark,
+        resourceFailures,
       };
-      const beforeWaiting = mayWait ? undoReply : undefined;
-      if (this.#retry(call, entry, again, hasFreed, beforeWaiting)) return;
+      if (this.#retry(call, entry, attempt)) return;
     }
-    if (failure !== undefined) {
-      this.resourceFailures++;
-      const { message } = failure;
-      const isOutOfMemory = failure instanceof OutOfMemory;
-      if (isOutOfMemory) this.#memoryFailures++;
-      if (output !== 0) x.outputTruncate(output, mark);
-      call.reply.error(isOutOfMemory ? errors.OUT_OF_MEMORY : message);
-    }
+    if (failure !== undefined) this.#replyFailure(call, failure, output, mark);
     propagate(call, hasChanged);
+  }
+
+  /** Replaces the reply that began at `mark` of `output` with an error. */
+  #replyFailure(
+    call: Call,
+    failure: Error,
+    output: number,
+    mark: number,
+  ): void {
+    this.resourceFailures++;
+    const isOutOfMemory = failure instanceof OutOfMemory;
+    if (isOutOfMemory) this.#memoryFailures++;
+    if (output !== 0) call.x.outputTruncate(output, mark);
+    call.reply.error(isOutOfMemory ? errors.OUT_OF_MEMORY : failure.message);
   }
 
   /** The LSM store may have paged values that are not in memory. */
@@ -198,16 +219,17 @@ export class Invoker {
 
   /**
    * Frees memory for a command that ran out of it and has changed nothing; true if
-   * the command has run again or will. `beforeWaiting` is absent if it cannot wait.
+   * the command has run again or will.
    */
-  #retry(
-    call: Call,
-    entry: CommandEntry,
-    again: (hasFreed: boolean) => void,
-    hasFreed: boolean,
-    beforeWaiting: (() => void) | undefined,
-  ): boolean {
+  #retry(call: Call, entry: CommandEntry, attempt: Attempt): boolean {
     const { heapPressure } = this.#parts;
+    const { handler, mayWait, hasFreed, output, mark } = attempt;
+    const undoReply = () => output !== 0 && call.x.outputTruncate(output, mark);
+    const again = (hasFreed: boolean) => {
+      undoReply();
+      this.resourceFailures = attempt.resourceFailures;
+      this.invoke(call, entry, handler, mayWait, hasFreed);
+    };
     // Within a script, deleted keys are kept for its rollback.
     if (call.x.undoIsOpen() !== 0) return false;
     // A rollback retires what the command has built, and freeing that gains nothing.
@@ -226,10 +248,10 @@ export class Invoker {
     }
     const stepBytes = heapPressure.stepBytes();
     if (stepBytes === 0) return false;
-    if (beforeWaiting === undefined) {
+    if (!mayWait) {
       heapPressure.evictNow(stepBytes, () => again(false));
     } else {
-      beforeWaiting();
+      undoReply();
       this.#parts.dispatcher.postpone(call.client, entry, {
         add: (client) => heapPressure.evictFor(client, stepBytes),
       });

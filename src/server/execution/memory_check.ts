@@ -34,6 +34,8 @@ export interface MemoryCheckParts {
   readonly engine:
     | { readonly throttle: { readonly isHolding: boolean } }
     | undefined;
+  readonly isEvictionBehind: boolean;
+  readonly stats: { readonly evictionExceededSinceMs: number | undefined };
   noteEviction(result: EvictionResult, startMs: number): void;
 }
 
@@ -65,6 +67,25 @@ export class MemoryCheck {
     const { config, engine, keyspace, persistence, scripting } = this.#parts;
     return this.isAllowed && isEvicting(keyspace, config.values) &&
       !scripting.isBusy && (engine !== undefined || !persistence.isLoading);
+  }
+
+  /** Whether `isExceeded` would do nothing and return false. */
+  get isAmple(): boolean {
+    if (this.isOutOfMemory || this.isStalled) return false;
+    const { config, keyspace } = this.#parts;
+    const limit = keyspace.capacity.checkedLimit(config.values.maxmemory);
+    return bytesOver(keyspace, limit) === 0 &&
+      (config.values.maxmemory === 0 || this.#isEvictionIdle(limit));
+  }
+
+  /** Whether eviction has nothing to do or to report, with `used_memory` below `limit`. */
+  #isEvictionIdle(limit: number): boolean {
+    const { config, engine, isEvictionBehind, keyspace, stats } = this.#parts;
+    return engine === undefined && !isEvictionBehind &&
+      stats.evictionExceededSinceMs === undefined &&
+      keyspace.core.x.jsonUnpackedBytes() <= limit * TREES_SHARE &&
+      (!isEvicting(keyspace, config.values) ||
+        keyspace.capacity.excessBytes <= 0);
   }
 
   /** Evicts what `maxmemory` asks for; true if that is not enough. */

@@ -4,14 +4,18 @@
  * of the server closes the fast lane, too, which looks for none of them.
  */
 
-import { upperCase } from "../../base/byte_string.ts";
 import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
+import {
+  type CommandEntry,
+  FLAG_BITS,
+  marksOf,
+} from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
+import { disabled } from "./disabled_commands.ts";
+import { isArityWrong, unknownSubcommand } from "./malformed.ts";
 import { NEVER_QUEUED } from "./never_queued.ts";
-import { shownArgument } from "./unknown_command.ts";
 
 const WRITE = FLAG_BITS.write;
 const READONLY = FLAG_BITS.readonly;
@@ -92,6 +96,8 @@ interface Refusal {
   readonly closesLane?: "clients" | "clients and scripts";
   /** Only what writes is refused: the lane stays open for reads. */
   readonly sparesReads?: boolean;
+  /** It cannot refuse a client's command for which `#isOrdinary` holds. */
+  readonly sparesOrdinary?: boolean;
   /** A command that a client has sent. */
   readonly client?: Check;
   /** The same command when it has waited for a key and is run again. */
@@ -137,8 +143,10 @@ export interface RefusalParts {
   readonly heapDemand: {
     /** Tells if V8's heap has no room for what the command keeps there. */
     refusal: Check;
+    isNone(client: Client, entry: CommandEntry, argc: number): boolean;
   };
   readonly memoryCheck: {
+    readonly isAmple: boolean;
     /** Evicts what `maxmemory` asks for; true if that is not enough. */
     isExceeded(): boolean;
   };
@@ -177,7 +185,13 @@ export interface RefusalParts {
   };
 }
 
-type Asker = "client" | "woken" | "exec" | "script" | "replayed script";
+type Asker =
+  | "client"
+  | "ordinary"
+  | "woken"
+  | "exec"
+  | "script"
+  | "replayed script";
 
 /** See the top of the file. */
 export class Refusals {
@@ -193,10 +207,7 @@ export class Refusals {
 
   constructor(parts: RefusalParts, entries: readonly CommandEntry[]) {
     this.#parts = parts;
-    this.#runsScript = Uint8Array.from(
-      entries,
-      ({ fullName }) => RUN_SCRIPTS.has(fullName) ? 1 : 0,
-    );
+    this.#runsScript = marksOf(entries, RUN_SCRIPTS);
     const rights = this.#rights();
     this.#lasting = new Set(rights);
     this.#list = [...rights, ...this.#states()];
@@ -228,7 +239,19 @@ export class Refusals {
 
   /** Why the command in the current frame may not run or be queued, as an error text. */
   forClient(client: Client, entry: CommandEntry): string | undefined {
-    return this.#find("client", client, entry, NO_SCRIPT);
+    const checks = this.#isOrdinary(client, entry)
+      ? this.#checks.ordinary[entry.id] ??= this.#checksOf("ordinary", entry)
+      : this.#checks.client[entry.id] ??= this.#checksOf("client", entry);
+    return firstRefusal(checks, client, entry, NO_SCRIPT);
+  }
+
+  /** One test in place of the checks that concern every command and seldom refuse one. */
+  #isOrdinary(client: Client, entry: CommandEntry): boolean {
+    const { core, heapDemand, memoryCheck } = this.#parts;
+    const argc = core.x.frameCount();
+    return client.isAuthenticated && client.user.isUnrestricted &&
+      client.multiBytes === 0 && !isArityWrong(entry, argc) &&
+      heapDemand.isNone(client, entry, argc) && memoryCheck.isAmple;
   }
 
   /**
@@ -264,20 +287,16 @@ export class Refusals {
       asker,
       entry,
     );
-    for (let i = 0; i < checks.length; i++) {
-      const text = checks[i](client, entry, script);
-      if (text !== undefined) return text;
-    }
-    return undefined;
+    return firstRefusal(checks, client, entry, script);
   }
 
   #checksOf(asker: Asker, entry: CommandEntry): ScriptCheck[] {
     return this.#list.flatMap((one) => {
-      const check = asker !== "replayed script"
-        ? one[asker]
-        : this.#lasting.has(one)
-        ? one.script
-        : undefined;
+      const check = asker === "ordinary"
+        ? one.sparesOrdinary ? undefined : one.client
+        : asker === "replayed script"
+        ? this.#lasting.has(one) ? one.script : undefined
+        : one[asker];
       const isRelevant = check !== undefined && !this.#idle.has(one) &&
         one.concerns?.(entry) !== false;
       return isRelevant ? [check] : [];
@@ -313,11 +332,14 @@ export class Refusals {
       },
       {
         name: "number of arguments",
+        sparesOrdinary: true,
         ...both((_client, entry) =>
-          isArityWrong(core, entry) ? errors.wrongArityOf(entry) : undefined
+          isArityWrong(entry, core.x.frameCount())
+            ? errors.wrongArityOf(entry)
+            : undefined
         ),
         script: (_client, entry) =>
-          isArityWrong(core, entry)
+          isArityWrong(entry, core.x.frameCount())
             ? "ERR Wrong number of args calling Redis command from script"
             : undefined,
       },
@@ -328,6 +350,7 @@ export class Refusals {
       },
       {
         name: "no login",
+        sparesOrdinary: true,
         concerns: (entry) => !has(NO_AUTH)(entry),
         ...both((client) =>
           access.mustLogIn(client) ? errors.NO_AUTH : undefined
@@ -359,6 +382,7 @@ export class Refusals {
       },
       {
         name: "permissions of the user",
+        sparesOrdinary: true,
         ...both((client, entry) =>
           client.user.isUnrestricted ? undefined : access.refusal(client, entry)
         ),
@@ -430,10 +454,12 @@ export class Refusals {
       },
       {
         name: "heap",
+        sparesOrdinary: true,
         client: (client, entry) => parts.heapDemand.refusal(client, entry),
       },
       {
         name: "memory",
+        sparesOrdinary: true,
         ...both((client, entry) =>
           parts.memoryCheck.isExceeded() &&
             (this.flagsOf(client, entry) & DENYOOM) !== 0
@@ -450,6 +476,7 @@ export class Refusals {
       },
       {
         name: "memory of the transaction",
+        sparesOrdinary: true,
         concerns: ({ fullName }) => !NEVER_QUEUED.has(fullName),
         client: (client) => parts.retained.queueRefusal(client),
       },
@@ -610,6 +637,19 @@ export class Refusals {
   }
 }
 
+function firstRefusal(
+  checks: readonly ScriptCheck[],
+  client: Client,
+  entry: CommandEntry,
+  script: ScriptRights,
+): string | undefined {
+  for (let i = 0; i < checks.length; i++) {
+    const text = checks[i](client, entry, script);
+    if (text !== undefined) return text;
+  }
+  return undefined;
+}
+
 function has(flag: number): (entry: CommandEntry) => boolean {
   return ({ flagBits }) => (flagBits & flag) !== 0;
 }
@@ -641,45 +681,10 @@ const NO_SCRIPT: ScriptRights = {
 function noChecks(): Record<Asker, ScriptCheck[][]> {
   return {
     client: [],
+    ordinary: [],
     woken: [],
     exec: [],
     script: [],
     "replayed script": [],
   };
-}
-
-/** The error if the frame names no subcommand of `entry`, or has a wrong number of arguments. */
-export function malformed(core: Core, entry: CommandEntry): string | undefined {
-  return (entry.subcommands.length > 0 ? unknownSubcommand(core) : undefined) ??
-    (isArityWrong(core, entry) ? errors.wrongArityOf(entry) : undefined);
-}
-
-function unknownSubcommand(core: Core): string | undefined {
-  return core.x.frameCount() > 1
-    ? errors.unknownSubcommand(
-      shownArgument(core, 1, 128),
-      upperCase(shownArgument(core, 0, Infinity)),
-    )
-    : undefined;
-}
-
-/** Also true of a container command without a subcommand. */
-function isArityWrong(core: Core, entry: CommandEntry): boolean {
-  const { arity } = entry.spec;
-  const argc = core.x.frameCount();
-  return !entry.hasHandler ||
-    (arity > 0 ? argc !== arity : argc < -arity);
-}
-
-function disabled(
-  config: Config,
-  client: Client,
-  { fullName }: CommandEntry,
-): string | undefined {
-  const [name, option] = fullName === "debug"
-    ? ["DEBUG", "enable-debug-command"] as const
-    : ["MODULE", "enable-module-command"] as const;
-  return config.allows(option, client.port.isLoopback)
-    ? undefined
-    : `ERR ${name} command not allowed. If the ${option} option is set to "local", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.`;
 }
