@@ -11,7 +11,6 @@ import { ReplyCounter } from "./_reply_counter.ts";
 import { Schedule } from "./_schedule.ts";
 import { Sockets, STALL_MS_MAX } from "./_sockets.ts";
 
-const WAIT_MS = 100;
 /** Requests that an open loop sends before it reads again, when it is behind its schedule. */
 const SENDS_IN_A_ROW_MAX = 16;
 
@@ -99,7 +98,7 @@ export class EpollLoad {
     }
     const owedBytes = () => (this.#writes - writesBefore) * this.#fanOutBytes;
     while (busy > 0 || messageBytes < owedBytes()) {
-      const ready = sockets.wait(WAIT_MS);
+      const ready = sockets.wait();
       if (ready === 0) checkProgress(performance.now() - heardMs);
       for (let position = 0; position < ready; position++) {
         const index = sockets.readable(position);
@@ -128,7 +127,8 @@ export class EpollLoad {
 
   /**
    * Runs an open loop of single commands: each is sent when it is due, whether or not earlier
-   * ones have been answered. The thread polls without sleeping, so it occupies a core.
+   * ones have been answered. The thread sleeps in between, which leaves its core to the
+   * server's other threads.
    */
   runOpen(seconds: number, perSecond: number): LoadResult {
     const sockets = this.#sockets;
@@ -146,7 +146,9 @@ export class EpollLoad {
         sendDelays.add(lateMs * 1000, 1);
         this.#write(schedule.take());
       }
-      const ready = sockets.wait(0);
+      const ready = sockets.wait(
+        startMs + schedule.nextDueMs - performance.now(),
+      );
       if (ready === 0) checkProgress(performance.now() - startMs - heardMs);
       for (let position = 0; position < ready; position++) {
         const index = sockets.readable(position);

@@ -34,9 +34,15 @@ const VALUE = "x".repeat(VALUE_BYTES);
 const GET = ["GET", RANDOM_KEY];
 const SET = ["SET", RANDOM_KEY, VALUE];
 
-const CPU_COLUMNS = [
-  timeColumn("server CPU", "serverUs"),
+const CPU_COLUMNS: readonly Column[] = [
+  comparedTimeColumn("server CPU", "serverUs"),
   timeColumn("generator CPU", "generatorUs"),
+  // Near 100, the generator limits the rate, and only the CPU times compare the servers.
+  {
+    title: "generator busy, %",
+    figure: "generatorShare",
+    format: (share) => (share * 100).toFixed(0),
+  },
 ];
 const RATE_COLUMNS = [rateColumn("requests"), ...CPU_COLUMNS];
 
@@ -105,6 +111,7 @@ function measure(
     serverUs: (server.cpuNs() - serverNs) / 1000 / operations,
     replicaUs: ((replica?.cpuNs() ?? 0) - replicaNs) / 1000 / operations,
     generatorUs: (user + system) / operations,
+    generatorShare: (user + system) / 1e6 / seconds,
     p50: at(50),
     p99: at(99),
     p999: at(99.9),
@@ -349,10 +356,12 @@ export async function founding(
       const errors = new TextDecoder().decode(stderr);
       throw new Error(`${program} failed: ${text}${errors}`);
     }
+    const generatorUs = (childrenCpuUs() - childrenUs) / requests;
     return {
       perSecond: Number(rate),
       serverUs: (server.cpuNs() - serverNs) / 1000 / requests,
-      generatorUs: (childrenCpuUs() - childrenUs) / requests,
+      generatorUs,
+      generatorShare: generatorUs * Number(rate) / 1e6,
     };
   };
   const rows: Row[] = [];

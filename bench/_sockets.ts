@@ -1,6 +1,7 @@
 /**
- * Loopback TCP connections and an epoll set, through libc. Every argument is a 32-bit integer
- * or a buffer, so V8 calls the functions directly and nothing is allocated.
+ * Loopback TCP connections and an epoll set, through libc. The calls made per request take
+ * 32-bit integers and buffers, so V8 makes them directly and nothing is allocated.
+ * `epoll_pwait2`, whose timeout is in nanoseconds, needs Linux 5.11 and glibc 2.35.
  */
 
 const AF_INET = 2;
@@ -14,6 +15,7 @@ const TCP_NODELAY = 1;
 const MSG_NOSIGNAL = 0x4000;
 const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
+const PR_SET_TIMERSLACK = 29;
 const SOCKADDR_BYTES = 16;
 const LOOPBACK = [127, 0, 0, 1];
 
@@ -21,6 +23,7 @@ const LOOPBACK = [127, 0, 0, 1];
 const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
 const DATA_WORD = EVENT_WORDS - 2;
 const SOCKETS_MAX = 2048;
+const WAIT_MS_MAX = 100;
 
 /** The longest that a server may take to read or to answer before the run fails. */
 export const STALL_MS_MAX = 10_000;
@@ -42,9 +45,18 @@ const libc = Deno.dlopen("libc.so.6", {
   close: { parameters: ["i32"], result: "i32" },
   epoll_create1: { parameters: ["i32"], result: "i32" },
   epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
-  epoll_wait: { parameters: ["i32", "buffer", "i32", "i32"], result: "i32" },
+  epoll_pwait2: {
+    parameters: ["i32", "buffer", "i32", "buffer", "pointer"],
+    result: "i32",
+  },
+  prctl: { parameters: ["i32", "u64"], result: "i32" },
 }).symbols;
-const { send, recv, epoll_wait: epollWait } = libc;
+const { send, recv, epoll_pwait2: epollWait } = libc;
+
+/** A `struct timespec` as 32-bit words, of which only the nanoseconds are set. */
+const waitTime = new Int32Array(4);
+const waitTimeBytes = new Uint8Array(waitTime.buffer);
+const NANOSECONDS_WORD = 2;
 
 function checked(result: number, call: string): number {
   if (result < 0) throw new Error(`${call} failed`);
@@ -71,6 +83,8 @@ export class Sockets {
 
   constructor(port: number) {
     this.#port = port;
+    // By default, Linux may end a wait of this thread 50 µs late.
+    checked(libc.prctl(PR_SET_TIMERSLACK, 1n), "prctl");
   }
 
   /** Opens one more connection and returns its number. */
@@ -93,10 +107,23 @@ export class Sockets {
     return index;
   }
 
-  /** Waits until connections are readable and returns how many; 0 after a timeout or a signal. */
-  wait(timeoutMs: number): number {
-    const events = this.#eventBytes;
-    return Math.max(0, epollWait(this.#epoll, events, SOCKETS_MAX, timeoutMs));
+  /**
+   * Waits until connections are readable, for at most 100 ms, and returns how many are.
+   * The result is 0 after a timeout or a signal.
+   */
+  wait(timeoutMs = WAIT_MS_MAX): number {
+    waitTime[NANOSECONDS_WORD] = Math.max(0, Math.min(timeoutMs, WAIT_MS_MAX)) *
+      1e6;
+    return Math.max(
+      0,
+      epollWait(
+        this.#epoll,
+        this.#eventBytes,
+        SOCKETS_MAX,
+        waitTimeBytes,
+        null,
+      ),
+    );
   }
 
   /** The number of a connection that the last {@linkcode wait} found readable. */
