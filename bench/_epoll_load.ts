@@ -9,7 +9,7 @@ import { encodeCommand } from "./_client.ts";
 import { type KeyRange, PreparedRequests } from "./_prepared.ts";
 import { ReplyCounter } from "./_reply_counter.ts";
 import { Schedule } from "./_schedule.ts";
-import { Sockets, STALL_MS_MAX } from "./_sockets.ts";
+import { nowMs, Sockets, STALL_MS_MAX } from "./_sockets.ts";
 
 /** Requests that an open loop sends before it reads again, when it is behind its schedule. */
 const SENDS_IN_A_ROW_MAX = 16;
@@ -60,6 +60,12 @@ export class EpollLoad {
   /** Bytes that all subscribers together receive per write. */
   readonly #fanOutBytes: number = 0;
   #writes = 0;
+  // The times of a run are fields, read by small methods, because V8 allocates a fraction that
+  // is passed to a call or kept across a loop. A collection here would count as latency.
+  #startMs = 0;
+  /** When the last reply came. */
+  #heardMs = 0;
+  #maxUs = 0;
 
   constructor(port: number, workload: Workload) {
     const { connections, writes, keys, subscribers } = workload;
@@ -86,20 +92,18 @@ export class EpollLoad {
     const { connections } = this.#workload;
     const latencies = new Histogram();
     const writesBefore = this.#writes;
-    const startMs = performance.now();
-    const endMs = startMs + seconds * 1000;
-    let heardMs = startMs;
-    let maxUs = 0;
+    this.#begin();
+    const endMs = this.#startMs + seconds * 1000;
     let busy = connections;
     let messageBytes = 0;
     for (let index = 0; index < connections; index++) {
-      this.#sentMs[index] = performance.now();
+      this.#sentMs[index] = nowMs();
       this.#awaited[index] = this.#write(index);
     }
     const owedBytes = () => (this.#writes - writesBefore) * this.#fanOutBytes;
     while (busy > 0 || messageBytes < owedBytes()) {
       const ready = sockets.wait();
-      if (ready === 0) checkProgress(performance.now() - heardMs);
+      if (ready === 0) this.#checkProgress();
       for (let position = 0; position < ready; position++) {
         const index = sockets.readable(position);
         const length = sockets.receive(index, input);
@@ -110,19 +114,15 @@ export class EpollLoad {
         }
         this.#awaited[index] -= this.#counters[index].count(input, length);
         if (this.#awaited[index] > 0) continue;
-        heardMs = performance.now();
-        const latencyUs = (heardMs - this.#sentMs[index]) * 1000;
-        latencies.add(latencyUs, 1);
-        maxUs = Math.max(maxUs, latencyUs);
-        this.#sentMs[index] = heardMs;
-        if (heardMs < endMs) this.#awaited[index] = this.#write(index);
+        this.#recordClosed(index, latencies);
+        if (this.#heardMs < endMs) this.#awaited[index] = this.#write(index);
         else busy--;
       }
     }
     if (messageBytes > owedBytes() || this.#awaited.some((n) => n !== 0)) {
       throw new Error("the server sent more than was asked for");
     }
-    return this.#result(startMs, latencies, maxUs);
+    return this.#result(latencies);
   }
 
   /**
@@ -136,32 +136,23 @@ export class EpollLoad {
     const schedule = new Schedule(perSecond, seconds, connections);
     const latencies = new Histogram();
     const sendDelays = new Histogram();
-    const startMs = performance.now();
-    let heardMs = 0;
-    let maxUs = 0;
+    this.#begin();
     while (!schedule.isComplete) {
       for (let sends = 0; sends < SENDS_IN_A_ROW_MAX; sends++) {
-        const lateMs = performance.now() - startMs - schedule.nextDueMs;
-        if (lateMs < 0) break;
-        sendDelays.add(lateMs * 1000, 1);
+        if (!this.#isDue(schedule, sendDelays)) break;
         this.#write(schedule.take());
       }
-      const ready = sockets.wait(
-        startMs + schedule.nextDueMs - performance.now(),
-      );
-      if (ready === 0) checkProgress(performance.now() - startMs - heardMs);
+      const ready = this.#waitUntilDue(schedule);
+      if (ready === 0) this.#checkProgress();
       for (let position = 0; position < ready; position++) {
         const index = sockets.readable(position);
         const length = sockets.receive(index, input);
-        heardMs = performance.now() - startMs;
         for (let n = this.#counters[index].count(input, length); n > 0; n--) {
-          const latencyUs = (heardMs - schedule.answer(index)) * 1000;
-          latencies.add(latencyUs, 1);
-          maxUs = Math.max(maxUs, latencyUs);
+          this.#recordOpen(index, latencies, schedule);
         }
       }
     }
-    return { ...this.#result(startMs, latencies, maxUs), sendDelays };
+    return { ...this.#result(latencies), sendDelays };
   }
 
   [Symbol.dispose](): void {
@@ -186,17 +177,51 @@ export class EpollLoad {
     return requests.commandCount;
   }
 
-  #result(startMs: number, latencies: Histogram, maxUs: number): LoadResult {
-    const seconds = (performance.now() - startMs) / 1000;
+  #begin(): void {
+    this.#startMs = this.#heardMs = nowMs();
+    this.#maxUs = 0;
+  }
+
+  #recordClosed(index: number, latencies: Histogram): void {
+    this.#record(this.#sentMs[index], latencies);
+    this.#sentMs[index] = this.#heardMs;
+  }
+
+  #recordOpen(index: number, latencies: Histogram, schedule: Schedule): void {
+    this.#record(this.#startMs + schedule.answer(index), latencies);
+  }
+
+  #record(sinceMs: number, latencies: Histogram): void {
+    this.#heardMs = nowMs();
+    const latencyUs = (this.#heardMs - sinceMs) * 1000;
+    latencies.add(latencyUs, 1);
+    this.#maxUs = Math.max(this.#maxUs, latencyUs);
+  }
+
+  /** Whether the next request is due. If so, its delay is recorded. */
+  #isDue(schedule: Schedule, sendDelays: Histogram): boolean {
+    const lateMs = nowMs() - this.#startMs - schedule.nextDueMs;
+    if (lateMs >= 0) sendDelays.add(lateMs * 1000, 1);
+    return lateMs >= 0;
+  }
+
+  #waitUntilDue(schedule: Schedule): number {
+    return this.#sockets.wait(this.#startMs + schedule.nextDueMs - nowMs());
+  }
+
+  #checkProgress(): void {
+    if (nowMs() - this.#heardMs > STALL_MS_MAX) {
+      throw new Error(
+        `replies or messages are missing after ${STALL_MS_MAX} ms`,
+      );
+    }
+  }
+
+  #result(latencies: Histogram): LoadResult {
+    const seconds = (nowMs() - this.#startMs) / 1000;
     if (!this.#workload.mayMiss && this.#counters.some((c) => c.nulls > 0)) {
       throw new Error("a key that was loaded is missing");
     }
-    return { writes: latencies.total, seconds, latencies, maxUs };
-  }
-}
-
-function checkProgress(silentMs: number): void {
-  if (silentMs > STALL_MS_MAX) {
-    throw new Error(`replies or messages are missing after ${STALL_MS_MAX} ms`);
+    return { writes: latencies.total, seconds, latencies, maxUs: this.#maxUs };
   }
 }

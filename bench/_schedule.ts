@@ -6,9 +6,10 @@
 export class Schedule {
   /** Requests in all. */
   readonly total: number;
-  readonly #intervalMs: number;
+  readonly #intervalMs: number = 0;
   /** For each connection, the number of the request that its next reply answers. */
   readonly #awaited: Int32Array;
+  #nextDueMs = 0;
   #sent = 0;
   #answered = 0;
 
@@ -25,12 +26,15 @@ export class Schedule {
 
   /** When the next request is due; infinite after the last. */
   get nextDueMs(): number {
-    return this.#sent < this.total ? this.#sent * this.#intervalMs : Infinity;
+    return this.#nextDueMs;
   }
 
   /** Counts the next request as sent, and returns its connection. */
   take(): number {
-    return this.#sent++ % this.#awaited.length;
+    const request = this.#sent++;
+    this.#nextDueMs = this.#sent * this.#intervalMs;
+    if (this.#sent === this.total) this.#nextDueMs = Infinity;
+    return request % this.#awaited.length;
   }
 
   /**

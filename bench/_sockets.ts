@@ -16,6 +16,7 @@ const MSG_NOSIGNAL = 0x4000;
 const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
 const PR_SET_TIMERSLACK = 29;
+const CLOCK_MONOTONIC = 1;
 const SOCKADDR_BYTES = 16;
 const LOOPBACK = [127, 0, 0, 1];
 
@@ -49,14 +50,24 @@ const libc = Deno.dlopen("libc.so.6", {
     parameters: ["i32", "buffer", "i32", "buffer", "pointer"],
     result: "i32",
   },
+  clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
   prctl: { parameters: ["i32", "u64"], result: "i32" },
 }).symbols;
-const { send, recv, epoll_pwait2: epollWait } = libc;
+const { send, recv, epoll_pwait2: epollWait, clock_gettime: getTime } = libc;
 
 /** A `struct timespec` as 32-bit words, of which only the nanoseconds are set. */
 const waitTime = new Int32Array(4);
 const waitTimeBytes = new Uint8Array(waitTime.buffer);
 const NANOSECONDS_WORD = 2;
+
+const clockTime = new Int32Array(4);
+const clockTimeBytes = new Uint8Array(clockTime.buffer);
+
+/** The monotonic clock in milliseconds. Unlike `performance.now`, V8 inlines it without allocating. */
+export function nowMs(): number {
+  getTime(CLOCK_MONOTONIC, clockTimeBytes);
+  return clockTime[0] * 1000 + clockTime[NANOSECONDS_WORD] / 1e6;
+}
 
 function checked(result: number, call: string): number {
   if (result < 0) throw new Error(`${call} failed`);
