@@ -89,6 +89,7 @@ export {
   argLength,
   argPtr,
   frameAppend,
+  frameBaseWord,
   frameClear,
   frameCount,
   frameDepth,
@@ -98,6 +99,7 @@ export {
   frameSetCount,
   frameTrim,
 } from "./resp/frame";
+export { messageAppend, messageEncode } from "./resp/message";
 export { frameLoad, frameSave, frameSavedBytes } from "./resp/saved_frame";
 export {
   parse,

@@ -34,6 +34,20 @@ export let frameCapacity: u32 = FRAME_ARGS_MIN;
 
 let depth: u32 = 0;
 
+/** A word that holds `frameBase`: the host reads it faster than it calls a function. */
+const BASE_WORD: u32 = <u32> memory.data(4, 4);
+store<u32>(BASE_WORD, FIRST);
+
+/** Address of the word that holds the address of the current frame's pairs. */
+export function frameBaseWord(): u32 {
+  return BASE_WORD;
+}
+
+function setBase(pairs: u32): void {
+  frameBase = pairs;
+  store<u32>(BASE_WORD, pairs);
+}
+
 /** Arguments in the current frame. */
 export function frameCount(): u32 {
   return frameArgc;
@@ -89,7 +103,7 @@ export function frameReserve(count: u32): bool {
     grown = resize(frameBase, capacity << 3);
   }
   if (grown == 0) return false;
-  frameBase = grown;
+  setBase(grown);
   frameCapacity = capacity;
   return true;
 }
@@ -134,7 +148,7 @@ export function framePush(): bool {
   }
   saveSlot(slot);
   depth++;
-  frameBase = load<u32>(above);
+  setBase(load<u32>(above));
   frameCapacity = load<u32>(above, 4);
   frameArgc = 0;
   return true;
@@ -147,7 +161,7 @@ export function framePop(): void {
   saveSlot(slot);
   depth--;
   const below = slot - SLOT_BYTES;
-  frameBase = load<u32>(below);
+  setBase(load<u32>(below));
   frameCapacity = load<u32>(below, 4);
   frameArgc = load<u32>(below, 8);
 }
@@ -160,7 +174,7 @@ export function frameTrim(): void {
   if (depth != 0) return;
   if (frameCapacity > FRAME_ARGS_MIN) {
     free(frameBase);
-    frameBase = FIRST;
+    setBase(FIRST);
     frameCapacity = FRAME_ARGS_MIN;
     frameArgc = 0;
   }

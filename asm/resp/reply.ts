@@ -152,7 +152,10 @@ export function replyPong(): void {
 
 /** `+QUEUED` */
 export function replyQueued(): void {
-  outputLiteral("+QUEUED\r\n");
+  if (!reserve(9)) return;
+  store<u64>(cursor, 0x0d4445554555512b);
+  store<u8>(cursor, 0x0a, 8);
+  advance(9);
 }
 
 /** A simple string; CR and LF in it become blanks. */

@@ -5,6 +5,7 @@
  *
  * Owner: whoever saved it; `free` gives it back.
  */
+import { bytesCopy } from "../base/bytes";
 import { alloc, usableSize } from "../base/memory";
 import {
   argLength,
@@ -28,7 +29,7 @@ export function frameSave(): u32 {
     const length = argLength(i);
     store<u32>(saved + (i << 3), offset, 4);
     store<u32>(saved + (i << 3), length, 8);
-    memory.copy(saved + offset, argPtr(i), length);
+    bytesCopy(saved + offset, argPtr(i), length);
     offset += length;
   }
   return saved;

@@ -98,16 +98,16 @@ export class Call {
 
   /** Address of an argument; 0 is the command name. */
   argPtr(index: number): number {
-    return this.x.argPtr(index);
+    return this.core.argPtr(index);
   }
 
   argLength(index: number): number {
-    return this.x.argLength(index) >>> 0;
+    return this.core.argLength(index) >>> 0;
   }
 
   /** An argument as a byte string. */
   argText(index: number): string {
-    return this.core.text(this.x.argPtr(index), this.x.argLength(index));
+    return this.core.text(this.core.argPtr(index), this.core.argLength(index));
   }
 
   /** An argument as errors print it: a C string, up to its first zero byte. */
@@ -117,32 +117,33 @@ export class Call {
 
   /** An option word as Redis compares it: a C string, in lower case (ASCII). */
   argWord(index: number): string {
-    const { x } = this;
     return wordAt(
       this.core.u8,
-      x.argPtr(index) >>> 0,
-      x.argLength(index) >>> 0,
+      this.core.argPtr(index) >>> 0,
+      this.core.argLength(index) >>> 0,
     );
   }
 
   /** Whether an argument, read as a C string, is this lower-case word. */
   argIs(index: number, word: string): boolean {
-    const length = this.x.argLength(index) >>> 0;
+    const length = this.core.argLength(index) >>> 0;
     return length >= word.length &&
-      isWordAt(this.core.u8, this.x.argPtr(index) >>> 0, length, word);
+      isWordAt(this.core.u8, this.core.argPtr(index) >>> 0, length, word);
   }
 
   /** An argument that is one digit, which is read faster than an integer. */
   argDigit(index: number): number | undefined {
-    if (this.x.argLength(index) !== 1) return undefined;
-    const digit = this.core.u8[this.x.argPtr(index) >>> 0] - 48;
+    if (this.core.argLength(index) !== 1) return undefined;
+    const digit = this.core.u8[this.core.argPtr(index) >>> 0] - 48;
     return digit >= 0 && digit <= 9 ? digit : undefined;
   }
 
   /** An argument as a 64-bit integer by Redis's strict rules, or undefined. */
   argInteger(index: number): bigint | undefined {
     const x = this.x;
-    if (!x.parseI64(x.argPtr(index), x.argLength(index))) return undefined;
+    if (!x.parseI64(this.core.argPtr(index), this.core.argLength(index))) {
+      return undefined;
+    }
     return x.parsedI64();
   }
 
@@ -176,11 +177,10 @@ export class Call {
     max: number,
     error = errors.NOT_AN_INTEGER,
   ): number | undefined {
-    const { x } = this;
     const value = shortIntegerAt(
       this.core.u8,
-      x.argPtr(index) >>> 0,
-      x.argLength(index) >>> 0,
+      this.core.argPtr(index) >>> 0,
+      this.core.argLength(index) >>> 0,
     ) ??
       this.argInteger(index);
     if (value === undefined || value < min || value > max) {
@@ -223,8 +223,8 @@ export class Call {
   lookupRead(index: number): number {
     const entry = this.#withoutExpired(this.keyspace.lookupRead(
       this.db,
-      this.x.argPtr(index),
-      this.x.argLength(index),
+      this.core.argPtr(index),
+      this.core.argLength(index),
     ));
     return this.isReplay ? this.#asMasterHas(index, entry) : this.#noted(entry);
   }
@@ -233,8 +233,8 @@ export class Call {
   lookupWrite(index: number): number {
     const entry = this.keyspace.lookupWrite(
       this.db,
-      this.x.argPtr(index),
-      this.x.argLength(index),
+      this.core.argPtr(index),
+      this.core.argLength(index),
     );
     return this.isReplay ? this.#asMasterHas(index, entry) : this.#noted(entry);
   }
@@ -244,12 +244,12 @@ export class Call {
     try {
       return this.lookupWrite(index);
     } catch (error) {
-      const { db, keyspace, x } = this;
+      const { db, keyspace } = this;
       keyspace.discardUnreadable(
         error,
         db,
-        x.argPtr(index),
-        x.argLength(index),
+        this.core.argPtr(index),
+        this.core.argLength(index),
       );
       return 0;
     }
@@ -260,8 +260,13 @@ export class Call {
     const isText = entry !== 0 && this.entry.isForStrings &&
       this.services.json.holds(entry);
     if (!isText) return this.#noted(entry);
-    const { db, services: { json }, x } = this;
-    return json.replaceByText(db, x.argPtr(index), x.argLength(index), entry);
+    const { db, services: { json } } = this;
+    return json.replaceByText(
+      db,
+      this.core.argPtr(index),
+      this.core.argLength(index),
+      entry,
+    );
   }
 
   /**
@@ -308,8 +313,8 @@ export class Call {
       eventClass,
       event,
       this.db,
-      this.x.argPtr(index),
-      this.x.argLength(index),
+      this.core.argPtr(index),
+      this.core.argLength(index),
       fields,
     );
   }
@@ -321,9 +326,13 @@ export class Call {
   notifyPut(old: number, index: number): void {
     if (old < 0) this.notify("new", "new", index);
     else {
-      const { x } = this;
-      const key = x.argPtr(index);
-      this.keyspace.notifyReplaced(old, this.db, key, x.argLength(index));
+      const key = this.core.argPtr(index);
+      this.keyspace.notifyReplaced(
+        old,
+        this.db,
+        key,
+        this.core.argLength(index),
+      );
     }
   }
 
@@ -331,12 +340,14 @@ export class Call {
 
   /** An argument as part of an effect. */
   effectArg(index: number): EffectArgument {
-    return { ptr: this.x.argPtr(index), length: this.x.argLength(index) };
+    return { ptr: this.core.argPtr(index), length: this.core.argLength(index) };
   }
 
   /** So many arguments from an index on, all unless told, as part of an effect. */
   effectArgs(first = 0, count = this.argc - first): EffectArgument[] {
-    return Array.from({ length: count }, (_, i) => this.effectArg(first + i));
+    const args: EffectArgument[] = [];
+    for (let i = 0; i < count; i++) args.push(this.effectArg(first + i));
+    return args;
   }
 
   /** Propagates this instead of the command as it came; may be called again to add more. */

@@ -100,6 +100,8 @@ export class Core {
   /** The numbers of kernels are below this. */
   readonly kernelsEnd: number;
   readonly #memory: WebAssembly.Memory;
+  /** Index of the word that holds the address of the current argument frame. */
+  readonly #frameWord: number;
   #scratch = 0;
   #scratchBytes = SCRATCH_BYTES;
 
@@ -117,6 +119,7 @@ export class Core {
     this.u32 = new Uint32Array(buffer);
     this.f64 = new Float64Array(buffer);
     this.dataView = new DataView(buffer);
+    this.#frameWord = x.frameBaseWord() >>> 2;
     this.kernels = kernelsOf(x, buffer);
     this.kernelsEnd = this.kernels.size + 1;
   }
@@ -311,6 +314,18 @@ export class Core {
   text(ptr: number, length: number): string {
     const start = ptr >>> 0;
     return latin1FromBytes(this.u8, start, start + (length >>> 0));
+  }
+
+  /** `x.argPtr`, without a call into the core. */
+  argPtr(index: number): number {
+    const { i32 } = this;
+    return i32[(i32[this.#frameWord] >>> 2) + 2 * index];
+  }
+
+  /** `x.argLength`, without a call into the core. */
+  argLength(index: number): number {
+    const { i32 } = this;
+    return i32[(i32[this.#frameWord] >>> 2) + 2 * index + 1];
   }
 
   load32(ptr: number): number {

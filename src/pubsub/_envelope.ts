@@ -10,7 +10,8 @@ import type { Subscriber } from "./_subscriber.ts";
 /** Names of messages, by how their receivers subscribed. */
 export type MessageWord = "message" | "pmessage" | "smessage";
 
-const WORDS: readonly MessageWord[] = ["message", "pmessage", "smessage"];
+/** The block of a longer encoding is given back after its delivery. */
+const KEPT_BYTES_MAX = 4096;
 
 /** Bytes in the core's memory. */
 interface Bytes {
@@ -31,7 +32,9 @@ interface Encoding {
 /** One object serves all messages: `address`, then `deliver`. */
 export class Envelope {
   readonly #core: Core;
-  readonly #words: ReadonlyMap<MessageWord, Bytes>;
+  /** The bytes of `pmessage` and `smessage`; `message` is the end of either. */
+  readonly #pmessage: number;
+  readonly #smessage: number;
   readonly #resp2: Encoding;
   readonly #resp3: Encoding;
   #word: MessageWord = "message";
@@ -43,7 +46,8 @@ export class Envelope {
 
   constructor(core: Core) {
     this.#core = core;
-    this.#words = new Map(WORDS.map((word) => [word, bulkOf(core, word)]));
+    this.#pmessage = bytesOf(core, "pmessage");
+    this.#smessage = bytesOf(core, "smessage");
     this.#resp2 = newEncoding(core, 2);
     this.#resp3 = newEncoding(core, 3);
   }
@@ -79,27 +83,34 @@ export class Envelope {
 
   /** Gives back what a long message took. */
   discard(): void {
-    const { x } = this.#core;
-    if (this.#resp2.isReady) x.outputClear(this.#resp2.output);
-    if (this.#resp3.isReady) x.outputClear(this.#resp3.output);
+    if (this.#resp2.length > KEPT_BYTES_MAX) this.#clear(this.#resp2);
+    if (this.#resp3.length > KEPT_BYTES_MAX) this.#clear(this.#resp3);
+  }
+
+  #clear(encoding: Encoding): void {
+    this.#core.x.outputClear(encoding.output);
+    encoding.length = 0;
   }
 
   #encode(encoding: Encoding): void {
     const { x } = this.#core;
-    const { output } = encoding;
-    const word = this.#words.get(this.#word)!;
+    const word = this.#word;
     const pattern = this.#pattern;
-    x.outputClear(output);
-    x.outputSelect(output);
-    x.replySetProtocol(encoding.protocol);
-    x.replyPush(pattern === undefined ? 3 : 4);
-    x.outputAppend(word.ptr, word.length);
-    if (pattern !== undefined) x.replyBulk(pattern.ptr, pattern.length);
-    x.replyBulk(this.#channelPtr, this.#channelLength);
-    x.replyBulk(this.#messagePtr, this.#messageLength);
-    if (x.outputFlags(output) !== 0) throw new OutOfMemory();
-    encoding.ptr = x.outputStart(output);
-    encoding.length = x.outputLength(output);
+    const words = word === "smessage" ? this.#smessage : this.#pmessage;
+    encoding.length = x.messageEncode(
+      encoding.output,
+      encoding.protocol,
+      word === "message" ? words + 1 : words,
+      word.length,
+      pattern?.ptr ?? 0,
+      pattern?.length ?? 0,
+      this.#channelPtr,
+      this.#channelLength,
+      this.#messagePtr,
+      this.#messageLength,
+    ) >>> 0;
+    if (encoding.length === 0) throw new OutOfMemory();
+    encoding.ptr = x.outputStart(encoding.output);
     encoding.isReady = true;
   }
 }
@@ -110,12 +121,11 @@ function newEncoding(core: Core, protocol: number): Encoding {
   return { protocol, output, isReady: false, ptr: 0, length: 0 };
 }
 
-/** A word as a bulk string, for good. */
-function bulkOf(core: Core, word: string): Bytes {
-  const text = `$${word.length}\r\n${word}\r\n`;
+/** Copies a text into the core for good; its address. */
+function bytesOf(core: Core, text: string): number {
   const ptr = core.x.alloc(text.length);
   if (ptr === 0) throw new OutOfMemory();
   const bytes = core.view(ptr, text.length);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return { ptr, length: text.length };
+  return ptr;
 }

@@ -37,6 +37,9 @@ interface Pattern {
   readonly subscribers: Set<Subscriber>;
 }
 
+/** A longer name of a channel is not kept for the next message. */
+const KEPT_NAME_BYTES_MAX = 64;
+
 const NOBODY: ReadonlySet<Subscriber> = new Set();
 
 /** The message that a shard channel has left; `count` are still there. */
@@ -62,6 +65,8 @@ export class PubSub {
   #text = 0;
   #textBytes = 0;
   #clients = 0;
+  /** The channel of the last message. */
+  #lastName = "";
 
   /**
    * @param onChange is told when there begin or cease to be subscribers
@@ -233,18 +238,19 @@ export class PubSub {
     if (this.#channels.size + this.#patterns.size === 0) return 0;
     const { x } = this.#core;
     if (this.hold !== undefined) {
-      const receivers = this.#receivers(channelPtr, channelLength);
-      if (receivers === 0) return 0;
-      const channel = this.#core.text(channelPtr, channelLength);
-      const message = this.#core.text(messagePtr, messageLength);
-      this.hold(() => this.announce(channel, message));
-      return receivers;
+      return this.#publishLater(
+        channelPtr,
+        channelLength,
+        messagePtr,
+        messageLength,
+      );
     }
+    const subscribers = this.#channels.get(
+      this.#nameAt(channelPtr, channelLength),
+    );
+    if (subscribers === undefined && this.#patterns.size === 0) return 0;
     const selected = x.outputSelected();
-    const protocol = x.replyProtocol();
     const envelope = this.#envelope;
-    const name = this.#core.text(channelPtr, channelLength);
-    const subscribers = this.#channels.get(name);
     let receivers = 0;
     try {
       if (subscribers !== undefined) {
@@ -274,9 +280,38 @@ export class PubSub {
     } finally {
       envelope.discard();
       x.outputSelect(selected);
-      x.replySetProtocol(protocol);
     }
     return receivers;
+  }
+
+  /** `publish` while messages are held. */
+  #publishLater(
+    channelPtr: number,
+    channelLength: number,
+    messagePtr: number,
+    messageLength: number,
+  ): number {
+    const receivers = this.#receivers(channelPtr, channelLength);
+    if (receivers === 0) return 0;
+    const channel = this.#core.text(channelPtr, channelLength);
+    const message = this.#core.text(messagePtr, messageLength);
+    this.hold!(() => this.announce(channel, message));
+    return receivers;
+  }
+
+  /** A channel's name; the same string as the last time if it is equal, whose hash is known. */
+  #nameAt(ptr: number, length: number): string {
+    if (length >>> 0 > KEPT_NAME_BYTES_MAX) return this.#core.text(ptr, length);
+    const last = this.#lastName;
+    if (length === last.length) {
+      const { u8 } = this.#core;
+      const start = ptr >>> 0;
+      // Names differ most often at their ends.
+      let i = length - 1;
+      while (i >= 0 && u8[start + i] === last.charCodeAt(i)) i--;
+      if (i < 0) return last;
+    }
+    return this.#lastName = this.#core.text(ptr, length);
   }
 
   /** How many would receive a message, counted once a subscription. */
@@ -301,7 +336,7 @@ export class PubSub {
   ): number {
     if (this.#shardChannels.size === 0) return 0;
     const { x } = this.#core;
-    const name = this.#core.text(channelPtr, channelLength);
+    const name = this.#nameAt(channelPtr, channelLength);
     const subscribers = this.#shardChannels.get(name) ?? NOBODY;
     if (this.hold !== undefined) {
       const message = this.#core.text(messagePtr, messageLength);
@@ -309,7 +344,6 @@ export class PubSub {
       return subscribers.size;
     }
     const selected = x.outputSelected();
-    const protocol = x.replyProtocol();
     this.#envelope.address(
       "smessage",
       undefined,
@@ -323,7 +357,6 @@ export class PubSub {
     } finally {
       this.#envelope.discard();
       x.outputSelect(selected);
-      x.replySetProtocol(protocol);
     }
   }
 

@@ -7,9 +7,9 @@ import type { Call } from "../call.ts";
 export function queuedRequests(call: Call): readonly ClusterRequest[] {
   const { client, services, x } = call;
   const { specs } = services.table;
-  const asking = services.cluster === undefined
-    ? []
-    : client.queue.filter(({ entry }) => specs[entry.id].clusterRequest);
+  const asking = client.queue.filter(({ entry }) =>
+    specs[entry.id].clusterRequest
+  );
   if (asking.length === 0 || x.framePush() === 0) return [];
   const requests = call.nested(() =>
     asking.map(({ entry, frame }) => {

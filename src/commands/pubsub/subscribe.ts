@@ -142,13 +142,8 @@ function begin(call: Call, kind: SubscriptionKind): void {
 function end(call: Call, kind: SubscriptionKind): void {
   const { client, services } = call;
   const selected = selectOwnOutput(call);
-  let names: string[];
-  if (call.argc > 1) {
-    names = Array.from(
-      { length: call.argc - 1 },
-      (_, i) => call.argText(i + 1),
-    );
-  } else names = [...client.subscriptions?.[kind] ?? []];
+  const names = call.argc > 1 ? [] : [...client.subscriptions?.[kind] ?? []];
+  for (let i = 1; i < call.argc; i++) names.push(call.argText(i));
   for (const name of names) {
     const count = services.pubsub.unsubscribe(client, kind, name);
     call.reply.push(3);

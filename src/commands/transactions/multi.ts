@@ -67,9 +67,10 @@ function execHandler(call: Call): void {
     call.reply.nullArray();
   } else {
     services.watches.unwatchAll(client);
+    if (services.cluster === undefined) return begin(call);
     const requests = queuedRequests(call);
     if (requests.length === 0) return begin(call);
-    return services.cluster!.prepare(call, requests, begin);
+    return services.cluster.prepare(call, requests, begin);
   }
   services.executor.discardTransaction(client);
 }
@@ -101,13 +102,16 @@ function runQueue(call: Call, start: number): void {
     if (!client.isBlocked) continue;
     x.framePop();
     call.suppressEffect();
-    services.scripting.whenDone(() => runQueue(call, i + 1));
-    return;
+    return runQueueLater(call, i + 1);
   }
   if (hasFrame) x.framePop();
   // The commands have propagated themselves.
   call.suppressEffect();
   services.executor.discardTransaction(client);
+}
+
+function runQueueLater(call: Call, start: number): void {
+  call.services.scripting.whenDone(() => runQueue(call, start));
 }
 
 function discardHandler(call: Call): void {

@@ -31,6 +31,9 @@ export class Histogram {
   readonly #powers = new Float64Array(POWERS);
   #total = 0;
   #microseconds = 0;
+  /** The last run of equal values, which no bucket holds yet. Sampled times repeat. */
+  #runMicroseconds = 0;
+  #runCount = 0;
 
   /** Number of values. */
   get total(): number {
@@ -44,15 +47,24 @@ export class Histogram {
 
   /** Adds `count` values of so many microseconds. */
   add(microseconds: number, count: number): void {
-    const nanoseconds = Math.min(
-      NANOSECONDS_MAX,
-      Math.max(1, Math.round(microseconds * 1000)),
-    );
-    const index = indexOf(nanoseconds);
-    this.#counts[index] += count;
-    this.#powers[index >> PART_BITS] += count;
+    if (microseconds !== this.#runMicroseconds) {
+      this.#endRun();
+      this.#runMicroseconds = microseconds;
+    }
+    this.#runCount += count;
     this.#total += count;
     this.#microseconds += microseconds * count;
+  }
+
+  #endRun(): void {
+    const nanoseconds = Math.min(
+      NANOSECONDS_MAX,
+      Math.max(1, Math.round(this.#runMicroseconds * 1000)),
+    );
+    const index = indexOf(nanoseconds);
+    this.#counts[index] += this.#runCount;
+    this.#powers[index >> PART_BITS] += this.#runCount;
+    this.#runCount = 0;
   }
 
   /** Values that do not exceed each of some durations. */
@@ -64,6 +76,7 @@ export class Histogram {
 
   /** Values in the buckets up to and including one. */
   #countTo(lastIndex: number): number {
+    this.#endRun();
     const power = lastIndex >> PART_BITS;
     let seen = 0;
     for (let i = 0; i < power; i++) seen += this.#powers[i];
@@ -76,6 +89,7 @@ export class Histogram {
   /** Microseconds that `percent` of the values do not exceed; 0 without values. */
   percentile(percent: number): number {
     if (this.#total === 0) return 0;
+    this.#endRun();
     const wanted = Math.max(
       1,
       Math.floor(Math.min(100, percent) / 100 * this.#total + 0.5),

@@ -61,7 +61,10 @@ export class Watches implements WatchControl, TouchedListener {
       watchers.set(client, watched);
       return;
     }
-    this.#watchers.set(name, new Map([[client, watched]]));
+    this.#watchers.set(
+      name,
+      new Map<Client, WatchedKey>().set(client, watched),
+    );
     this.#keys.add(this);
   }
 

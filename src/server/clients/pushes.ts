@@ -52,9 +52,8 @@ export class Pushes {
   add(ptr: number, length: number): void {
     const { client } = this.#target;
     if (client.isClosing || client.isClosed || this.#isFlooded) return;
-    const { x } = this.#core;
-    x.outputSelect(this.#isReplying ? this.#lateOutput() : this.#target.output);
-    x.outputAppend(ptr, length);
+    const output = this.#isReplying ? this.#lateOutput() : this.#target.output;
+    this.#core.x.messageAppend(output, ptr, length);
     this.#uncheckedBytes += length;
     if (this.#uncheckedBytes > PUSH_CHECK_BYTES) {
       this.#uncheckedBytes = 0;

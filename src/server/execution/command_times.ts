@@ -70,13 +70,20 @@ export interface CommandTimesParts {
 export class CommandTimes {
   readonly #services: Services;
   readonly #parts: CommandTimesParts;
+  /** The command that is about to run. */
+  readonly #call: { readonly argc: number };
   /** Microseconds that commands took when they were timed last, by id; 0: to be timed. */
   readonly #usual: Float64Array;
   /** `kindOf` the commands, by id. */
   readonly #kinds: Uint8Array;
   #count = 0;
 
-  constructor(parts: CommandTimesParts, services: Services) {
+  constructor(
+    parts: CommandTimesParts,
+    services: Services,
+    call: { readonly argc: number },
+  ) {
+    this.#call = call;
     this.#parts = parts;
     this.#services = services;
     this.#usual = new Float64Array(services.commandStats.figures.length);
@@ -174,7 +181,7 @@ export class CommandTimes {
   /** Whether a command takes as long as it did when it was timed last. */
   #isFast({ id }: CommandEntry): boolean {
     return this.#usual[id] !== 0 && this.#isBounded(id) &&
-      this.#services.core.x.frameCount() <= USUAL_ARGUMENTS_MAX;
+      this.#call.argc <= USUAL_ARGUMENTS_MAX;
   }
 
   /** Whether the next script, or command of one, that takes as long as usual is left untimed. */

@@ -54,12 +54,12 @@ export class CommandExecutor implements Executor {
     this.#parts = parts;
     this.#services = services;
     this.#accounting = new Accounting(parts, services);
-    this.#times = new CommandTimes(parts, services);
+    this.call = new Call(services);
+    this.#times = new CommandTimes(parts, services, this.call);
     const { entries, specs } = services.table;
     this.#handlers = specs.map(({ handler }) => handler!);
     this.#touchesArbitraryKeys = marksOf(entries, TOUCHES_ARBITRARY_KEYS);
     this.invoker = new Invoker(parts, services);
-    this.call = new Call(services);
     this.call.reply.onError = (text) => {
       services.stats.countError(text);
       const { current } = parts.tracking;

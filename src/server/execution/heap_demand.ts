@@ -59,10 +59,11 @@ export class HeapDemand {
     });
   }
 
-  /** Whether a command of `argc` arguments leaves nothing in the heap. */
-  isNone(client: Client, entry: CommandEntry, argc: number): boolean {
+  /** Whether a command of `argc` arguments keeps none, and needs no look at the heap. */
+  fitsAtOnce(client: Client, entry: CommandEntry, argc: number): boolean {
     return this.#kept[entry.id] === 0 && argc < MANY_ARGUMENTS &&
-      !this.#isQueued(client, entry);
+      (!this.#isQueued(client, entry) ||
+        this.#room.takeKnown(HEAP_BYTES_AN_ARGUMENT));
   }
 
   #isQueued(client: Client, { id }: CommandEntry): boolean {
@@ -73,7 +74,7 @@ export class HeapDemand {
   refusal(client: Client, entry: CommandEntry): string | undefined {
     const { x } = this.#core;
     const argc = x.frameCount();
-    if (this.isNone(client, entry, argc)) return undefined;
+    if (this.fitsAtOnce(client, entry, argc)) return undefined;
     const isQueued = this.#isQueued(client, entry);
     const bytesAByte = this.#kept[entry.id];
     let bytes = (isQueued ? 1 : argc) * HEAP_BYTES_AN_ARGUMENT;

@@ -44,15 +44,19 @@ export class HeapRoom {
     return limit - heap.heapUsedBytes();
   }
 
+  /** `take` from the room that is known without another look at the heap. */
+  takeKnown(bytes: number): boolean {
+    if (bytes > this.#leftBytes) return false;
+    this.#leftBytes -= bytes;
+    return true;
+  }
+
   /**
    * Announces that so many bytes are about to be taken, an estimate from above;
    * false if there is no room for them.
    */
   take(bytes: number): boolean {
-    if (bytes <= this.#leftBytes) {
-      this.#leftBytes -= bytes;
-      return true;
-    }
+    if (this.takeKnown(bytes)) return true;
     if (this.#clock.monotonicMs() < this.#isFullUntilMs) return false;
     const room = this.bytes(bytes) - bytes;
     this.#leftBytes = Math.max(0, Math.min(room, HEAP_LOOK_BYTES));

@@ -118,7 +118,7 @@ export class Invoker {
     const isTiered = x.tierIsOn() !== 0;
     const mayFail = isWrite || runsScript || hasEngine || isTiered;
     const output = mayFail ? x.outputSelected() : 0;
-    const mark = output !== 0 ? x.outputLength(output) : 0;
+    const mark = output !== 0 ? x.outputWritten() : 0;
     const mayReplyAgain = isTiered && !isWrite &&
       this.#isRepeatable[entry.id] !== 0 && x.outputFlags(output) === 0;
     const isLogged = mayFail && call.client.isScript && x.undoIsOpen() !== 0;

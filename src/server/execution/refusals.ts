@@ -6,6 +6,7 @@
 
 import type { Client } from "../../commands/client.ts";
 import {
+  BITS_MAX,
   type CommandEntry,
   FLAG_BITS,
   marksOf,
@@ -16,6 +17,15 @@ import type { Core } from "../../core/mod.ts";
 import { disabled } from "./disabled_commands.ts";
 import { isArityWrong, unknownSubcommand } from "./malformed.ts";
 import { NEVER_QUEUED } from "./never_queued.ts";
+import {
+  type Check,
+  firstRefusal,
+  type Refusal,
+  type ScriptCheck,
+  type ScriptRights,
+} from "./refusal.ts";
+
+export type { ScriptRights };
 
 const WRITE = FLAG_BITS.write;
 const READONLY = FLAG_BITS.readonly;
@@ -58,56 +68,6 @@ const FOR_SUBSCRIBERS = new Set([
   "unsubscribe",
 ]);
 
-/** Rights of the script that calls a command. */
-export interface ScriptRights {
-  /** It is a part of a log or of a master's stream, which the server's state cannot refuse. */
-  readonly isReplay: boolean;
-  readonly isReadOnly: boolean;
-  /** Commands that need memory may be called however little there is. */
-  readonly allowsOom: boolean;
-  /** There was too little memory when the script began. */
-  readonly isOutOfMemory: boolean;
-  /** Once a script has written, it is not to be stopped half-way. */
-  readonly hasWritten: boolean;
-  /** Database of its commands. It may have selected another than its caller's. */
-  readonly db: number;
-  /** In a cluster: its keys may be in any slots of this node. */
-  readonly crossesSlots: boolean;
-  /** Otherwise, the slot of the first; negative before there was any. */
-  slot: number;
-}
-
-/** The error text if the command in the current frame is refused. */
-type Check = (client: Client, entry: CommandEntry) => string | undefined;
-type ScriptCheck = (
-  client: Client,
-  entry: CommandEntry,
-  script: ScriptRights,
-) => string | undefined;
-
-/** One reason. It counts for those who have a check here. */
-interface Refusal {
-  readonly name: string;
-  /** Whether the reason can concern a command at all, whatever the moment. */
-  readonly concerns?: (entry: CommandEntry) => boolean;
-  /** Whether the state of the server gives the reason now; absent: any state does. */
-  readonly isInForce?: () => boolean;
-  /** The fast lane of these is closed while the reason is in force. */
-  readonly closesLane?: "clients" | "clients and scripts";
-  /** Only what writes is refused: the lane stays open for reads. */
-  readonly sparesReads?: boolean;
-  /** It cannot refuse a client's command for which `#isOrdinary` holds. */
-  readonly sparesOrdinary?: boolean;
-  /** A command that a client has sent. */
-  readonly client?: Check;
-  /** The same command when it has waited for a key and is run again. */
-  readonly woken?: Check;
-  /** A queued command that EXEC is about to run. */
-  readonly exec?: Check;
-  /** A command that a script calls; the client is the one that runs the script. */
-  readonly script?: ScriptCheck;
-}
-
 /** Answers for keys that other nodes of the cluster serve. */
 export interface ClusterRoutes {
   readonly routing: {
@@ -143,7 +103,7 @@ export interface RefusalParts {
   readonly heapDemand: {
     /** Tells if V8's heap has no room for what the command keeps there. */
     refusal: Check;
-    isNone(client: Client, entry: CommandEntry, argc: number): boolean;
+    fitsAtOnce(client: Client, entry: CommandEntry, argc: number): boolean;
   };
   readonly memoryCheck: {
     readonly isAmple: boolean;
@@ -156,7 +116,6 @@ export interface RefusalParts {
     writeRefusal(): string | undefined;
   };
   readonly appendOnly: { writeRefusal(): string | undefined };
-  readonly pubsub: { readonly clientCount: number };
   readonly pause: { readonly mode: string | undefined };
   readonly monitors: { readonly isActive: boolean };
   readonly replication: {
@@ -200,8 +159,14 @@ export class Refusals {
   /** Those of the list that do not depend on the state of the server. */
   readonly #lasting: ReadonlySet<Refusal>;
   readonly #runsScript: Uint8Array;
-  /** The reasons that are not in force. */
-  #idle = new Set<Refusal>();
+  /** The `isInForce` of the reasons that have one. */
+  readonly #conditions: readonly (() => boolean)[];
+  /** One bit a condition that held at the last update. */
+  #state = -1;
+  /** The reasons that are in force. */
+  #inForce: readonly Refusal[];
+  /** Those of them that close the fast lane. */
+  #closing: readonly Refusal[];
   /** Checks by command id, made when first needed; forgotten when reasons come or go. */
   #checks: Record<Asker, ScriptCheck[][]> = noChecks();
 
@@ -210,17 +175,24 @@ export class Refusals {
     this.#runsScript = marksOf(entries, RUN_SCRIPTS);
     const rights = this.#rights();
     this.#lasting = new Set(rights);
-    this.#list = [...rights, ...this.#states()];
+    this.#inForce = this.#list = [...rights, ...this.#states()];
+    this.#closing = this.#list.filter((one) => one.closesLane !== undefined);
+    this.#conditions = this.#list.flatMap(({ isInForce }) => isInForce ?? []);
+    if (this.#conditions.length > BITS_MAX) {
+      throw new Error("the conditions of refusals do not fit into one word");
+    }
   }
 
   /** To be called when something changes that gives or takes away a reason. */
   update(): void {
-    const idle = this.#list.filter(({ isInForce }) => isInForce?.() === false);
-    if (
-      idle.length === this.#idle.size &&
-      idle.every((one) => this.#idle.has(one))
-    ) return;
-    this.#idle = new Set(idle);
+    let state = 0;
+    for (const holds of this.#conditions) {
+      state = state << 1 | (holds() ? 1 : 0);
+    }
+    if (state === this.#state) return;
+    this.#state = state;
+    this.#inForce = this.#list.filter((one) => one.isInForce?.() !== false);
+    this.#closing = this.#inForce.filter((one) => one.closesLane !== undefined);
     this.#checks = noChecks();
   }
 
@@ -229,12 +201,13 @@ export class Refusals {
    * commands or only for those that write.
    */
   closesLane(whose: "client" | "script"): "all" | "writes" | undefined {
-    const closing = this.#list.filter((one) =>
-      one.closesLane !== undefined && !this.#idle.has(one) &&
-      (whose === "client" || one.closesLane === "clients and scripts")
-    );
-    if (closing.length === 0) return undefined;
-    return closing.every(({ sparesReads }) => sparesReads) ? "writes" : "all";
+    let closed: "writes" | undefined = undefined;
+    for (const { closesLane, sparesReads } of this.#closing) {
+      if (whose === "script" && closesLane === "clients") continue;
+      if (!sparesReads) return "all";
+      closed = "writes";
+    }
+    return closed;
   }
 
   /** Why the command in the current frame may not run or be queued, as an error text. */
@@ -247,11 +220,12 @@ export class Refusals {
 
   /** One test in place of the checks that concern every command and seldom refuse one. */
   #isOrdinary(client: Client, entry: CommandEntry): boolean {
-    const { core, heapDemand, memoryCheck } = this.#parts;
+    const { core, heapDemand, memoryCheck, retained } = this.#parts;
     const argc = core.x.frameCount();
     return client.isAuthenticated && client.user.isUnrestricted &&
-      client.multiBytes === 0 && !isArityWrong(entry, argc) &&
-      heapDemand.isNone(client, entry, argc) && memoryCheck.isAmple;
+      !client.isListeningOnly && !isArityWrong(entry, argc) &&
+      memoryCheck.isAmple && retained.queueRefusal(client) === undefined &&
+      heapDemand.fitsAtOnce(client, entry, argc);
   }
 
   /**
@@ -264,7 +238,11 @@ export class Refusals {
 
   /** Why EXEC may not run a command that was queued. */
   forExec(client: Client, entry: CommandEntry): string | undefined {
-    return this.#find("exec", client, entry, NO_SCRIPT);
+    const checks = this.#checks.exec[entry.id] ??= this.#checksOf(
+      "exec",
+      entry,
+    );
+    return firstRefusal(checks, client, entry, NO_SCRIPT);
   }
 
   /** Why the script that a client runs may not call a command. */
@@ -291,13 +269,13 @@ export class Refusals {
   }
 
   #checksOf(asker: Asker, entry: CommandEntry): ScriptCheck[] {
-    return this.#list.flatMap((one) => {
+    return this.#inForce.flatMap((one) => {
       const check = asker === "ordinary"
         ? one.sparesOrdinary ? undefined : one.client
         : asker === "replayed script"
         ? this.#lasting.has(one) ? one.script : undefined
         : one[asker];
-      const isRelevant = check !== undefined && !this.#idle.has(one) &&
+      const isRelevant = check !== undefined &&
         one.concerns?.(entry) !== false;
       return isRelevant ? [check] : [];
     });
@@ -592,7 +570,7 @@ export class Refusals {
       },
       {
         name: "subscriber",
-        isInForce: () => parts.pubsub.clientCount > 0,
+        sparesOrdinary: true,
         concerns: ({ fullName }) => !FOR_SUBSCRIBERS.has(fullName),
         client: ({ isListeningOnly }, { fullName }) =>
           isListeningOnly
@@ -635,19 +613,6 @@ export class Refusals {
       },
     ];
   }
-}
-
-function firstRefusal(
-  checks: readonly ScriptCheck[],
-  client: Client,
-  entry: CommandEntry,
-  script: ScriptRights,
-): string | undefined {
-  for (let i = 0; i < checks.length; i++) {
-    const text = checks[i](client, entry, script);
-    if (text !== undefined) return text;
-  }
-  return undefined;
 }
 
 function has(flag: number): (entry: CommandEntry) => boolean {

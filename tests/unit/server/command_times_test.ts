@@ -84,3 +84,45 @@ Deno.test("a fast command that is told to do much is in the slow log", async () 
   const log = await logOf(client, `${claim} 1`, `${claim} 60001`);
   assert.equal(log.split("60001").length - 1, TRIES);
 });
+
+/** The slow log of requests that were short, after each reading of the clock has begun to take 20 ms. */
+async function logAfterSlowdown(
+  prepare: (server: TestServer) => Promise<void>,
+  requests: readonly string[],
+): Promise<string> {
+  const server = await TestServer.start();
+  const client = server.connect();
+  const { nowMs } = server;
+  let aheadMs = 0;
+  let stepMs = 0.01;
+  Object.defineProperty(server, "nowMs", {
+    get: () => nowMs + (aheadMs += stepMs),
+  });
+  for (let i = 0; i < TURNS; i++) {
+    for (const request of requests) await client.send(request);
+  }
+  await prepare(server);
+  await client.send("SLOWLOG RESET");
+  stepMs = 20;
+  for (let i = 0; i < TRIES; i++) {
+    for (const request of requests) await client.send(request);
+  }
+  return await client.send("SLOWLOG GET -1");
+}
+
+Deno.test("an unbounded command of a short transaction is timed each time", async () => {
+  const log = await logAfterSlowdown(async () => {}, [
+    "MULTI",
+    "INCR n",
+    "KEYS nosuch",
+    "EXEC",
+  ]);
+  assert.equal(log.split("nosuch").length - 1, TRIES);
+});
+
+Deno.test("a message is timed each time once there are many subscribers", async () => {
+  const log = await logAfterSlowdown(async (server) => {
+    for (let i = 0; i < 9; i++) await server.connect().send("SUBSCRIBE news");
+  }, ["PUBLISH news hello"]);
+  assert.equal(log.split("hello").length - 1, TRIES);
+});
