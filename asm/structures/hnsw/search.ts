@@ -77,6 +77,10 @@ const QUERY_OFFSET: u32 = <u32>offsetof<Search>() + 15 & ~15;
 /** Nodes to look from that there is room for at first. */
 const OPEN_MIN: u32 = 256;
 
+/** Links that `followAll` takes at a time, and a u64 for the node of each. */
+const BATCH_MAX: u32 = 64;
+const BATCH: u32 = <u32>memory.data(BATCH_MAX << 3, 8);
+
 /**
  * A search for the `foundMax` nodes nearest to a vector in stored form, which is
  * copied; null when out of memory. `searchEnd` frees it.
@@ -267,7 +271,10 @@ export function searchRun(search: Search): u32 {
     if (meet(search, first)) return SEARCH_ASK;
   }
   for (;;) {
-    if (search.links != 0 && follow(search)) return SEARCH_ASK;
+    if (search.links != 0) {
+      if (!search.asks) followAll(search);
+      else if (follow(search)) return SEARCH_ASK;
+    }
     search.links = 0;
     if (search.openCount == 0) break;
     const open = search.open;
@@ -301,6 +308,36 @@ function follow(search: Search): bool {
     return true;
   }
   return false;
+}
+
+/**
+ * `follow` for a search that asks nothing. Marking, measuring and keeping are separate
+ * loops, so that the first two have no branch that the processor would mispredict.
+ */
+function followAll(search: Search): void {
+  const links = search.links;
+  const count = load<u32>(links);
+  const marks = search.graph.marks;
+  const mark = search.mark;
+  for (let next: u32 = 0; next < count;) {
+    let end = BATCH;
+    for (const last = min(count, next + BATCH_MAX); next < last; next++) {
+      const number = linkAt(links, next);
+      store<u32>(end, number);
+      end += <u32>(<u32>load<u8>(marks + number, 4) != mark) << 3;
+      store<u8>(marks + number, <u8>mark, 4);
+    }
+    for (let at = BATCH; at < end; at += 8) {
+      const number = load<u32>(at);
+      store<u64>(at, nearOf(distanceTo(search, number), number));
+    }
+    for (let at = BATCH; at < end; at += 8) {
+      const near = load<u64>(at);
+      if (!isWorthKeeping(search, near)) continue;
+      heapPush(search.open, search.openCount++, ~near);
+      keep(search, near);
+    }
+  }
 }
 
 function scan(search: Search): u32 {

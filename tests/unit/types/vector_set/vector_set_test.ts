@@ -335,3 +335,16 @@ checkFacts("replies in RESP3 are of its kinds", [
   ["VRANGE k - +", "*2 a b"],
   ["VCARD k", ":2"],
 ], ["redis"]);
+
+/** Orthogonal vectors are all equally far apart, so only a direct link leads to one. */
+const AXES = Array.from({ length: 100 }, (_, axis) => axis);
+
+checkFacts("a search follows every link of a node that has very many", [
+  ...AXES.map((axis) => {
+    const values = AXES.map((other) => other === axis ? 1 : 0).join(" ");
+    return [`VADD k VALUES 100 ${values} e${axis} M 100`, ":1"] as const;
+  }),
+  ...AXES.map((axis) =>
+    [`VSIM k ELE e${axis} COUNT 1 EF 1`, `*1 e${axis}`] as const
+  ),
+], []);
