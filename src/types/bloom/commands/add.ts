@@ -110,7 +110,6 @@ function insertHandler(call: Call): void {
 /** The options, or the error in them. Redis tells them apart by their first letters only. */
 function parseInsertOptions(call: Call): InsertOptions | string {
   const parameters = defaultParameters(call);
-  const wrongArity = errors.wrongArityOf(call.entry);
   let mayCreate = true;
   for (let i = 2; i < call.argc; i++) {
     const word = call.argWord(i);
@@ -142,7 +141,7 @@ function parseInsertOptions(call: Call): InsertOptions | string {
       parameters.capacity = value;
     }
   }
-  return wrongArity;
+  return errors.wrongArityOf(call.entry);
 }
 
 /**

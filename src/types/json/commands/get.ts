@@ -107,6 +107,12 @@ function replyFormatOf(text: string): ReplyFormat {
   throw new JsonError(WRONG_REPLY_FORMAT);
 }
 
+/** Whether an argument begins with `$` or `.`, as no option does. */
+function isRootedPath(call: Call, index: number): boolean {
+  const byte = call.core.u8[call.argPtr(index) >>> 0];
+  return byte === 0x24 || byte === 0x2e;
+}
+
 /** Options and paths may stand in any order. */
 function optionsOf(call: Call): GetOptions {
   const formatting = { indent: "", newline: "", space: "" };
@@ -114,7 +120,7 @@ function optionsOf(call: Call): GetOptions {
   let replyFormat: ReplyFormat = "STRING";
   const paths: string[] = [];
   for (let i = 2; i < call.argc; i++) {
-    const word = shortText(call, i).toLowerCase();
+    const word = isRootedPath(call, i) ? "" : shortText(call, i).toLowerCase();
     if (word === "indent" || word === "newline" || word === "space") {
       formatting[word] = optionText(call, ++i);
       isFormatted = true;

@@ -17,6 +17,8 @@ export const COMPACT: JsonFormat = { indent: "", newline: "", space: "" };
 
 /** Characters gathered before they become bytes. */
 const PIECE_LENGTH = 16 * 1024;
+/** Longest text that is copied character by character, which is cheaper than the encoder. */
+const SHORT_LENGTH_MAX = 96;
 const FIRST_BYTES = 64 * 1024;
 
 const encoder = new TextEncoder();
@@ -122,6 +124,7 @@ export class JsonWriter {
     let rest = this.#text;
     this.#text = "";
     this.#makeRoom(rest.length);
+    if (rest.length <= SHORT_LENGTH_MAX && this.#copyAscii(rest)) return;
     while (rest !== "") {
       const { read, written } = encoder.encodeInto(
         rest,
@@ -132,6 +135,19 @@ export class JsonWriter {
       // A character takes three bytes at most (one of two halves, four).
       if (rest !== "") this.#makeRoom(3 * rest.length);
     }
+  }
+
+  /** Appends a text that there is room for; false, with nothing appended, if it is not ASCII. */
+  #copyAscii(text: string): boolean {
+    const bytes = this.#bytes;
+    const start = this.#length;
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (code > 0x7f) return false;
+      bytes[start + i] = code;
+    }
+    this.#length += text.length;
+    return true;
   }
 
   #makeRoom(bytes: number): void {
