@@ -55,6 +55,12 @@ export interface WorkerLine {
 /** Calls back after the events that are waiting now have had their turn. */
 export type Yield = (callback: () => void) => void;
 
+/** A thread's sockets, and the way to let them have their turn. */
+export interface Sockets {
+  readonly network: MachineNetwork;
+  readonly afterWaitingEvents: Yield;
+}
+
 /** See the top of the file. */
 export interface Platform {
   readonly clock: AdjustableClock;
@@ -85,6 +91,8 @@ export interface Platform {
   /** The same with the heartbeat thread of a cluster node. */
   startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
   makeYield(): Promise<Yield>;
+  /** Sockets to be used instead of `network` and `makeYield`; undefined if there is no reactor. */
+  readonly openReactor?: () => Promise<Sockets | undefined>;
   /** Files that the process may open; infinite if nobody knows. */
   openFilesMax(): number;
   /** The environment variable of this name, if it may be read. */

@@ -366,11 +366,15 @@ async function serveConsole(
  * cannot start.
  */
 export async function serve(
-  platform: Platform,
+  runtime: Platform,
   args: readonly string[],
 ): Promise<Server> {
+  const { config, log, directives, noteServer } = configure(runtime, args);
+  const reactor = config.values.reactor
+    ? await runtime.openReactor?.()
+    : undefined;
+  const platform = { ...runtime, network: (reactor ?? runtime).network };
   const { clock, files, random, process } = platform;
-  const { config, log, directives, noteServer } = configure(platform, args);
   const { renames, users } = directives;
   const supervision = new Supervision({
     config,
@@ -421,7 +425,9 @@ export async function serve(
     process,
     releasePages: platform.releasePages,
     lifecycle,
-    afterWaitingEvents: await platform.makeYield(),
+    hasReactor: reactor !== undefined,
+    afterWaitingEvents: reactor?.afterWaitingEvents ??
+      await platform.makeYield(),
   });
   noteServer(server);
   const problems = server.access.loadAtStart(users);

@@ -241,6 +241,12 @@ export const SERVER_OPTIONS = [
     isImmutable: true,
     noop: "AiKv does not fork, so huge pages do no harm.",
   }),
+  bool(
+    "reactor",
+    true,
+    "Serve plain TCP and Unix connections with one `epoll` loop, where the system and the permissions allow it. With `no`, the runtime's streams serve them.",
+    { isImmutable: true, since: "aikv" },
+  ),
   number(
     "io-threads",
     1n,

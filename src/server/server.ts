@@ -94,6 +94,8 @@ export interface ServerParts {
   readonly network: Network;
   readonly process: ProcessFigures;
   readonly releasePages?: ReleasePages;
+  /** Whether `network` has a reactor. */
+  readonly hasReactor?: boolean;
   readonly lifecycle: Lifecycle;
   /** Calls back after the events that are waiting now have had their turn. */
   afterWaitingEvents(callback: () => void): void;
@@ -114,6 +116,7 @@ export class Server implements Services, ServerFigures {
   readonly network: Network;
   readonly process: ProcessFigures;
   readonly lifecycle: Lifecycle;
+  readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
 
   // The data, and the record of what happens to them.
@@ -213,6 +216,7 @@ export class Server implements Services, ServerFigures {
     this.random = parts.random;
     this.files = parts.files;
     this.network = parts.network;
+    this.hasReactor = parts.hasReactor ?? false;
     this.process = parts.process;
     this.lifecycle = parts.lifecycle;
     this.afterWaitingEvents = parts.afterWaitingEvents;

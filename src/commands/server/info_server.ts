@@ -53,6 +53,7 @@ export function serverLines(services: Services): string[] {
     ...listenerLines(services),
     ...availabilityZone === "" ? [] : [`availability_zone:${availabilityZone}`],
     `aikv_version:${AIKV_VERSION}`,
+    `aikv_socket_io:${services.hasReactor ? "reactor" : "streams"}`,
   ];
 }
 

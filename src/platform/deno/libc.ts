@@ -1,12 +1,14 @@
 /**
  * The system calls that Deno lacks, bound from libc
- * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0066-releasing-memory.md).
+ * (docs/internals/decisions/0064-reads-that-do-not-block.md, 0066-releasing-memory.md,
+ * 0071-a-reactor.md).
  *
  * Importing this module revokes the process's FFI permission, so only an entry point
  * imports it, and before any other module.
  */
 
 import type { CachedRead, ReleasePages } from "../../base/interfaces.ts";
+import { SOCKET_SYMBOLS, SocketCalls } from "./_socket_calls.ts";
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
 const LIBRARY = "libc.so.6";
@@ -19,6 +21,7 @@ const MADV_DONTNEED = 4;
 const WASM_PAGE_BYTES = 64 * 1024;
 
 const SYMBOLS = {
+  ...SOCKET_SYMBOLS,
   preadv2: {
     parameters: ["i32", "buffer", "i32", "i64", "i32"],
     result: "i32",
@@ -32,6 +35,7 @@ type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
 interface SystemCalls {
   readonly cachedRead?: CachedRead;
   readonly releasePages?: ReleasePages;
+  readonly socketCalls?: SocketCalls;
 }
 
 /** The kernel writes only to a private buffer, whose address is taken here, once. */
@@ -78,6 +82,7 @@ function bindAndRevoke(): SystemCalls {
     return {
       cachedRead: bindCachedRead(symbols),
       releasePages: bindReleasePages(symbols),
+      socketCalls: new SocketCalls(symbols),
     };
   } catch {
     // The permission was withheld, or this libc is not glibc 2.26 or later.
@@ -93,3 +98,5 @@ const calls: SystemCalls = bindAndRevoke();
 export const cachedRead: CachedRead | undefined = calls.cachedRead;
 /** Undefined where `madvise` is not available. */
 export const releasePages: ReleasePages | undefined = calls.releasePages;
+/** Undefined where `epoll` is not available. */
+export const socketCalls: SocketCalls | undefined = calls.socketCalls;

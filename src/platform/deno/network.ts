@@ -1,11 +1,4 @@
-/**
- * Sockets: Deno's listeners and connections behind the interfaces of base.
- *
- * `Deno.Conn.read` and `write` wrap the runtime's own read and write in async
- * functions and bookkeeping, which costs a tenth of a small request. Where the
- * runtime still offers its inner calls, streams use those; the public ones
- * serve everywhere else.
- */
+/** Sockets: Deno's listeners and connections behind the interfaces of base. */
 
 import { Backoff } from "../../base/backoff.ts";
 import { ConnectError } from "../../base/connect_error.ts";
@@ -18,121 +11,17 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { addressText, isLoopbackHost, nextDescriptor } from "../_address.ts";
 import { Handshakes } from "../_handshakes.ts";
 import { connectSocket } from "../_socket_connect.ts";
 import { chainProblem } from "./_certificate_checks.ts";
+import { runtimeStreamOf } from "./_conn_stream.ts";
 import { assertUsable, TlsListener } from "./_tls_listener.ts";
 import { tlsStreamOf } from "./_tls_stream.ts";
+import type { Reactor } from "./reactor/mod.ts";
 
 export type { Listener, ListenTarget, Stream } from "../../base/interfaces.ts";
 
-/** Inner calls of the runtime that are used if they are there. */
-interface RuntimeCore {
-  read(resource: number, bytes: Uint8Array): Promise<number>;
-  write(resource: number, bytes: Uint8Array): Promise<number>;
-  readonly internalRidSymbol: symbol;
-}
-
-function findRuntimeCore(): RuntimeCore | undefined {
-  try {
-    const deno = Deno as unknown as Record<symbol, { core?: unknown }> & {
-      internal?: symbol;
-    };
-    const core = deno.internal === undefined
-      ? undefined
-      : deno[deno.internal]?.core as Partial<RuntimeCore> | undefined;
-    return typeof core?.read === "function" &&
-        typeof core.write === "function" &&
-        typeof core.internalRidSymbol === "symbol"
-      ? core as RuntimeCore
-      : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-const runtimeCore = findRuntimeCore();
-
-function textOf(address: Deno.Addr, unixPath: string): string {
-  if (address.transport === "tcp" || address.transport === "udp") {
-    return addressText(address.hostname, address.port);
-  }
-  return `${(address as Deno.UnixAddr).path || unixPath}:0`;
-}
-
-class ConnStream implements Stream {
-  readonly descriptor: number;
-  readonly remoteAddress: string;
-  readonly localAddress: string;
-  readonly isUnix: boolean;
-  readonly isLoopback: boolean;
-  readonly #conn: Deno.Conn;
-
-  constructor(conn: Deno.Conn, unixPath: string) {
-    this.#conn = conn;
-    this.isUnix = conn.localAddr.transport === "unix";
-    this.descriptor = nextDescriptor();
-    this.remoteAddress = textOf(conn.remoteAddr, unixPath);
-    this.localAddress = textOf(conn.localAddr, unixPath);
-    this.isLoopback = conn.remoteAddr.transport !== "tcp" ||
-      isLoopbackHost(conn.remoteAddr.hostname);
-  }
-
-  async read(bytes: Uint8Array): Promise<number> {
-    return await this.#conn.read(bytes) ?? 0;
-  }
-
-  write(bytes: Uint8Array): Promise<number> {
-    return this.#conn.write(bytes);
-  }
-
-  close(): void {
-    try {
-      // `close` alone lets go of the socket only when a read under way has ended,
-      // and the peer would hear of its end after what others are sent meanwhile.
-      this.#conn.closeWrite().catch(() => {});
-      this.#conn.close();
-    } catch {
-      // Closed already.
-    }
-  }
-}
-
-class ResourceStream extends ConnStream {
-  readonly #core: RuntimeCore;
-  readonly #resource: number;
-
-  constructor(
-    conn: Deno.Conn,
-    unixPath: string,
-    core: RuntimeCore,
-    resource: number,
-  ) {
-    super(conn, unixPath);
-    this.#core = core;
-    this.#resource = resource;
-  }
-
-  override read(bytes: Uint8Array): Promise<number> {
-    return this.#core.read(this.#resource, bytes);
-  }
-
-  override write(bytes: Uint8Array): Promise<number> {
-    return this.#core.write(this.#resource, bytes);
-  }
-}
-
-function streamOf(conn: Deno.Conn, unixPath: string): Stream {
-  const resource = runtimeCore === undefined
-    ? undefined
-    : (conn as unknown as Record<symbol, unknown>)[
-      runtimeCore.internalRidSymbol
-    ];
-  return runtimeCore !== undefined && typeof resource === "number"
-    ? new ResourceStream(conn, unixPath, runtimeCore, resource)
-    : new ConnStream(conn, unixPath);
-}
+type StreamOf = (conn: Deno.Conn, unixPath: string) => Stream;
 
 /** A listener that tells when its address is free again. */
 interface ClosableListener extends Listener {
@@ -148,16 +37,16 @@ class DenoListener implements ClosableListener {
   readonly #listener: Deno.Listener;
   isClosed = false;
 
-  constructor(target: PlainTarget, hooks: ListenerHooks) {
+  constructor(target: PlainTarget, hooks: ListenerHooks, streamOf: StreamOf) {
     this.target = target;
     this.#listener = open(target);
     if (target.kind === "unix" && target.permissions !== 0) {
       Deno.chmodSync(target.path, target.permissions);
     }
-    this.ended = this.#accept(hooks);
+    this.ended = this.#accept(hooks, streamOf);
   }
 
-  async #accept(hooks: ListenerHooks): Promise<void> {
+  async #accept(hooks: ListenerHooks, streamOf: StreamOf): Promise<void> {
     const unixPath = this.target.kind === "unix" ? this.target.path : "";
     const backoff = new Backoff(RETRY_MS, ACCEPT_RETRY_MS_MAX);
     while (!this.isClosed) {
@@ -323,6 +212,13 @@ export class DenoNetwork implements MachineNetwork {
   /** Listeners by the port they may still hold. */
   readonly #held = new Map<ClosableListener, number>();
   readonly #handshakes = new Handshakes();
+  readonly #streamOf: StreamOf;
+
+  /** Plain connections are served by `reactor`, if there is one. */
+  constructor(reactor?: Reactor) {
+    this.#streamOf = (conn, unixPath) =>
+      reactor?.adopt(conn, unixPath) ?? runtimeStreamOf(conn, unixPath);
+  }
 
   limitHandshakes(limit: () => number): void {
     this.#handshakes.limit = limit;
@@ -369,7 +265,7 @@ export class DenoNetwork implements MachineNetwork {
     });
     try {
       const conn = await Promise.race([connecting, timeout]);
-      return streamOf(conn, target.kind === "unix" ? target.path : "");
+      return this.#streamOf(conn, target.kind === "unix" ? target.path : "");
     } catch (error) {
       throw error instanceof ConnectError ? error : new ConnectError(
         reasonOf(error),
@@ -391,7 +287,7 @@ export class DenoNetwork implements MachineNetwork {
   #listenerOf(target: ListenTarget, hooks: ListenerHooks): ClosableListener {
     return target.kind === "tls"
       ? new TlsListener(target, hooks, this.#handshakes)
-      : new DenoListener(target, hooks);
+      : new DenoListener(target, hooks, this.#streamOf);
   }
 
   /**

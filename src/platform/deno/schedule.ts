@@ -16,7 +16,8 @@ import type { Yield } from "../../base/platform.ts";
 
 const BYTE = new Uint8Array(1);
 
-async function connectToSelf(): Promise<[Deno.Conn, Deno.Conn]> {
+/** Both ends of a loopback connection: the connecting one, and the accepted one. */
+export async function connectToSelf(): Promise<[Deno.Conn, Deno.Conn]> {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   try {
     const { port } = listener.addr as Deno.NetAddr;

@@ -1,0 +1,95 @@
+/**
+ * Deno's connections as streams.
+ *
+ * `Deno.Conn.read` and `write` wrap the runtime's own read and write in async
+ * functions and bookkeeping, which costs a tenth of a small request. Where the
+ * runtime still offers its inner calls, streams use those; the public ones
+ * serve everywhere else.
+ */
+
+import type { Stream } from "../../base/interfaces.ts";
+import { addressText, isLoopbackHost, nextDescriptor } from "../_address.ts";
+import {
+  hiddenNumber,
+  type RuntimeCore,
+  runtimeCore,
+} from "./_runtime_core.ts";
+
+function textOf(address: Deno.Addr, unixPath: string): string {
+  if (address.transport === "tcp" || address.transport === "udp") {
+    return addressText(address.hostname, address.port);
+  }
+  return `${(address as Deno.UnixAddr).path || unixPath}:0`;
+}
+
+/** A connection that is read and written through `Deno.Conn`. */
+export class ConnStream implements Stream {
+  readonly descriptor: number;
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+  readonly isUnix: boolean;
+  readonly isLoopback: boolean;
+  protected readonly conn: Deno.Conn;
+
+  constructor(conn: Deno.Conn, unixPath: string) {
+    this.conn = conn;
+    this.isUnix = conn.localAddr.transport === "unix";
+    this.descriptor = nextDescriptor();
+    this.remoteAddress = textOf(conn.remoteAddr, unixPath);
+    this.localAddress = textOf(conn.localAddr, unixPath);
+    this.isLoopback = conn.remoteAddr.transport !== "tcp" ||
+      isLoopbackHost(conn.remoteAddr.hostname);
+  }
+
+  async read(bytes: Uint8Array): Promise<number> {
+    return await this.conn.read(bytes) ?? 0;
+  }
+
+  write(bytes: Uint8Array): Promise<number> {
+    return this.conn.write(bytes);
+  }
+
+  close(): void {
+    try {
+      // `close` alone lets go of the socket only when a read under way has ended,
+      // and the peer would hear of its end after what others are sent meanwhile.
+      this.conn.closeWrite().catch(() => {});
+      this.conn.close();
+    } catch {
+      // Closed already.
+    }
+  }
+}
+
+class ResourceStream extends ConnStream {
+  readonly #core: RuntimeCore;
+  readonly #resource: number;
+
+  constructor(
+    conn: Deno.Conn,
+    unixPath: string,
+    core: RuntimeCore,
+    resource: number,
+  ) {
+    super(conn, unixPath);
+    this.#core = core;
+    this.#resource = resource;
+  }
+
+  override read(bytes: Uint8Array): Promise<number> {
+    return this.#core.read(this.#resource, bytes);
+  }
+
+  override write(bytes: Uint8Array): Promise<number> {
+    return this.#core.write(this.#resource, bytes);
+  }
+}
+
+/** A stream that the runtime reads and writes. */
+export function runtimeStreamOf(conn: Deno.Conn, unixPath: string): Stream {
+  const resource = runtimeCore &&
+    hiddenNumber(conn, runtimeCore.internalRidSymbol);
+  return resource === undefined
+    ? new ConnStream(conn, unixPath)
+    : new ResourceStream(conn, unixPath, runtimeCore!, resource);
+}

@@ -1,0 +1,147 @@
+/**
+ * The calls of libc that the reactor uses. None of them opens a path, connects or
+ * accepts, and the kernel reads or writes only within the views that it is given.
+ */
+
+/** The most events that one wait reports. */
+const EVENTS_MAX = 1024;
+/** `struct epoll_event` in 32-bit words: it is packed on x86-64, and aligned elsewhere. */
+const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
+const DATA_WORD = EVENT_WORDS - 2;
+const EPOLL_CLOEXEC = 0x80000;
+const EPOLL_CTL_ADD = 1;
+const EPOLL_CTL_DEL = 2;
+const EPOLL_CTL_MOD = 3;
+const MSG_DONTWAIT = 0x40;
+const MSG_NOSIGNAL = 0x4000;
+const SHUT_WR = 1;
+const EPIPE = 32;
+/** The size of `struct sockaddr_storage`. */
+const ADDRESS_BYTES = 128;
+
+export const EPOLLIN = 1;
+export const EPOLLOUT = 4;
+/** `EPOLLERR` and `EPOLLHUP`, which are reported whatever was asked for. */
+export const EPOLL_ENDED = 8 | 16;
+
+const WAIT = {
+  parameters: ["i32", "buffer", "i32", "i32"],
+  result: "i32",
+} as const;
+const TRANSFER = {
+  parameters: ["i32", "buffer", "usize", "i32"],
+  result: "i32",
+} as const;
+const NAME = {
+  parameters: ["i32", "buffer", "buffer"],
+  result: "i32",
+} as const;
+
+export const SOCKET_SYMBOLS = {
+  epoll_create1: { parameters: ["i32"], result: "i32" },
+  epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
+  epoll_wait: WAIT,
+  epoll_wait_in_background: { ...WAIT, name: "epoll_wait", nonblocking: true },
+  recv: TRANSFER,
+  send: TRANSFER,
+  shutdown: { parameters: ["i32", "i32"], result: "i32" },
+  getsockname: NAME,
+  getpeername: NAME,
+  __errno_location: { parameters: [], result: "pointer" },
+} as const;
+
+type Symbols = Deno.DynamicLibrary<typeof SOCKET_SYMBOLS>["symbols"];
+
+/** One thread's socket calls. Failures are -1 or false. */
+export class SocketCalls {
+  readonly #libc: Symbols;
+  readonly #events = new Int32Array(EVENTS_MAX * EVENT_WORDS);
+  readonly #event = new Int32Array(EVENT_WORDS);
+  /** A background wait writes here. */
+  readonly #unreadEvent = new Int32Array(EVENT_WORDS);
+  readonly #address = new Uint8Array(ADDRESS_BYTES);
+  readonly #addressLength = new Uint32Array(1);
+  readonly #errno: Int32Array;
+
+  /** Needs the FFI permission, to take a view of this thread's `errno`. */
+  constructor(libc: Symbols) {
+    this.#libc = libc;
+    this.#errno = new Int32Array(
+      Deno.UnsafePointerView.getArrayBuffer(libc.__errno_location()!, 4),
+    );
+  }
+
+  /** Creates an epoll set. */
+  createSet(): number {
+    return this.#libc.epoll_create1(EPOLL_CLOEXEC);
+  }
+
+  /** Changes the level-triggered events that `set` reports of a descriptor; 0 is none. */
+  watch(set: number, descriptor: number, from: number, to: number): boolean {
+    this.#event[0] = to;
+    this.#event[DATA_WORD] = descriptor;
+    const change = from === 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
+    const operation = to === 0 ? EPOLL_CTL_DEL : change;
+    return this.#libc.epoll_ctl(set, operation, descriptor, this.#event) === 0;
+  }
+
+  /** Removes a descriptor from a set; false if it was not there. */
+  unwatch(set: number, descriptor: number): boolean {
+    return this.watch(set, descriptor, 0, 0);
+  }
+
+  /** Waits for events; returns how many there are for `descriptorAt` and `eventsAt`. */
+  wait(set: number, timeoutMs: number): number {
+    return this.#libc.epoll_wait(set, this.#events, EVENTS_MAX, timeoutMs);
+  }
+
+  descriptorAt(index: number): number {
+    return this.#events[index * EVENT_WORDS + DATA_WORD];
+  }
+
+  eventsAt(index: number): number {
+    return this.#events[index * EVENT_WORDS];
+  }
+
+  /** Waits on a thread of the runtime's pool. The events stay for the next `wait`. */
+  waitInBackground(set: number, timeoutMs: number): Promise<number> {
+    return this.#libc.epoll_wait_in_background(
+      set,
+      this.#unreadEvent,
+      1,
+      timeoutMs,
+    );
+  }
+
+  /** Fills at most `bytes` without waiting; returns how many, 0 at the end. */
+  receive(descriptor: number, bytes: Uint8Array): number {
+    const view = bytes as Uint8Array<ArrayBuffer>;
+    return this.#libc.recv(descriptor, view, BigInt(view.length), MSG_DONTWAIT);
+  }
+
+  /** Sends at most `bytes` without waiting; returns how many. */
+  send(descriptor: number, bytes: Uint8Array): number {
+    const view = bytes as Uint8Array<ArrayBuffer>;
+    const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+    return this.#libc.send(descriptor, view, BigInt(view.length), flags);
+  }
+
+  /** Whether the `send` that has just failed did so because the peer reads no more. */
+  get isPipeBroken(): boolean {
+    return this.#errno[0] === EPIPE;
+  }
+
+  /** Tells the peer that nothing more will be sent. */
+  endOutput(descriptor: number): void {
+    this.#libc.shutdown(descriptor, SHUT_WR);
+  }
+
+  /** The `struct sockaddr` of one end of a socket, valid until the next call. */
+  addressOf(descriptor: number, end: "local" | "peer"): Uint8Array | undefined {
+    const { getsockname, getpeername } = this.#libc;
+    const length = this.#addressLength.fill(ADDRESS_BYTES);
+    const call = end === "local" ? getsockname : getpeername;
+    if (call(descriptor, this.#address, length) !== 0) return undefined;
+    return this.#address.subarray(0, length[0]);
+  }
+}

@@ -1,0 +1,221 @@
+/**
+ * The reactor: one loop that waits for all plain connections of a thread, and reads and
+ * writes them through libc (docs/internals/decisions/0071-a-reactor.md).
+ *
+ * A _round_ is one wait and the events that it reports. A _slice_ is the rounds between
+ * two passes of the runtime's event loop. An idle reactor sleeps in that loop, and a
+ * wait on a background thread wakes it.
+ *
+ * @module
+ */
+
+import { setImmediate } from "node:timers";
+import type { Stream } from "../../../base/interfaces.ts";
+import { READ_BYTES_MAX } from "../../../base/limits.ts";
+import { type LoopCore, loopCore } from "../_runtime_core.ts";
+import { EPOLLIN, type SocketCalls } from "../_socket_calls.ts";
+import { Descriptors } from "./descriptors.ts";
+import { RuntimeLoop } from "./runtime_loop.ts";
+import { ReactorStream, type StreamHost } from "./stream.ts";
+
+/** The length of a slice, and of a wait in it: timers are late by about this much. */
+const SLICE_MS = 1;
+/** While events follow each other within this time, the reactor does not sleep. */
+const LINGER_MS = 8;
+/** A background wait cannot be cancelled, so it is renewed after this time. */
+const SLEEP_MS = 1000;
+
+type Done = (count: number) => void;
+
+/** See the top of the file. */
+export class Reactor implements StreamHost {
+  readonly calls: SocketCalls;
+  readonly set: number;
+  readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
+  readonly #runtime: RuntimeLoop;
+  readonly #descriptors: Descriptors;
+  /** By descriptor. */
+  readonly #streams: (ReactorStream | undefined)[] = [];
+  /** Callbacks of sends, and their counts. */
+  readonly #done: (Done | undefined)[] = [];
+  readonly #counts: number[] = [];
+  #doneCount = 0;
+  /** Callbacks of `afterWaitingEvents`. */
+  #yielded: (() => void)[] = [];
+  /** Those that have waited for a pass of the runtime's loop, and need one more round. */
+  #passed: (() => void)[] = [];
+  /** A slice is running, or will be. */
+  #isAwake = false;
+  #isInSlice = false;
+  #isWaitingInBackground = false;
+  #isWatchingRuntime = false;
+  /** Whether the last round found events of the runtime's. */
+  #isRuntimeReady = false;
+  /** When streams last had events, and until when more are expected. */
+  #eventMs = -Infinity;
+  #lingerUntilMs = -Infinity;
+
+  /** Undefined if the runtime or the system does not allow a reactor. */
+  static async open(calls: SocketCalls): Promise<Reactor | undefined> {
+    if (loopCore === undefined) return undefined;
+    const runtime = await RuntimeLoop.open(loopCore, calls);
+    const set = runtime === undefined ? -1 : calls.createSet();
+    return set < 0 ? undefined : new Reactor(loopCore, calls, runtime!, set);
+  }
+
+  private constructor(
+    core: LoopCore,
+    calls: SocketCalls,
+    runtime: RuntimeLoop,
+    set: number,
+  ) {
+    this.calls = calls;
+    this.set = set;
+    this.#runtime = runtime;
+    this.#descriptors = new Descriptors(
+      core,
+      calls,
+      runtime.set,
+      this.#streams,
+    );
+    this.#sleep();
+  }
+
+  /** Takes over a connection that has not been used; undefined if it cannot. */
+  adopt(conn: Deno.Conn, unixPath: string): Stream | undefined {
+    const socket = this.#descriptors.take(conn);
+    if (socket === undefined) return undefined;
+    const streams = this.#streams;
+    while (streams.length < socket) streams.push(undefined);
+    return streams[socket] = new ReactorStream(conn, unixPath, this, socket);
+  }
+
+  forget(descriptor: number): void {
+    this.#streams[descriptor] = undefined;
+  }
+
+  later(done: Done, count: number): void {
+    const index = this.#doneCount++;
+    this.#done[index] = done;
+    this.#counts[index] = count;
+    if (index === 0 && !this.#isInSlice) queueMicrotask(this.#callDone);
+  }
+
+  readonly #callDone = (): void => {
+    for (let i = 0; i < this.#doneCount; i++) {
+      const done = this.#done[i]!;
+      this.#done[i] = undefined;
+      done(this.#counts[i]);
+    }
+    this.#doneCount = 0;
+  };
+
+  /** Calls back after the reactor's and the runtime's waiting events have had their turn. */
+  readonly afterWaitingEvents = (callback: () => void): void => {
+    this.#yielded.push(callback);
+    this.#wake();
+  };
+
+  #wake(): void {
+    if (this.#isAwake) return;
+    this.#isAwake = true;
+    this.#schedule();
+  }
+
+  /** Microtasks can be run only from outside a microtask. */
+  readonly #schedule = (): void => void setImmediate(this.#slice);
+
+  readonly #slice = (): void => {
+    const runtime = this.#runtime;
+    runtime.beginSlice();
+    this.#isInSlice = true;
+    let nowMs = performance.now();
+    const endMs = nowMs + SLICE_MS;
+    let mustReturn = runtime.hasWork;
+    do {
+      const yields = this.#yielded.length;
+      const isDue = yields !== 0 || this.#passed.length !== 0;
+      const mayWait = !mustReturn && !isDue && nowMs < this.#lingerUntilMs;
+      const hadEvents = this.#round(mayWait ? SLICE_MS : 0);
+      if (isDue) this.#resume(this.#yielded.splice(0, yields));
+      nowMs = performance.now();
+      if (hadEvents) this.#noteEvents(nowMs);
+      mustReturn = this.#isRuntimeReady || runtime.hasWork;
+    } while (!mustReturn && nowMs < endMs && this.#isBusy(nowMs));
+    this.#isInSlice = false;
+    if (!this.#isBusy(nowMs)) return this.#sleep();
+    this.#passed = this.#passed.concat(this.#yielded.splice(0));
+    this.#watchRuntime(true);
+    runtime.pass(this.#schedule);
+  };
+
+  /** Runs the callbacks that waited for this round, unless the runtime's events come first. */
+  #resume(yielded: (() => void)[]): void {
+    const passed = this.#passed;
+    const mustPass = this.#isRuntimeReady || !this.#isWatchingRuntime;
+    this.#passed = mustPass ? yielded : [];
+    for (const callback of passed) callback();
+    if (!mustPass) { for (const callback of yielded) callback(); }
+    this.#settle();
+  }
+
+  #isBusy(nowMs: number): boolean {
+    return nowMs < this.#lingerUntilMs || this.#yielded.length !== 0 ||
+      this.#passed.length !== 0;
+  }
+
+  #noteEvents(nowMs: number): void {
+    const isFrequent = nowMs - this.#eventMs < LINGER_MS;
+    if (isFrequent) this.#lingerUntilMs = nowMs + LINGER_MS;
+    this.#eventMs = nowMs;
+  }
+
+  /** Waits once and handles the events; true if a stream had any. */
+  #round(timeoutMs: number): boolean {
+    const { calls } = this;
+    const count = calls.wait(this.set, timeoutMs);
+    let hadEvents = false;
+    this.#isRuntimeReady = false;
+    for (let i = 0; i < count; i++) {
+      const descriptor = calls.descriptorAt(i);
+      if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
+      else {
+        hadEvents = true;
+        // An earlier stream of this round may have closed it.
+        this.#streams[descriptor]?.onEvents(calls.eventsAt(i));
+      }
+    }
+    if (hadEvents) this.#settle();
+    return hadEvents;
+  }
+
+  /** Runs everything that callbacks have left to be done at once. */
+  #settle(): void {
+    this.#runtime.runMicrotasks();
+    while (this.#doneCount !== 0) {
+      this.#callDone();
+      this.#runtime.runMicrotasks();
+    }
+  }
+
+  /** The runtime's set is in the reactor's, except during a background wait. */
+  #watchRuntime(isOn: boolean): void {
+    if (isOn === this.#isWatchingRuntime) return;
+    const [from, to] = isOn ? [0, EPOLLIN] : [EPOLLIN, 0];
+    if (!this.calls.watch(this.set, this.#runtime.set, from, to)) {
+      throw new Error("the reactor cannot watch the runtime's event loop");
+    }
+    this.#isWatchingRuntime = isOn;
+  }
+
+  #sleep(): void {
+    this.#isAwake = false;
+    this.#watchRuntime(false);
+    if (this.#isWaitingInBackground) return;
+    this.#isWaitingInBackground = true;
+    this.calls.waitInBackground(this.set, SLEEP_MS).then(() => {
+      this.#isWaitingInBackground = false;
+      this.#wake();
+    });
+  }
+}

@@ -1,0 +1,184 @@
+/** A connection that the reactor reads and writes. The runtime only closes it. */
+
+import type { ByteReader, Stream } from "../../../base/interfaces.ts";
+import { READ_BYTES_MAX } from "../../../base/limits.ts";
+import { ConnStream } from "../_conn_stream.ts";
+import {
+  EPOLL_ENDED,
+  EPOLLIN,
+  EPOLLOUT,
+  type SocketCalls,
+} from "../_socket_calls.ts";
+
+type Done = (count: number) => void;
+
+/** The reactor, as its streams need it. */
+export interface StreamHost {
+  readonly calls: SocketCalls;
+  /** The epoll set of all streams. */
+  readonly set: number;
+  /** Every `receive` reads into this buffer. */
+  readonly input: Uint8Array;
+  /** Calls `done` soon, but not before the caller has returned. */
+  later(done: Done, count: number): void;
+  forget(descriptor: number): void;
+}
+
+/** A pending `read`. */
+interface Read {
+  readonly bytes: Uint8Array;
+  readonly resolve: Done;
+  readonly reject: (error: Error) => void;
+}
+
+/** The result of a `write` that has to wait is at most so many bytes. */
+const WAITING_WRITE_BYTES = READ_BYTES_MAX;
+
+/** See the top of the file. At most one read and one write are pending. */
+export class ReactorStream extends ConnStream implements Stream {
+  readonly #host: StreamHost;
+  readonly #calls: SocketCalls;
+  readonly #socket: number;
+  /** The events that the set reports. `EPOLLIN` stays until it is reported in vain. */
+  #watched = 0;
+  #reader: ByteReader | undefined = undefined;
+  #read: Read | undefined = undefined;
+  /** Callers that wait for room in the socket. */
+  #writers: (() => void)[] | undefined = undefined;
+  /** The kernel has reported an error or a hang-up: a call that fails does so for good. */
+  #hasEnded = false;
+  #isClosed = false;
+
+  constructor(
+    conn: Deno.Conn,
+    unixPath: string,
+    host: StreamHost,
+    socket: number,
+  ) {
+    super(conn, unixPath);
+    this.#host = host;
+    this.#calls = host.calls;
+    this.#socket = socket;
+  }
+
+  /** Handles the events of one wait. */
+  onEvents(events: number): void {
+    if (events !== EPOLLIN) {
+      if ((events & EPOLL_ENDED) !== 0) this.#hasEnded = true;
+      this.#watch(this.#watched & ~EPOLLOUT);
+      this.#wakeWriters();
+      if (events === EPOLLOUT || this.#isClosed) return;
+    }
+    const reader = this.#reader;
+    if (reader === undefined) return this.#finishRead();
+    const { input } = this.#host;
+    const count = this.#calls.receive(this.#socket, input);
+    if (count < 0 && !this.#hasEnded) return;
+    this.#reader = undefined;
+    reader.take(input, 0, count < 0 ? 0 : count);
+  }
+
+  #watch(events: number): void {
+    const from = this.#watched;
+    if (events === from) return;
+    this.#watched = events;
+    if (this.#calls.watch(this.#host.set, this.#socket, from, events)) return;
+    // The kernel has no memory for it, or `fs.epoll.max_user_watches` is reached.
+    this.#watched = from;
+    this.close();
+  }
+
+  // --------------------------------------------------------------- reading
+
+  receive(reader: ByteReader): void {
+    if (this.#isClosed) return this.#tellEnd(reader);
+    this.#reader = reader;
+    this.#watch(this.#watched | EPOLLIN);
+  }
+
+  #tellEnd(reader: ByteReader): void {
+    this.#host.later(() => reader.take(this.#host.input, 0, 0), 0);
+  }
+
+  override read(bytes: Uint8Array): Promise<number> {
+    if (this.#isClosed) return Promise.reject(this.#failure());
+    if (bytes.length === 0) return Promise.resolve(0);
+    return new Promise((resolve, reject) => {
+      this.#read = { bytes, resolve, reject };
+      this.#watch(this.#watched | EPOLLIN);
+    });
+  }
+
+  #finishRead(): void {
+    const read = this.#read;
+    if (read === undefined) return this.#watch(this.#watched & ~EPOLLIN);
+    const count = this.#calls.receive(this.#socket, read.bytes);
+    if (count < 0 && !this.#hasEnded) return;
+    this.#read = undefined;
+    if (count < 0) read.reject(this.#failure());
+    else read.resolve(count);
+  }
+
+  #failure(): Error {
+    return this.#isClosed
+      ? new Deno.errors.BadResource("The connection is closed")
+      : new Deno.errors.ConnectionReset("Connection reset by peer");
+  }
+
+  // --------------------------------------------------------------- writing
+
+  send(source: Uint8Array, start: number, count: number, done: Done): void {
+    const sent = this.#trySend(source.subarray(start, start + count));
+    if (sent >= 0) this.#host.later(done, sent);
+    else if (this.#hasEnded) {
+      // The reader learns of the failure, as the end of the stream.
+      this.close();
+      this.#host.later(done, count);
+    } else this.#whenWritable(() => this.#host.later(done, 0));
+  }
+
+  override async write(bytes: Uint8Array): Promise<number> {
+    for (let rest = bytes;;) {
+      const sent = this.#trySend(rest);
+      if (sent >= 0) return sent;
+      if (this.#hasEnded) throw this.#failure();
+      // A view of WASM memory is detached if that grows meanwhile.
+      if (rest === bytes) rest = bytes.slice(0, WAITING_WRITE_BYTES);
+      await new Promise<void>((resolve) => this.#whenWritable(resolve));
+    }
+  }
+
+  #trySend(bytes: Uint8Array): number {
+    // The descriptor of a closed stream may belong to another.
+    if (this.#isClosed) return -1;
+    const sent = this.#calls.send(this.#socket, bytes);
+    // A Unix socket whose peer has stopped reading stays writable.
+    if (sent < 0 && this.#calls.isPipeBroken) this.#hasEnded = true;
+    return sent;
+  }
+
+  #whenWritable(callback: () => void): void {
+    (this.#writers ??= []).push(callback);
+    this.#watch(this.#watched | EPOLLOUT);
+  }
+
+  #wakeWriters(): void {
+    const writers = this.#writers;
+    this.#writers = undefined;
+    if (writers !== undefined) { for (const wake of writers) wake(); }
+  }
+
+  override close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = this.#hasEnded = true;
+    this.#watch(0);
+    this.#host.forget(this.#socket);
+    // The peer sees an end instead of a reset, even if it has sent unread bytes.
+    this.#calls.endOutput(this.#socket);
+    this.conn.close();
+    this.#wakeWriters();
+    this.#read?.reject(this.#failure());
+    if (this.#reader !== undefined) this.#tellEnd(this.#reader);
+    this.#read = this.#reader = undefined;
+  }
+}
