@@ -4,19 +4,27 @@
  * @module
  */
 
-// The first import, so that no other module runs with the FFI permission.
+// The first imports, so that no other module runs with the FFI permission.
+import { earlyThreads, IO_WORKER } from "./platform/deno/early_threads.ts";
 import { cachedRead, releasePages, socketCalls } from "./platform/deno/libc.ts";
 import { DenoFiles } from "./platform/deno/files.ts";
 import { denoPlatform } from "./platform/deno/mod.ts";
 import { openReactor } from "./platform/deno/sockets.ts";
+import { lineTo, startWorker } from "./platform/deno/worker_line.ts";
 import { serve } from "./bin/serve.ts";
 
 if (import.meta.main) {
-  const files = new DenoFiles(cachedRead);
   await serve({
     ...denoPlatform,
-    files,
+    files: new DenoFiles(cachedRead),
     releasePages,
     openReactor: () => openReactor(socketCalls),
+    reactorThreads: earlyThreads.length,
+    startIoThread: (beginning) => {
+      const early = earlyThreads.pop();
+      return early
+        ? lineTo(early, beginning)
+        : startWorker(IO_WORKER, beginning);
+    },
   }, Deno.args);
 }

@@ -93,6 +93,8 @@ export interface Platform {
   makeYield(): Promise<Yield>;
   /** Sockets to be used instead of `network` and `makeYield`; undefined if there is no reactor. */
   readonly openReactor?: () => Promise<Sockets | undefined>;
+  /** How many I/O threads can have a reactor, too. */
+  readonly reactorThreads?: number;
   /** Files that the process may open; infinite if nobody knows. */
   openFilesMax(): number;
   /** The environment variable of this name, if it may be read. */

@@ -226,6 +226,20 @@ async function joinCluster(
   lifecycle.onExit(cluster);
 }
 
+/** Whether all I/O threads can have a reactor; if not, the log says how they can. */
+function haveThreadsReactors(
+  platform: Platform,
+  config: Config,
+  log: Log,
+): boolean {
+  const count = config.values.ioThreads;
+  if (count === 1 || count <= (platform.reactorThreads ?? 0)) return true;
+  log.clients.notice(
+    `I/O threads use the runtime's streams. For the faster reactor, pass --io-threads ${count} on the command line.`,
+  );
+  return false;
+}
+
 /** The sockets of clients: the platform's, or those of threads (`io-threads`). */
 async function networkForClients(
   platform: Platform,
@@ -253,7 +267,8 @@ async function networkForClients(
     socketsMax: clientSocketsMax(filesMax, config.values),
     clock,
     network: platform.network,
-    start,
+    start: (beginning) =>
+      start({ ...beginning, hasReactor: server.hasReactor }),
     afterWaitingEvents: server.afterWaitingEvents,
     warn: (message) => log.clients.warning(message),
   });
@@ -425,7 +440,8 @@ export async function serve(
     process,
     releasePages: platform.releasePages,
     lifecycle,
-    hasReactor: reactor !== undefined,
+    hasReactor: reactor !== undefined &&
+      haveThreadsReactors(runtime, config, log),
     afterWaitingEvents: reactor?.afterWaitingEvents ??
       await platform.makeYield(),
   });

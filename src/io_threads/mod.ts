@@ -42,6 +42,8 @@ const RECORD_BYTES = 32;
 /** The first message to a thread. */
 export interface Beginning {
   readonly memory: SharedMemory;
+  /** Whether the thread is to use a reactor, if it can. */
+  readonly hasReactor?: boolean;
 }
 
 /** Dependencies of the threads. */

@@ -94,7 +94,7 @@ export interface ServerParts {
   readonly network: Network;
   readonly process: ProcessFigures;
   readonly releasePages?: ReleasePages;
-  /** Whether `network` has a reactor. */
+  /** Whether reactors serve the plain connections of clients. */
   readonly hasReactor?: boolean;
   readonly lifecycle: Lifecycle;
   /** Calls back after the events that are waiting now have had their turn. */

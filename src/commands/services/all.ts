@@ -78,6 +78,8 @@ export interface Services<Call> {
   readonly commandStats: CommandStats;
   readonly debug: DebugSwitches;
   readonly process: ProcessFigures;
+  /** Whether reactors serve the plain connections of clients. */
+  readonly hasReactor: boolean;
   readonly memoryRelease: MemoryReleaseControl;
   readonly figures: ServerFigures;
   readonly log: Logs;

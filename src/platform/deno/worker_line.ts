@@ -10,7 +10,14 @@ export function startWorker(
   module: URL,
   beginning: unknown,
 ): Promise<WorkerLine> {
-  const worker = new Worker(module, { type: "module" });
+  return lineTo(new Worker(module, { type: "module" }), beginning);
+}
+
+/** {@linkcode startWorker} with a thread that has been started. */
+export function lineTo(
+  worker: Worker,
+  beginning: unknown,
+): Promise<WorkerLine> {
   const line: WorkerLine = {
     send: (message, transfer) => worker.postMessage(message, transfer ?? []),
     listen: (hear, failed) => {

@@ -106,10 +106,23 @@ Deno.test("without the FFI permission, no pages are released", async () => {
   ]);
 });
 
-Deno.test("the server imports the module that revokes FFI before any other", () => {
-  const main = Deno.readTextFileSync(new URL("../../main.ts", SOURCE));
-  assert.equal(
-    /^import [^;]*"(.+)";/m.exec(main)![1],
+Deno.test("only the start of I/O threads precedes the revocation of FFI, in any thread", () => {
+  const importsOf = (path: string) =>
+    [
+      ...Deno.readTextFileSync(new URL(path, SOURCE)).matchAll(
+        /^import (?!type)[^;]*"(.+)";/gm,
+      ),
+    ]
+      .map((found) => found[1]);
+  assert.deepEqual(importsOf("../../main.ts").slice(0, 2), [
+    "./platform/deno/early_threads.ts",
     "./platform/deno/libc.ts",
+  ]);
+  assert.equal(
+    importsOf("../../bin/io_worker.ts")[0],
+    "../platform/deno/libc.ts",
   );
+  assert.deepEqual(importsOf("early_threads.ts"), []);
+  assert.deepEqual(importsOf("libc.ts"), ["./_socket_calls.ts"]);
+  assert.deepEqual(importsOf("_socket_calls.ts"), []);
 });
