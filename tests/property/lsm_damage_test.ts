@@ -327,7 +327,8 @@ Deno.test("whatever commands meet corrupt keys, a replica has what its master ca
     await master.call("LSM", "EVICT");
     const path = tablePaths(master).at(-1)!;
     master.files.damage(path, (bytes) => {
-      for (let at = 0; at < bytes.length / 2; at += 1000) bytes[at] ^= 1;
+      // The blocks between those of the padding are short.
+      for (let at = 0; at < bytes.length / 2; at += 16) bytes[at] ^= 1;
     });
     const replies = await pipeline(master, commands(1500));
     assert.ok(replies.some(isUnreadable));
