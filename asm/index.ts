@@ -80,7 +80,7 @@ export {
   writeU64,
 } from "./base/number";
 export { parsedF64, parseF64 } from "./base/float_parse";
-export { writeF64 } from "./base/float_print";
+export { writeF64, writeF64Fixed } from "./base/float_print";
 export {
   lcsAEnd, lcsAStart, lcsBEnd, lcsBStart, lcsFree, lcsLength, lcsNextRange,
   lcsRun, lcsWrite,

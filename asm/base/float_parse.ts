@@ -353,6 +353,26 @@ function readUnsigned(): f64 {
   return readDecimal();
 }
 
+/** So many digits are below 2^53. */
+const PLAIN_BYTES_MAX: u32 = 15;
+
+/** Clinger's fast path for a short text of digits with at most one point; false for any other. */
+// @ts-ignore: decorator
+@inline
+function parsePlain(ptr: u32, length: u32): bool {
+  let digits: u64 = 0;
+  let point = length;
+  for (let i: u32 = 0; i < length; i++) {
+    const byte = <u32> load<u8>(ptr + i);
+    if (byte - 48 < 10) digits = digits * 10 + <u64> (byte - 48);
+    else if (byte == 0x2e && point == length && i != 0) point = i;
+    else return false;
+  }
+  const whole = <f64> <i64> digits;
+  parsed = point == length ? whole : whole / load<f64>(POW10 + (length - point - 1 << 3));
+  return true;
+}
+
 /**
  * Reads the whole text as strtod would; the value is in `parsedF64()`. False
  * when something is left over, and, unless `flags` allow them, for spaces in
@@ -360,6 +380,7 @@ function readUnsigned(): f64 {
  */
 export function parseF64(ptr: u32, length: u32, flags: u32): bool {
   if (length == 0) return false;
+  if (length <= PLAIN_BYTES_MAX && parsePlain(ptr, length)) return true;
   cursor = ptr;
   textEnd = ptr + length;
   outOfRange = false;

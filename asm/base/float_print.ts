@@ -8,7 +8,7 @@
 import { POWER_FIRST, POWER_STEP, powerExponent, powerMantissa } from "./_powers_of_ten";
 import { bytesCopy } from "./bytes";
 import { writeDigits, writeI64, writeU64 } from "./number";
-import { mulWide, mulWideHigh } from "./_wide";
+import { mulWide, mulWideHigh, pow5 } from "./_wide";
 
 /** Longest text, "-123456789012345670000000". */
 export const F64_TEXT_BYTES_MAX: u32 = 25;
@@ -71,27 +71,27 @@ function digitsWithin(upper: u64, wanted: u64, gap: u64, bits: u64): u32 {
   const one: u64 = 1 << bits;
   let whole = <u32> (upper >> bits);
   let part = upper & one - 1;
-  let count: u32 = 0;
-  let unit: u32 = 1000000000;
-  for (let place = 9; place >= 0; place--) {
-    const digit = whole / unit;
-    if (digit != 0 || count != 0) store<u8>(TEXT + count++, <u8> (48 + digit));
-    whole -= digit * unit;
-    const rest = (<u64> whole << bits) + part;
-    if (rest <= gap) {
-      power += place;
-      roundLast(count, gap, rest, <u64> unit << bits, wanted);
-      return count;
+  if (part <= gap) {
+    // The last digits of the whole part are dropped while they fit into the gap.
+    let rest = part;
+    let unit = one;
+    while (rest + <u64> (whole % 10) * unit <= gap) {
+      rest += <u64> (whole % 10) * unit;
+      whole /= 10;
+      unit *= 10;
+      power++;
     }
-    unit /= 10;
+    const kept = writeU64(TEXT, whole);
+    roundLast(kept, gap, rest, unit, wanted);
+    return kept;
   }
+  let count = writeU64(TEXT, whole);
   while (true) {
     part *= 10;
     gap *= 10;
     wanted *= 10;
     power--;
-    const digit = <u32> (part >> bits);
-    if (digit != 0 || count != 0) store<u8>(TEXT + count++, <u8> (48 + digit));
+    store<u8>(TEXT + count++, <u8> (48 + <u32> (part >> bits)));
     part &= one - 1;
     if (part < gap) {
       roundLast(count, gap, part, one, wanted);
@@ -204,4 +204,27 @@ export function writeF64(target: u32, value: f64): u32 {
     (value != 0 || reinterpret<u64>(value) == 0)
   ) return writeI64(target, <i64> value);
   return writeF64Shortest(target, value);
+}
+
+/**
+ * Writes a number of magnitude below 2^63 with 1 to 17 decimals, rounded exactly and
+ * ties away from zero. Returns the bytes written, at most 21 and the decimals.
+ */
+export function writeF64Fixed(target: u32, value: f64, decimals: u32): u32 {
+  let at = target;
+  if (value < 0) store<u8>(at++, 0x2d);
+  const magnitude = abs<f64>(value);
+  const bits = reinterpret<u64>(magnitude - trunc<f64>(magnitude));
+  const scale = pow5(decimals) << <u64> decimals;
+  const low = mulWide(bits & HIDDEN - 1 | HIDDEN, scale);
+  const high = mulWideHigh();
+  // The shift keeps one bit behind the last decimal.
+  const shift = 1074 - (bits >> 52);
+  const halves: u64 = shift >= 128 ? 0 : shift >= 64 ? high >> shift - 64 : high << 64 - shift | low >> shift;
+  const fraction = halves + 1 >> 1;
+  const carries = fraction == scale;
+  at += writeU64(at, <u64> magnitude + <u64> carries);
+  store<u8>(at++, 0x2e);
+  writeDigits(at, carries ? 0 : fraction, decimals);
+  return at + decimals - target;
 }

@@ -153,6 +153,35 @@ Deno.test("a double's text reads back as the same, with hardly ever a digit too 
   assert.ok(longer < 2200, `${longer} of 220,000 are not the shortest`);
 });
 
+Deno.test("short decimals are read with correct rounding", () => {
+  const next = random(6);
+  for (let i = 0; i < 30_000; i++) {
+    let digits = "";
+    for (let left = 1 + next(16); left > 0; left--) digits += next(10);
+    const point = next(digits.length + 1);
+    const text = `${digits.slice(0, point)}.${digits.slice(point)}`;
+    assert.equal(parse(text), Number(text), text);
+    assert.equal(parse(digits), Number(digits), digits);
+  }
+  for (const text of [".", "1..", "1.2.3", "1,5", "1/", "1:"]) {
+    assert.equal(parse(text), undefined, text);
+  }
+});
+
+Deno.test("a fixed number of decimals is rounded exactly", () => {
+  const next = random(7);
+  const values = [0, 0.5, 0.03125, 0.99999, 9.99995, 180, 5e-324, 2 ** -18];
+  for (let i = 0; i < 10_000; i++) {
+    values.push((next(2 ** 32) / 2 ** 31 - 1) * 10 ** (next(30) - 20));
+  }
+  for (const value of values) {
+    for (const decimals of [1, 4, 17]) {
+      const length = call.writeF64Fixed(block, value, decimals);
+      assert.equal(kernels.text(block, length), value.toFixed(decimals));
+    }
+  }
+});
+
 Deno.test("doubles are read with correct rounding", () => {
   const next = random(4);
   const check = (text: string) => {
