@@ -20,6 +20,9 @@ const QUARTER_1: f64 = 1.5707963267948966;
 const QUARTER_2: f64 = 6.123233995736766e-17;
 const QUARTER_3: f64 = -1.4973849048591833e-33;
 
+/** Just under an eighth turn: smaller arguments need no range reduction. */
+const UNREDUCED_MAX: f64 = 0.785;
+
 /** The part of a product that rounding loses. */
 function productError(a: f64, b: f64, product: f64): f64 {
   const aSplit = SPLITTER * a;
@@ -81,8 +84,13 @@ function cosineOf(xHigh: f64, xLow: f64): void {
   add(1, 0, high, low);
 }
 
-/** Sine of `x` and so many quarter turns; the result is in `high` and `low`. */
+/** Sine of `x` and 0 or 1 quarter turns; the result is in `high` and `low`. */
 function turnedSine(x: f64, quarters: i32): void {
+  if (x != 0 && abs<f64>(x) < UNREDUCED_MAX) {
+    if (quarters == 0) sineOf(x, 0);
+    else cosineOf(x, 0);
+    return;
+  }
   const nearest = Math.round(x / QUARTER_1);
   const whole = nearest * QUARTER_1;
   add(x, 0, -whole, 0);
@@ -96,8 +104,27 @@ function turnedSine(x: f64, quarters: i32): void {
   }
 }
 
+/** Below this, the terms of a series behind the first need no more than a double. */
+const SMALL_MAX: f64 = 0.03125;
+
+/**
+ * Whether `x + tail` is rounded correctly although the tail, below 2^-12 of `x`, has lost a few
+ * of its last bits: Ziv's rounding test.
+ */
+// @ts-ignore: decorator
+@inline
+function roundsSafely(x: f64, tail: f64): bool {
+  const sum = x + tail;
+  return sum + (x - sum + tail) * 1.02 == sum;
+}
+
 /** Sine of radians. */
 export function sine(x: f64): f64 {
+  if (abs<f64>(x) < SMALL_MAX) {
+    const s = x * x;
+    const tail = x * s * (-1 / 6.0 + s * (1 / 120.0 + s * (-1 / 5040.0 + s * (1 / 362880.0))));
+    if (roundsSafely(x, tail)) return x + tail;
+  }
   if (!(abs<f64>(x) < 100)) return Math.sin(x);
   turnedSine(x, 0);
   return high;
@@ -112,6 +139,12 @@ export function cosine(x: f64): f64 {
 
 /** Radians of a sine. */
 export function arcSine(x: f64): f64 {
+  if (abs<f64>(x) < SMALL_MAX) {
+    const s = x * x;
+    const rest = 35 / 1152.0 + s * (63 / 2816.0 + s * (231 / 13312.0));
+    const tail = x * s * (1 / 6.0 + s * (3 / 40.0 + s * (5 / 112.0 + s * rest)));
+    if (roundsSafely(x, tail)) return x + tail;
+  }
   const near = Math.asin(x);
   if (!(abs<f64>(x) <= 1) || x == 0) return near;
   // A step of Newton's, with the sine of what is near known exactly.
