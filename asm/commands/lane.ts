@@ -128,11 +128,10 @@ import {
   laneZadd,
   laneZcard,
   laneZpop,
-  laneZrange,
-  laneZrangebyscore,
   laneZrem,
   laneZscore,
 } from "../types/zset/lane";
+import { laneZrange, laneZrangebyscore } from "../types/zset/lane_range";
 import { foundKernel, nameFind } from "./names";
 import {
   isReadingTypeKernel,

@@ -414,7 +414,7 @@ function splice(lp: u32, offset: u32, removed: u32, inserted: u32): u32 {
   const rest = block + offset + inserted;
   // At the end of it: no call for one byte.
   if (tail == 1) store<u8>(rest, LP_END);
-  else memory.copy(rest, block + offset + removed, tail);
+  else if (inserted != removed) memory.copy(rest, block + offset + removed, tail);
   store<u32>(block, after);
   if (after < bytes) {
     // A smaller block is a wish; without memory for the move it stays.

@@ -5,7 +5,6 @@
  */
 
 import assert from "node:assert/strict";
-import { KERNELS } from "../../src/core/mod.ts";
 import { SeededRandom, testSeed } from "../_support/mod.ts";
 import {
   type TestClient,
@@ -54,6 +53,63 @@ const side = (random: SeededRandom) =>
 
 function some<Item>(random: SeededRandom, make: () => Item): Item[] {
   return Array.from({ length: random.pick([1, 1, 1, 2, 3, 8]) }, make);
+}
+
+/** Each of the words, with a probability. */
+function words(
+  random: SeededRandom,
+  chance: number,
+  all: readonly string[],
+): string[] {
+  return all.filter(() => random.chance(chance));
+}
+
+type End = (random: SeededRandom) => string | number;
+
+const lex: End = (random) =>
+  random.pick(["-", "+", "[a", "(a", "[c", "(e", "[7", "a"]);
+const degrees: End = (random) =>
+  random.pick([0, 13.361389, -38.1, 85, -0.001, 52.5, 179.9, "x"]);
+const members: Maker = (
+  random,
+) => [zset(random), ...some(random, () => word(random))];
+const rank: Maker = (
+  random,
+) => [
+  zset(random),
+  word(random),
+  ...words(random, 0.2, ["WithScore", "WITHSCORES"]),
+];
+const pop: Maker = (
+  random,
+) => [zset(random), ...random.chance(0.5) ? [integer(random)] : []];
+
+function fields(random: SeededRandom): ReturnType<Maker> {
+  const names = some(random, () => word(random));
+  return [
+    hash(random),
+    random.pick(["FIELDS", "fields", "field"]),
+    names.length,
+    ...names,
+  ];
+}
+
+function ends(end: End): Maker {
+  return (random) => [zset(random), end(random), end(random)];
+}
+
+/** A range of a sorted set, with options that it may have and that it has. */
+function range(
+  end: End,
+  optional: readonly string[] = ["BYLEX"],
+  given: readonly string[] = [],
+): Maker {
+  return (random) => [
+    ...ends(end)(random),
+    ...given,
+    ...words(random, 0.3, [...optional, "withScores"]),
+    ...random.chance(0.3) ? ["LIMIT", integer(random), integer(random)] : [],
+  ];
 }
 
 /** By name: the commands that have kernels. */
@@ -118,27 +174,64 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   ],
   hincrby: (random) => [hash(random), word(random), integer(random)],
   hdel: (random) => [hash(random), ...some(random, () => word(random))],
+  hrandfield: (random) => [hash(random)],
+  httl: fields,
+  hpttl: fields,
+  hexpiretime: fields,
+  hpexpiretime: fields,
+  hsetnx: (random) => [hash(random), word(random), word(random)],
+  hstrlen: (random) => [hash(random), word(random)],
   zadd: (random) => [
     zset(random),
+    ...words(random, 0.15, ["NX", "xx", "GT", "lt", "CH", "Incr"]),
     ...some(random, () => [score(random), word(random)]).flat(),
   ],
+  zincrby: (random) => [zset(random), score(random), word(random)],
+  zrandmember: (random) => [zset(random)],
+  zmscore: members,
+  zrank: rank,
+  zrevrank: rank,
   zrem: (random) => [zset(random), ...some(random, () => word(random))],
   zscore: (random) => [zset(random), word(random)],
   zcard: (random) => [zset(random)],
-  zrange: (random) => [zset(random), integer(random), integer(random)],
-  zrangebyscore: (random) => [
+  zrange: (random) =>
+    random.pick([
+      range(integer, ["REV"]),
+      range(score, ["rev"], ["BYSCORE"]),
+      range(lex, ["REV", "BYSCORE"], ["bylex"]),
+    ])(random),
+  zrevrange: range(integer),
+  zrangebyscore: range(score),
+  zrevrangebyscore: range(score),
+  zrangebylex: range(lex),
+  zrevrangebylex: range(lex),
+  zcount: ends(score),
+  zlexcount: ends(lex),
+  zremrangebyrank: ends(integer),
+  zremrangebyscore: ends(score),
+  zpopmin: pop,
+  zpopmax: pop,
+  geoadd: (random) => [
     zset(random),
-    score(random),
-    score(random),
-    ...random.pick([
-      [],
-      [],
-      ["LIMIT", integer(random), integer(random)],
-      ["WITHSCORES"],
-    ]),
+    ...words(random, 0.05, ["NX", "CH"]),
+    ...some(random, () => [degrees(random), degrees(random), word(random)])
+      .flat(),
   ],
-  zpopmin: (random) => [zset(random)],
-  zpopmax: (random) => [zset(random)],
+  geodist: (random) => [
+    ...[zset(random), word(random), word(random)],
+    ...words(random, 0.2, ["m", "KM", "ft"]),
+  ],
+  geohash: members,
+  geopos: members,
+  xlen: (random) => [stream(random)],
+  xack: (random) => [
+    random.chance(0.2) ? stream(random) : "queue",
+    "group",
+    ...some(
+      random,
+      () => random.chance(0.05) ? "x" : `1-${random.integer(0, 40)}`,
+    ),
+  ],
   xadd: (random) => [
     stream(random),
     ...random.pick([[], [], ["MAXLEN", "~", integer(random)], ["NOMKSTREAM"]]),
@@ -156,19 +249,23 @@ const MAKERS: Readonly<Record<string, Maker>> = {
 /** What no kernel does, so that kernels meet keys, fields and members past their time. */
 const OTHERS: readonly Maker[] = [
   (random) => [
-    ...["hpexpire", hash(random), random.integer(1, 9)],
+    ...["hpexpire", hash(random), random.pick([random.integer(1, 9), 2500])],
     ...["FIELDS", 1, word(random)],
   ],
   (random) => [
     ...["spexpire", set(random), random.integer(1, 9)],
     ...["MEMBERS", 1, word(random)],
   ],
+  (random) => ["hello", random.pick([2, 3])],
+  () => ["xgroup create queue group 0 MKSTREAM"],
+  () => ["xadd queue 1-* field value"],
+  () => ["xreadgroup GROUP group reader STREAMS queue >"],
   (random) => ["persist", any(random)],
   (random) => ["select", random.pick([0, 0, 0, 1])],
 ];
 
 function commandOf(random: SeededRandom): string {
-  if (random.chance(0.04)) return random.pick(OTHERS)(random).join(" ");
+  if (random.chance(0.08)) return random.pick(OTHERS)(random).join(" ");
   const name = random.pick(Object.keys(MAKERS));
   const args = MAKERS[name](random);
   // A word too many, or too few.
@@ -198,8 +295,8 @@ class Side {
 
   /** Names of the commands that have been run by kernels. */
   get ranInLane(): string[] {
-    const { commandStats, lane } = this.server.server;
-    return [...KERNELS].filter(([name, kernel]) => {
+    const { commandStats, core, lane } = this.server.server;
+    return [...core.kernels].filter(([name, kernel]) => {
       const { calls } = commandStats.figures[lane.idOf(kernel)];
       return calls > (this.#handled.get(name) ?? 0);
     }).map(([name]) => name);
@@ -262,7 +359,12 @@ async function compare(
     await open.server.elapse(ms);
     await closed.server.elapse(ms);
   }
-  assert.deepEqual(open.ranInLane, [...KERNELS.keys()]);
+  // Bloom filters have such a test of their own.
+  const names = [...open.server.server.core.kernels.keys()];
+  assert.deepEqual(
+    open.ranInLane,
+    names.filter((name) => !name.startsWith("bf.")),
+  );
   assert.deepEqual(closed.ranInLane, []);
   const digest = ["DEBUG DIGEST"];
   assert.deepEqual(await open.run(digest), await closed.run(digest));

@@ -14,6 +14,7 @@ export {
   hashAllReply, hashDeleteArguments, hashGetArguments, hashGetReply,
   hashRandomDistinct, hashRandomMany, hashRandomReply, hashScanReply,
   hashScanRun, hashSetArguments, hashSetMayFail, hashSetPairs, hashSumReply,
+  hashTimesReply,
 } from "./commands/hashes";
 export { hashGetDelete } from "./commands/take";
 export { fieldExpiresCheck, hashCheck } from "./check";

@@ -4,7 +4,8 @@
  */
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import { entryEncoding, entryIsPaged } from "../../keyspace/entry";
+import { nowMs } from "../../keyspace/clock";
+import { entryIsPaged } from "../../keyspace/entry";
 import { countLookup, dropEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import {
@@ -19,15 +20,19 @@ import {
   hashAdd,
   hashCount,
   hashFind,
+  hashFoundView,
+  valueLength,
 } from "./hash";
-import { hashEntriesMax, isLargeEncoding } from "./limits";
+import { hashEntriesMax } from "./limits";
 import {
   hashAllReply,
   hashDeleteArguments,
   hashGetArguments,
   hashGetReply,
+  hashRandomReply,
   hashSetArguments,
   hashSumReply,
+  hashTimesReply,
   REPLY_FIELDS,
   REPLY_VALUES,
 } from "./commands/hashes";
@@ -43,6 +48,8 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
+import { argWord } from "../../commands/lane_words";
+import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
 import { TYPE_HASH } from "./tag";
 
 /** `peekLive` for a command that reads: it is accessed, which counts as a hit or a miss. */
@@ -106,15 +113,19 @@ export function laneHlen(): bool {
   return true;
 }
 
-/** HSET and HMSET; of several fields only into small hashes, which always have room. */
+/** Fields up to which a table that doubles fits into the memory that kernels keep clear of. */
+const DOUBLING_FIELDS_MAX: u32 = 1 << 18;
+
+/** HSET and HMSET; of several fields only where none of them can fail. */
 export function laneHset(isHmset: bool): bool {
   if (frameArgc < 4 || (frameArgc & 1) != 0) return false;
   if (!hasMemory() || !areShort()) return false;
   const entry = peekOf(TYPE_HASH);
   if (entry == KEY_OTHER) return false;
-  const isLarge = <u32>frameArgc - 2 >> 1 > hashEntriesMax ||
-    entry != KEY_ABSENT && isLargeEncoding(entryEncoding(entry));
-  if (isLarge && frameArgc != 4) return false;
+  if (frameArgc != 4) {
+    if (<u32>frameArgc - 2 >> 1 > hashEntriesMax) return false;
+    if (entry != KEY_ABSENT && (entryIsPaged(entry) || hashCount(entry) > DOUBLING_FIELDS_MAX)) return false;
+  }
   touchFound(entry);
   const created = hashSetArguments(laneDb, entry);
   if (created < 0) return false;
@@ -163,4 +174,62 @@ export function laneHdel(): bool {
   }
   replyInteger(deleted);
   return true;
+}
+
+function laneHstrlen(): bool {
+  if (frameArgc != 3) return false;
+  const entry = findHashToRead();
+  if (entry == KEY_OTHER) return false;
+  const isThere = entry != KEY_ABSENT && hashFind(entry, argPtr(2), argLength(2)) == FIELD_FOUND;
+  if (isThere) hashFoundView(entry);
+  replyInteger(isThere ? <i64>valueLength : 0);
+  return true;
+}
+
+function laneHsetnx(): bool {
+  if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
+  const entry = peekLive(TYPE_HASH);
+  if (entry == KEY_OTHER) return false;
+  touchFound(entry);
+  const isThere = entry != KEY_ABSENT && hashFind(entry, argPtr(2), argLength(2)) == FIELD_FOUND;
+  if (!isThere) {
+    if (hashSetArguments(laneDb, entry) < 0) return false;
+    propagate();
+  }
+  replyInteger(isThere ? 0 : 1);
+  return true;
+}
+
+const WORD_FIELDS: u64 = 0x73646c656966;
+
+/** HTTL and related commands, for a hash that exists. */
+function laneHttl(baseMs: i64, unitMs: u32): bool {
+  if (frameArgc < 5 || argWord(2) != WORD_FIELDS) return false;
+  if (!parseI64(argPtr(3), argLength(3)) || parsedI64() != <i64>(frameArgc - 4)) return false;
+  const entry = peekLive(TYPE_HASH);
+  if (entry <= KEY_OTHER) return false;
+  touchFound(entry);
+  countLookup(true);
+  hashTimesReply(entry, <f64>baseMs, unitMs);
+  return true;
+}
+
+/** HRANDFIELD of one field. */
+function laneHrandfield(): bool {
+  if (frameArgc != 2) return false;
+  const entry = findHashToRead();
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) replyNull();
+  else hashRandomReply(entry);
+  return true;
+}
+
+export function addHashKernels(): void {
+  addReadingKernel("hexpiretime", (): bool => laneHttl(0, 1000));
+  addReadingKernel("hpexpiretime", (): bool => laneHttl(0, 1));
+  addReadingKernel("hpttl", (): bool => laneHttl(nowMs, 1));
+  addReadingKernel("httl", (): bool => laneHttl(nowMs, 1000));
+  addReadingKernel("hrandfield", laneHrandfield);
+  addWritingKernel("hsetnx", laneHsetnx);
+  addReadingKernel("hstrlen", laneHstrlen);
 }

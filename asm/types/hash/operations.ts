@@ -27,6 +27,7 @@ import { loaded, registerRdbType, registerType } from "../table";
 import { hashCheck } from "./check";
 import { hashDefrag } from "./defrag";
 import { hashDigest } from "./digest";
+import { addHashKernels } from "./lane";
 import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./mod";
 import { decodeHash, hashEncoding } from "./rdb_decode";
 import {
@@ -112,6 +113,7 @@ export function registerHash(): void {
   paged.absorb = hashAbsorb;
   paged.probe = pagedFieldsProbe;
   paged.savePiece = pagedFieldsSavePiece;
+  addHashKernels();
   registerRdbType(TYPE_HASH, RDB_HASH);
   registerRdbType(TYPE_HASH, RDB_HASH_ZIPMAP);
   registerRdbType(TYPE_HASH, RDB_HASH_ZIPLIST);

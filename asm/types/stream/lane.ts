@@ -8,7 +8,8 @@ import {
   effectEnd,
   effectsRecording,
 } from "../../keyspace/effects_log";
-import { touched } from "../../keyspace/touched";
+import { countLookup } from "../../keyspace/keyspace";
+import { entryChanged, touched } from "../../keyspace/touched";
 import { argLength, argPtr, frameArgc, frameBase } from "../../resp/frame";
 import { replyInteger } from "../../resp/reply";
 import { idLast } from "../../structures/id_tree";
@@ -21,17 +22,22 @@ import { streamTrim, trimmed } from "./trim";
 import {
   areShort,
   effectNumber,
+  ELEMENTS_MAX,
   findOf,
+  findToRead,
   hasMemory,
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
   peekOf,
+  propagate,
   touchFound,
 } from "../../commands/lane_common";
 import { argWord, isSign, WORD_MAXLEN } from "../../commands/lane_words";
+import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
+import { streamAck, streamGroupFind } from "./commands/groups";
 import { streamIdReply, streamIdText } from "./commands/ids";
-import { ID_AUTOMATIC, streamAdd } from "./commands/write";
+import { ID_AUTOMATIC, streamAdd, streamIdsValid } from "./commands/write";
 import { TYPE_STREAM } from "./tag";
 
 const ID_TEXT: u32 = <u32>memory.data(48);
@@ -144,4 +150,34 @@ function recordXtrim(length: u64): void {
   effectArgument(EQUALS, 1);
   effectNumber(length);
   effectEnd();
+}
+
+function laneXlen(): bool {
+  if (frameArgc != 2) return false;
+  const entry = findToRead(TYPE_STREAM);
+  if (entry == KEY_OTHER) return false;
+  replyInteger(entry == KEY_ABSENT ? 0 : <i64>lengthOf(streamOf(entry)));
+  return true;
+}
+
+/** XACK of a group that exists. */
+function laneXack(): bool {
+  if (frameArgc < 4 || frameArgc > ELEMENTS_MAX || memoryNearLimit()) return false;
+  const entry = peekOf(TYPE_STREAM);
+  if (entry <= KEY_OTHER || entryIsPaged(entry)) return false;
+  const group = streamGroupFind(streamOf(entry), 2);
+  if (group == 0 || streamIdsValid(3, frameArgc - 1) != frameArgc - 3) return false;
+  touchFound(entry);
+  countLookup(true);
+  entryChanged(laneDb, entry);
+  // Memory cannot run out here.
+  const acknowledged = <i64>streamAck(group, frameArgc);
+  if (acknowledged != 0) propagate();
+  replyInteger(acknowledged);
+  return true;
+}
+
+export function addStreamKernels(): void {
+  addWritingKernel("xack", laneXack);
+  addReadingKernel("xlen", laneXlen);
 }

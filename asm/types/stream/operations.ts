@@ -27,6 +27,7 @@ import { putConsumerTimes, takeConsumerTimes } from "./rdb_consumer_times";
 import { decodeRest, decodeStream } from "./rdb_decode";
 import { encodeRest, encodeStream, encodeStreamPiece, olderStreamType, streamForm } from "./rdb_encode";
 import { writeStream } from "./rewrite";
+import { addStreamKernels } from "./lane";
 import { TYPE_STREAM } from "./tag";
 
 // @ts-ignore: decorator
@@ -102,6 +103,7 @@ export function registerStream(): void {
   paging.savePiece = encodeStreamPiece;
   paging.saveRest = encodeRest;
   paging.loadRest = decodeRest;
+  addStreamKernels();
   registerRdbType(TYPE_STREAM, RDB_STREAM);
   registerRdbType(TYPE_STREAM, RDB_STREAM_2);
   registerRdbType(TYPE_STREAM, RDB_STREAM_3);

@@ -1,12 +1,10 @@
 /** The numbers for sorted sets that the host needs (asm/constants.ts). */
 export { ENCODING_SKIPLIST, TYPE_ZSET } from "./tag";
 export {
-  ADD_ADDED as ZSET_ADDED,
   ADD_GT as ZSET_GT,
   ADD_INCR as ZSET_INCR,
   ADD_LT as ZSET_LT,
   ADD_NX as ZSET_NX,
-  ADD_UPDATED as ZSET_UPDATED,
   ADD_XX as ZSET_XX,
 } from "./edit";
 export {

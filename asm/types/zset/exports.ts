@@ -1,8 +1,6 @@
 /** The functions for sorted sets that the host calls. */
 export {
   zsetAdd,
-  zsetExpect,
-  zsetAddedEntry,
   zsetCount,
   zsetFind,
   zsetFoundScore,
@@ -40,13 +38,17 @@ export {
 } from "./walk";
 export {
   combineReply,
+  geoaddScores,
   zaddAdded,
   zaddProcessed,
   zaddRun,
   zaddScore,
+  zaddScoreAt,
   zaddScores,
   zaddUpdated,
+  zmscoreReply,
   zrangeReply,
+  zrankReply,
   zremRun,
   zscanReply,
   zscanRun,
@@ -64,21 +66,19 @@ export {
 } from "./commands/move";
 export {
   geoDecode,
-  geoDistance,
-  geoEncode,
   geoIsValid,
   geoLatitude,
   geoLongitude,
-  geoStandardDigit,
 } from "./geo/hash";
 export {
   geoResultCount,
   geoResultDistance,
   geoResultScore,
   geoResultsReset,
+  geoResultsSort,
 } from "./geo/results";
+export { geodistReply, geohashReply, geoposReply, geoResultsReply } from "./geo/reply";
 export {
-  geoResultReply,
   geoSearch,
   geoSearchPolygon,
   geoStoreAdd,

@@ -1,17 +1,15 @@
 /** Kernels of the fast lane for sorted sets. */
+import { parsedF64 } from "../../base/float_parse";
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
-import { countLookup, deleteEntry } from "../../keyspace/keyspace";
+import { deleteEntry } from "../../keyspace/keyspace";
+import { random32 } from "../../keyspace/random";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
-import { replyArray, replyInteger } from "../../resp/reply";
-import { isPaged, zsetCount, zsetRemoveRange } from "./edit";
-import { zsetBefore, zsetBeforeWithin } from "./range";
-import { boundIsExclusive, boundParse, boundScore } from "./score";
+import { replyArray, replyDouble, replyInteger, replyNull } from "../../resp/reply";
+import { ADD_GT, ADD_INCR, ADD_LT, ADD_NX, ADD_XX, isPaged, zsetCount, zsetRemoveRange } from "./edit";
 import {
   areShort,
-  countInRange,
   ELEMENTS_MAX,
-  findOf,
   findToRead,
   hasMemory,
   KEY_ABSENT,
@@ -19,25 +17,39 @@ import {
   laneDb,
   peekOf,
   propagate,
-  rangeStart,
-  readRange,
   touchFound,
 } from "../../commands/lane_common";
-import { argWord, WORD_LIMIT } from "../../commands/lane_words";
+import { argWord, WORD_NX } from "../../commands/lane_words";
+import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
 import {
+  RANGE_BARE,
   RANGE_FLAT,
   RANGE_REVERSE,
   RANGE_SCORES,
   RUN_DONE,
   zaddAdded,
+  zaddProcessed,
   zaddRun,
+  zaddScore,
   zaddScores,
   zaddUpdated,
+  zmscoreReply,
   zrangeReply,
+  zrankReply,
   zremRun,
   zscoreReply,
 } from "./commands/zsets";
+import { isWithscore } from "./lane_range";
 import { TYPE_ZSET } from "./tag";
+
+const WORD_CH: u64 = 0x6863;
+const WORD_GT: u64 = 0x7467;
+const WORD_INCR: u64 = 0x72636e69;
+const WORD_LT: u64 = 0x746c;
+const WORD_XX: u64 = 0x7878;
+
+/** An option of the reply alone, beside those of `zsetAdd`. */
+const ADD_CH: u32 = 32;
 
 /**
  * `findOf` for a write. Several members of a paged set are left to the handler, which
@@ -45,24 +57,53 @@ import { TYPE_ZSET } from "./tag";
  */
 // @ts-ignore: decorator
 @inline
-function findToWrite(isSeveral: bool): u32 {
+export function findToWrite(isSeveral: bool): u32 {
   const entry = peekOf(TYPE_ZSET);
   if (entry == KEY_OTHER || isSeveral && entry != KEY_ABSENT && isPaged(entry)) return KEY_OTHER;
   touchFound(entry);
   return entry;
 }
 
-/** ZADD without options. */
+/** The option of ZADD at an argument, 0 if it is none. */
+function optionAt(index: u32): u32 {
+  const word = argWord(index);
+  if (word == WORD_NX) return ADD_NX;
+  if (word == WORD_XX) return ADD_XX;
+  if (word == WORD_GT) return ADD_GT;
+  if (word == WORD_LT) return ADD_LT;
+  if (word == WORD_CH) return ADD_CH;
+  return word == WORD_INCR ? ADD_INCR : 0;
+}
+
 export function laneZadd(): bool {
-  if (frameArgc < 4 || (frameArgc & 1) != 0) return false;
-  if (!hasMemory() || !areShort()) return false;
-  // An option is no number, so it is left to the handler.
-  if (zaddScores(2) != 1) return false;
-  const entry = findToWrite(frameArgc > 4);
+  let options: u32 = 0;
+  let first: u32 = 2;
+  // Nearly all scores begin with a digit or a sign.
+  for (; first < frameArgc && load<u8>(argPtr(first)) > 0x39; first++) {
+    const option = optionAt(first);
+    if (option == 0) break;
+    options |= option;
+  }
+  if (popcnt(options & (ADD_NX | ADD_XX)) > 1 || popcnt(options & (ADD_NX | ADD_GT | ADD_LT)) > 1) return false;
+  return addPairs(first, options);
+}
+
+/** Adds the pairs of score and member from an argument on. */
+function addPairs(first: u32, options: u32): bool {
+  if (frameArgc < first + 2 || (frameArgc - first & 1) != 0) return false;
+  if (!hasMemory() || !areShort() || zaddScores(first) != 1) return false;
+  const isSeveral = frameArgc > first + 2;
+  const isIncrement = (options & ADD_INCR) != 0;
+  // Only an infinite increment can give a sum that is not a number.
+  if (isIncrement && (isSeveral || !isFinite<f64>(parsedF64()))) return false;
+  const entry = findToWrite(isSeveral);
   if (entry == KEY_OTHER) return false;
-  if (zaddRun(laneDb, entry, 2, 0) != RUN_DONE) return false;
-  if (zaddAdded() + zaddUpdated() != 0) propagate();
-  replyInteger(<i64>zaddAdded());
+  if (zaddRun(laneDb, entry, first, options) != RUN_DONE) return false;
+  const changed = zaddAdded() + zaddUpdated();
+  if (changed != 0) propagate();
+  if (!isIncrement) replyInteger(<i64>(options & ADD_CH ? changed : zaddAdded()));
+  else if (zaddProcessed()) replyDouble(zaddScore());
+  else replyNull();
   return true;
 }
 
@@ -96,72 +137,59 @@ export function laneZcard(): bool {
   return true;
 }
 
-/**
- * Replies members of consecutive ranks for a command that reads and has peeked at the set,
- * if they are not too many.
- */
-function replyMembers(entry: u32, start: u32, count: i64): bool {
-  if (count > <i64>ELEMENTS_MAX) return false;
-  touchFound(entry);
-  countLookup(entry != KEY_ABSENT);
-  if (count <= 0) replyArray(0);
-  else zrangeReply(entry, start, <u32>count, 0);
+function laneZmscore(): bool {
+  if (frameArgc < 3) return false;
+  const entry = findToRead(TYPE_ZSET);
+  if (entry == KEY_OTHER) return false;
+  zmscoreReply(entry);
   return true;
 }
 
-/** ZRANGE by rank, without options. */
-export function laneZrange(): bool {
-  if (frameArgc != 4 || memoryNearLimit() || !readRange()) return false;
-  const entry = peekOf(TYPE_ZSET);
+/** ZRANK and ZREVRANK. */
+function laneZrank(isReverse: bool): bool {
+  const withScore = frameArgc == 4 && argLength(3) == 9 && isWithscore(3);
+  if (frameArgc != 3 && !withScore) return false;
+  const entry = findToRead(TYPE_ZSET);
   if (entry == KEY_OTHER) return false;
-  const length: i64 = entry == KEY_ABSENT ? 0 : <i64>zsetCount(entry);
-  const count = countInRange(length);
-  return replyMembers(entry, rangeStart, count);
+  zrankReply(entry, isReverse, withScore);
+  return true;
 }
 
-/** ZRANGEBYSCORE, without options or with LIMIT. */
-export function laneZrangebyscore(): bool {
-  if (frameArgc != 4 && frameArgc != 7 || memoryNearLimit()) return false;
-  let offset: i64 = 0;
-  let limit: i64 = -1;
-  if (frameArgc == 7) {
-    if (argWord(4) != WORD_LIMIT) return false;
-    if (!parseI64(argPtr(5), argLength(5))) return false;
-    offset = parsedI64();
-    if (!parseI64(argPtr(6), argLength(6))) return false;
-    limit = parsedI64();
-  }
-  if (!boundParse(argPtr(2), argLength(2))) return false;
-  const lowest = boundScore();
-  const isLowestExcluded = boundIsExclusive();
-  if (!boundParse(argPtr(3), argLength(3))) return false;
-  const entry = peekOf(TYPE_ZSET);
+/** ZRANDMEMBER of one member. */
+function laneZrandmember(): bool {
+  if (frameArgc != 2) return false;
+  const entry = findToRead(TYPE_ZSET);
   if (entry == KEY_OTHER) return false;
-  if (entry == KEY_ABSENT) return replyMembers(entry, 0, 0);
-  const start = <i64>zsetBefore(entry, lowest, isLowestExcluded);
-  const enough = (offset | limit) < 0 ? u64.MAX_VALUE : <u64>start + <u64>min<i64>(offset, u32.MAX_VALUE) + <u64>limit;
-  const end = <i64>zsetBeforeWithin(entry, boundScore(), !boundIsExclusive(), enough);
-  let count = end - start;
-  if (offset < 0 || offset >= count) return replyMembers(entry, 0, 0);
-  count -= offset;
-  if (limit >= 0) count = min<i64>(count, limit);
-  return replyMembers(entry, <u32>(start + offset), count);
+  if (entry == KEY_ABSENT) replyNull();
+  else zrangeReply(entry, <u32>(<u64>random32() * <u64>zsetCount(entry) >> 32), 1, RANGE_BARE);
+  return true;
 }
 
-/** ZPOPMIN and ZPOPMAX of one member. */
+/** ZPOPMIN and ZPOPMAX. */
 export function laneZpop(isMax: bool): bool {
-  if (frameArgc != 2 || memoryNearLimit()) return false;
-  const entry = findOf(TYPE_ZSET);
+  if (frameArgc != 2 && frameArgc != 3 || memoryNearLimit()) return false;
+  const hasCount = frameArgc == 3;
+  if (hasCount && (!parseI64(argPtr(2), argLength(2)) || <u64>(parsedI64() - 1) >= <u64>ELEMENTS_MAX)) return false;
+  const wanted = hasCount ? <u32>parsedI64() : 1;
+  const entry = findToWrite(hasCount);
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) {
     replyArray(0);
     return true;
   }
-  const last = zsetCount(entry) - 1;
-  const end = isMax ? RANGE_REVERSE : 0;
-  zrangeReply(entry, 0, 1, RANGE_SCORES | RANGE_FLAT | end);
-  zsetRemoveRange(laneDb, entry, isMax ? last : 0, 1);
-  if (last == 0) deleteEntry(laneDb, entry);
+  const count = min<u32>(wanted, zsetCount(entry));
+  const left = zsetCount(entry) - count;
+  zrangeReply(entry, 0, count, RANGE_SCORES | (hasCount ? 0 : RANGE_FLAT) | (isMax ? RANGE_REVERSE : 0));
+  zsetRemoveRange(laneDb, entry, isMax ? left : 0, count);
+  if (left == 0) deleteEntry(laneDb, entry);
   propagate();
   return true;
+}
+
+export function addMemberKernels(): void {
+  addWritingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR));
+  addReadingKernel("zmscore", laneZmscore);
+  addReadingKernel("zrandmember", laneZrandmember);
+  addReadingKernel("zrank", (): bool => laneZrank(false));
+  addReadingKernel("zrevrank", (): bool => laneZrank(true));
 }

@@ -1,9 +1,9 @@
 /** Values of type zset: what values of every type have to offer (types/table.ts). */
-import { free, usableSize } from "../../base/memory";
+import { free, resize, usableSize } from "../../base/memory";
 import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
-import { lpAppend, lpCopy, lpNew } from "../../structures/listpack";
+import { LP_BYTES_MAX, LP_END, LP_HEADER_BYTES, lpCopy, lpNew, lpPrepare, lpPut, lpPutHeader } from "../../structures/listpack";
 import {
   largeAdd,
   largeFreeSome,
@@ -67,33 +67,45 @@ export function largeFrom(encoding: u32, ptr: u32, count: u32): u32 {
   return large;
 }
 
-/** Appends the element the walk is at; the listpack, which stays whole, or 0. */
-function appendWalked(lp: u32): u32 {
-  const withMember = lpAppend(lp, walkPtr, walkLength);
-  if (withMember == 0) {
-    free(lp);
-    return 0;
+/** The listpack that `listpackOf` is filling, or was when a page could not be read; or 0. */
+let unfinished: u32 = 0;
+/** The bytes of its header and its elements. */
+let filledBytes: u32 = 0;
+/** The spare room that it gets when it grows. */
+const SPARE_BYTES: u32 = 512;
+
+/** Appends an element to the unfinished listpack; false when out of memory. */
+function fill(ptr: u32, length: u32): bool {
+  const end = filledBytes + lpPrepare(ptr, length);
+  if (end >= LP_BYTES_MAX) return false;
+  if (end >= usableSize(unfinished)) {
+    const grown = resize(unfinished, end + SPARE_BYTES);
+    if (grown == 0) return false;
+    unfinished = grown;
   }
-  const size = scoreText(walkScore);
-  const whole = lpAppend(withMember, scoreTextPtr, size);
-  if (whole == 0) free(withMember);
-  return whole;
+  lpPut(unfinished + filledBytes);
+  filledBytes = end;
+  return true;
 }
 
-/** The listpack that `listpackOf` was filling when a page could not be read, or 0. */
-let unfinished: u32 = 0;
-
-/** A listpack of `count` elements from a rank on; 0 when out of memory. */
+/** A listpack of `count` elements from a rank on; 0 when out of memory. No undo log may be open. */
 export function listpackOf(encoding: u32, ptr: u32, start: u32, count: u32): u32 {
   free(unfinished);
   unfinished = 0;
   walkFrom(encoding, ptr, start, false);
-  let lp = lpNew();
-  for (let i: u32 = 0; i < count && lp != 0; i++) {
-    unfinished = lp;
+  unfinished = lpNew();
+  filledBytes = LP_HEADER_BYTES;
+  let isFilled = unfinished != 0;
+  for (let i: u32 = 0; i < count && isFilled; i++) {
     walkNext();
-    unfinished = 0;
-    lp = appendWalked(lp);
+    isFilled = fill(walkPtr, walkLength) && fill(scoreTextPtr, scoreText(walkScore));
   }
+  const lp = isFilled ? resize(unfinished, filledBytes + 1) : 0;
+  if (lp == 0) free(unfinished);
+  else {
+    store<u8>(lp + filledBytes, LP_END);
+    lpPutHeader(lp, filledBytes + 1, min<u32>(count << 1, u16.MAX_VALUE));
+  }
+  unfinished = 0;
   return lp;
 }

@@ -5,11 +5,10 @@
 import { bytesCompare } from "../../base/bytes";
 import { valuePtr } from "../../keyspace/entry";
 import { lpFirst, lpLast, lpNext, lpPrev } from "../../structures/listpack";
-import { foundScore, isPaged, isSmall, zsetCount, zsetFind } from "./edit";
+import { foundAt, foundScore, isPaged, isSmall, zsetCount, zsetFind } from "./edit";
 import {
   elementMember,
   elementMemberLength,
-  largeFind,
   largeRoot,
 } from "./large";
 import { pagedBefore, pagedBeforeMember, pagedCompareAt, pagedRank, pagedScoreAt } from "./paged";
@@ -17,7 +16,6 @@ import {
   memberCompare,
   scoreAt,
   smallBefore,
-  smallFind,
   smallLength,
   smallRank,
 } from "./small";
@@ -63,10 +61,10 @@ export function zsetRank(entry: u32, ptr: u32, length: u32): i32 {
   if (!zsetFind(entry, ptr, length)) return -1;
   const value = valuePtr(entry);
   return <i32>(isSmall(entry)
-    ? smallRank(value, smallFind(value, ptr, length))
+    ? smallRank(value, foundAt)
     : isPaged(entry)
     ? pagedRank(value, ptr, length, foundScore)
-    : treeRank(largeRoot(value), largeFind(value, ptr, length)));
+    : treeRank(largeRoot(value), foundAt));
 }
 
 // --------------------------------------------------------- ranges of members

@@ -119,10 +119,10 @@ function nextPaged(): bool {
   return true;
 }
 
-function nextSmall(): bool {
+function nextSmall(readsScore: bool): bool {
   if (next == 0) return false;
   const scoreElement = lpNext(lp, next);
-  walkScore = scoreAt(scoreElement);
+  if (readsScore) walkScore = scoreAt(scoreElement);
   lpView(next);
   walkAt = next;
   walkPtr = lpPtr;
@@ -137,7 +137,7 @@ function nextSmall(): bool {
 
 /** Goes to the next element; false at the end. */
 export function walkNext(): bool {
-  if (isSmall) return nextSmall();
+  if (isSmall) return nextSmall(true);
   if (next == 0) return isPaged && nextPaged();
   const element = leafElement(next, nextIndex);
   walkScore = elementScore(element);
@@ -155,6 +155,13 @@ export function walkNext(): bool {
     nextIndex = 0;
   }
   return true;
+}
+
+/** `walkNext` for a caller that does not read `walkScore`. */
+// @ts-ignore: decorator
+@inline
+export function walkNextMember(): bool {
+  return isSmall ? nextSmall(false) : walkNext();
 }
 
 export function walkMemberPtr(): u32 {

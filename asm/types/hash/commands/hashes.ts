@@ -31,6 +31,7 @@ import {
   FIELD_FOUND,
   hashCount,
   hashEnsure,
+  hashFieldExpiry,
   hashFind,
   hashFoundView,
   hashPutOrAbandon,
@@ -175,6 +176,18 @@ export function hashGetArguments(entry: u32, first: u32): u32 {
     if (hashGetReply(entry, argPtr(i), argLength(i)) == FIELD_EXPIRED) return i;
   }
   return frameArgc;
+}
+
+/**
+ * Replies with the time from `baseMs` until each field from argument 4 on expires, in units
+ * rounded up: -1 if it does not expire, -2 if it is not there.
+ */
+export function hashTimesReply(entry: u32, baseMs: f64, unitMs: u32): void {
+  replyArray(frameArgc - 4);
+  for (let i: u32 = 4; i < frameArgc; i++) {
+    const whenMs = hashFieldExpiry(entry, argPtr(i), argLength(i));
+    replyInteger(whenMs < 0 ? whenMs : (whenMs - <i64>baseMs + <i64>unitMs - 1) / <i64>unitMs);
+  }
 }
 
 /** The field of the walk as `what` (REPLY_FIELDS, REPLY_VALUES or both) says. */

@@ -24,7 +24,9 @@ import {
   replyArray,
   replyBulk,
   replyDouble,
+  replyInteger,
   replyNull,
+  replyNullArray,
   replyProto,
 } from "../../../resp/reply";
 import { lpFirst, lpLength, lpNext, lpPtr, lpView } from "../../../structures/listpack";
@@ -47,11 +49,13 @@ import {
   zsetFind,
   zsetRemove,
 } from "../edit";
+import { geoEncode, geoIsValid } from "../geo/hash";
 import {
   elementMember,
   elementMemberLength,
   largeDict,
 } from "../large";
+import { zsetRank } from "../range";
 import { elementScore } from "../../../structures/btree";
 import {
   walkByHash,
@@ -59,6 +63,7 @@ import {
   walkHash,
   walkLength,
   walkNext,
+  walkNextMember,
   walkPtr,
   walkScore,
 } from "../walk";
@@ -70,6 +75,8 @@ export const RUN_NAN: i32 = 2;
 
 /** Scores of the command under way, read before anything is changed. */
 let scores: u32 = 0;
+/** Arguments per member: its score or its coordinates, then the member. */
+let step: u32 = 2;
 
 let added: u32 = 0;
 let updated: u32 = 0;
@@ -95,16 +102,39 @@ export function zaddScore(): f64 {
   return addedScore;
 }
 
+/** The score that was read for the member of an index. */
+export function zaddScoreAt(index: u32): f64 {
+  return load<f64>(bufferData(scores) + (index << 3));
+}
+
+/** Makes room for the scores of the members from an argument on; false when out of memory. */
+function beginScores(first: u32, memberStep: u32): bool {
+  if (scores == 0) scores = bufferNew();
+  if (scores == 0) return false;
+  bufferReset(scores);
+  step = memberStep;
+  return bufferReserve(scores, (frameCount() - first) << 2);
+}
+
+/** `zaddScores` for triples of longitude, latitude and member; 0 if one is no valid place. */
+export function geoaddScores(first: u32): i32 {
+  if (!beginScores(first, 3)) return -1;
+  for (let i = first; i < frameCount(); i += 3) {
+    if (!parseF64(argPtr(i), argLength(i), 0)) return 0;
+    const x = parsedF64();
+    if (!parseF64(argPtr(i + 1), argLength(i + 1), 0) || !geoIsValid(x, parsedF64())) return 0;
+    store<f64>(bufferTake(scores, 8), geoEncode(x, parsedF64()));
+  }
+  return 1;
+}
+
 /**
  * Reads the scores of pairs of score and member from an argument on: 1, 0 if one
  * is no number, -1 when out of memory.
  */
 export function zaddScores(first: u32): i32 {
-  if (scores == 0) scores = bufferNew();
-  if (scores == 0) return -1;
-  bufferReset(scores);
+  if (!beginScores(first, 2)) return -1;
   const end = frameCount();
-  if (!bufferReserve(scores, (end - first) << 2)) return -1;
   for (let i = first; i < end; i += 2) {
     if (!parseF64(argPtr(i), argLength(i), 0)) return 0;
     store<f64>(bufferTake(scores, 8), parsedF64());
@@ -126,18 +156,17 @@ export function zaddRun(
   updated = 0;
   isProcessed = false;
   const end = frameCount();
-  if (!zsetExpect(entry, end - first >> 1)) return RUN_OUT_OF_MEMORY;
+  if (!zsetExpect(entry, (end - first) / step)) return RUN_OUT_OF_MEMORY;
   let at: u32 = 0;
-  for (let i = first; i < end; i += 2) {
-    const score = load<f64>(bufferData(scores) + at);
-    at += 8;
+  for (let i = first + step - 1; i < end; i += step) {
+    const score = zaddScoreAt(at++);
     const result = zsetAdd(
       db,
       argPtr(1),
       argLength(1),
       entry,
-      argPtr(i + 1),
-      argLength(i + 1),
+      argPtr(i),
+      argLength(i),
       score,
       options,
     );
@@ -171,6 +200,25 @@ export function zscoreReply(entry: u32, index: u32): void {
   if (entry != 0 && zsetFind(entry, argPtr(index), argLength(index))) {
     replyDouble(foundScore);
   } else replyNull();
+}
+
+/** Replies the scores of the members from argument 2 on. */
+export function zmscoreReply(entry: u32): void {
+  replyArray(frameCount() - 2);
+  for (let i: u32 = 2; i < frameCount(); i++) zscoreReply(entry, i);
+}
+
+/** Replies the rank of the member at argument 2, null if it is not there. */
+export function zrankReply(entry: u32, isReverse: bool, withScore: bool): void {
+  const rank = entry == 0 ? -1 : zsetRank(entry, argPtr(2), argLength(2));
+  if (rank < 0) {
+    if (withScore) replyNullArray();
+    else replyNull();
+    return;
+  }
+  if (withScore) replyArray(2);
+  replyInteger(isReverse ? <i64>zsetCount(entry) - 1 - rank : <i64>rank);
+  if (withScore) replyDouble(foundScore);
 }
 
 /** Flags of `zrangeReply`. */
@@ -214,7 +262,8 @@ function replyRange(
   if (count == 0) return;
   walkFrom(encoding, value, start, (flags & RANGE_REVERSE) != 0);
   for (let i: u32 = 0; i < count; i++) {
-    walkNext();
+    if (flags & RANGE_SCORES) walkNext();
+    else walkNextMember();
     replyWalked(flags);
   }
 }

@@ -107,14 +107,11 @@ export function geoDecode(score: f64): void {
   latitude = min<f64>(LATITUDE_MAX, max<f64>(-LATITUDE_MAX, (south + north) / 2));
 }
 
-/** The place of the character of a standard geohash in its alphabet. */
-export function geoStandardDigit(score: f64, index: u32): u32 {
+/** The 52 bits of the standard geohash of a score. */
+export function standardHash(score: f64): u64 {
   geoDecode(score);
   // Latitudes of the standard reach to the poles.
-  const hash = encode(longitude, latitude, STEP_MAX, 90);
-  // 52 bits make ten characters; the eleventh is always 0.
-  if (index >= 10) return 0;
-  return <u32>(hash >> <u64>(52 - (index + 1) * 5)) & 31;
+  return encode(longitude, latitude, STEP_MAX, 90);
 }
 
 // @ts-ignore: decorator
@@ -128,6 +125,41 @@ export function latitudeDistance(a: f64, b: f64): f64 {
   return EARTH_RADIUS_M * abs<f64>(radians(b) - radians(a));
 }
 
+let knownLatitude: f64 = 0;
+let knownCosine: f64 = 1;
+
+/** The cosine of a latitude, memoised: a search asks for that of its centre for every member. */
+export function latitudeCosine(degrees: f64): f64 {
+  if (degrees != knownLatitude) {
+    knownLatitude = degrees;
+    knownCosine = cosine(radians(degrees));
+  }
+  return knownCosine;
+}
+
+/** A lower bound of the cosine of a latitude, from that of a near one. */
+export function cosineAtLeast(degrees: f64, near: f64, nearCosine: f64): f64 {
+  return max<f64>(0, nearCosine - abs<f64>(radians(degrees) - radians(near)));
+}
+
+/** Far more than the relative rounding error of a haversine. */
+const HAVERSINE_MARGIN: f64 = 1.000001;
+
+/**
+ * Whether a lower bound of `geoDistance`, which needs no trigonometry, exceeds `metres`.
+ * `cosines` is at most the product of the cosines of the two latitudes.
+ */
+export function isSurelyFarther(aX: f64, aY: f64, bX: f64, bY: f64, cosines: f64, metres: f64): bool {
+  const x = (radians(bX) - radians(aX)) / 2;
+  const y = (radians(bY) - radians(aY)) / 2;
+  if (abs<f64>(x) > 0.5 || abs<f64>(y) > 0.5) return false;
+  // Two terms of the Taylor series are nearer to 0 than the sine, and an arc is longer than its sine.
+  const v = x * (1 - x * x * (1.0 / 6));
+  const u = y * (1 - y * y * (1.0 / 6));
+  const half = metres * (0.5 / EARTH_RADIUS_M);
+  return u * u + cosines * v * v > half * half * HAVERSINE_MARGIN;
+}
+
 /** Metres between two places on a sphere (haversine). */
 export function geoDistance(aX: f64, aY: f64, bX: f64, bY: f64): f64 {
   const v = sine((radians(bX) - radians(aX)) / 2);
@@ -136,7 +168,7 @@ export function geoDistance(aX: f64, aY: f64, bX: f64, bY: f64): f64 {
   const b = radians(bY);
   const u = sine((b - a) / 2);
   return 2.0 * EARTH_RADIUS_M *
-    arcSine(Math.sqrt(u * u + cosine(a) * cosine(b) * v * v));
+    arcSine(Math.sqrt(u * u + latitudeCosine(aY) * cosine(b) * v * v));
 }
 
 /** Degrees of latitude that a distance takes. */

@@ -2,7 +2,7 @@
  * The results of a search, in the order in which they were found. If only the nearest or
  * the farthest so many are wanted, the others are pruned, so memory does not grow with the area.
  *
- *   result, 24 bytes: f64 distance in metres, f64 score, u32 `walkAt`, u32 unused
+ *   result, 24 bytes: f64 distance in metres, f64 score, u32 `walkAt`, u32 index before sorting
  */
 import { bufferData, bufferLength, bufferReserve, bufferReset, bufferSetLength, bufferTake } from "../../../base/buffer";
 
@@ -76,6 +76,46 @@ function prune(count: u32): void {
     if (key < cutoff || key == cutoff && ties-- > 0) memory.copy(resultAt(kept++), resultAt(i), RESULT_BYTES);
   }
   bufferSetLength(results, kept * RESULT_BYTES);
+}
+
+/** Whether a result comes before another; of equal ones, that found first does. */
+// @ts-ignore: decorator
+@inline
+function precedes(a: u32, b: u32): bool {
+  const aKey = sortKey(load<f64>(a));
+  const bKey = sortKey(load<f64>(b));
+  return aKey < bKey || aKey == bKey && load<u32>(a, 20) < load<u32>(b, 20);
+}
+
+// @ts-ignore: decorator
+@inline
+function swap(a: u32, b: u32): void {
+  const head = v128.load(a);
+  const tail = load<u64>(a, 16);
+  v128.store(a, v128.load(b));
+  store<u64>(a, load<u64>(b, 16), 16);
+  v128.store(b, head);
+  store<u64>(b, tail, 16);
+}
+
+function siftDown(index: u32, count: u32): void {
+  for (let child: u32 = 2 * index + 1; child < count; child = 2 * index + 1) {
+    if (child + 1 < count && precedes(resultAt(child), resultAt(child + 1))) child++;
+    if (!precedes(resultAt(index), resultAt(child))) return;
+    swap(resultAt(index), resultAt(child));
+    index = child;
+  }
+}
+
+/** Puts the best results first, with heapsort. */
+export function geoResultsSort(): void {
+  const count = geoResultCount();
+  for (let i: u32 = 0; i < count; i++) store<u32>(resultAt(i), i, 20);
+  for (let i = count >> 1; i > 0; i--) siftDown(i - 1, count);
+  for (let end = count; end > 1; end--) {
+    swap(resultAt(0), resultAt(end - 1));
+    siftDown(0, end - 1);
+  }
 }
 
 /** Adds a result, unless enough better ones are known; false when out of memory. */

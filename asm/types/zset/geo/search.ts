@@ -8,23 +8,27 @@ import { ENCODING_PAGED, entryEncoding, valuePtr } from "../../../keyspace/entry
 import { undoResume, undoSuspend } from "../../../keyspace/undo";
 import { pagingBytes } from "../../../paged/value";
 import { replyBulk } from "../../../resp/reply";
-import { lpLength, lpPtr, lpView } from "../../../structures/listpack";
+import { lpFirst, lpLast, lpLength, lpNext, lpPtr, lpView } from "../../../structures/listpack";
 import { resultBuilder } from "../builder";
 import { isPaged, isSmall, zsetCount } from "../edit";
 import { elementMember, elementMemberLength } from "../large";
 import { BY_SCORE } from "../paged";
 import { zsetBefore } from "../range";
+import { scoreAt } from "../small";
 import { storeResult } from "../store";
 import { walkAt, walkFrom, walkLength, walkNext, walkPtr, walkScore } from "../walk";
 import {
   cellOf,
+  cosineAtLeast,
   degreesAcross,
   degreesAlong,
   east,
   geoDecode,
   geoDistance,
   hashOf,
+  isSurelyFarther,
   latitude,
+  latitudeCosine,
   latitudeDistance,
   longitude,
   north,
@@ -51,6 +55,7 @@ const ODD: u64 = 0xaaaaaaaaaaaaaaaa;
 // The shape that is searched.
 let centreX: f64 = 0;
 let centreY: f64 = 0;
+let centreCosine: f64 = 1;
 const CIRCLE: u32 = 0;
 const BOX: u32 = 1;
 const POLYGON: u32 = 2;
@@ -62,6 +67,10 @@ let boundWest: f64 = 0;
 let boundEast: f64 = 0;
 let boundSouth: f64 = 0;
 let boundNorth: f64 = 0;
+
+/** Bounds of the scores of the set that is searched. */
+let leastScore: f64 = 0;
+let greatestScore: f64 = 0;
 
 /** The cell of the centre and its neighbours: north, south, east, west, the corners. */
 const cells: u32 = <u32>memory.data(72, 8);
@@ -192,8 +201,11 @@ function coverShape(): u32 {
 /** The distance of the place last decoded, -1 if it is outside the shape. */
 function distanceWithin(): f64 {
   if (shape == POLYGON && !polygonHolds(longitude, latitude)) return -1;
+  const least = cosineAtLeast(latitude, centreY, centreCosine);
+  if (shape == CIRCLE && isSurelyFarther(centreX, centreY, longitude, latitude, centreCosine * least, widthM)) return -1;
   if (shape == BOX) {
     if (latitudeDistance(latitude, centreY) > heightM / 2) return -1;
+    if (isSurelyFarther(longitude, latitude, centreX, latitude, least * least, widthM / 2)) return -1;
     const across = geoDistance(longitude, latitude, centreX, latitude);
     if (across > widthM / 2) return -1;
   }
@@ -206,6 +218,7 @@ function searchCell(entry: u32, hash: u64, step: u32, limit: f64): bool {
   const shift = <u64>(STEP_MAX - step << 1);
   const least = <f64>(hash << shift);
   const end = <f64>(hash + 1 << shift);
+  if (end <= leastScore || least > greatestScore) return true;
   const rank = zsetBefore(entry, least, false);
   if (rank >= zsetCount(entry)) return true;
   walkFrom(entryEncoding(entry), valuePtr(entry), rank, false);
@@ -258,6 +271,11 @@ export function geoSearchPolygon(
 
 function searchShape(entry: u32, limit: f64): bool {
   const step = coverShape();
+  centreCosine = latitudeCosine(centreY);
+  // Each cell costs a small set a linear search.
+  const lp = isSmall(entry) ? valuePtr(entry) : 0;
+  leastScore = lp != 0 ? scoreAt(lpNext(lp, lpFirst(lp))) : -Infinity;
+  greatestScore = lp != 0 ? scoreAt(lpLast(lp)) : Infinity;
   let last: u32 = 0;
   for (let i: u32 = 0; i < CELLS; i++) {
     if (excluded & 1 << i) continue;

@@ -15,7 +15,7 @@ export interface ConditionedFields {
 }
 
 const CONDITIONS = ["nx", "xx", "gt", "lt"];
-const COUNT_MAX = 2n ** 31n - 1n;
+const COUNT_MAX = 2 ** 31 - 1;
 
 /**
  * Reads them from argument 3 on. Replies with an error and returns undefined if they
@@ -27,11 +27,11 @@ export function readConditionedFields(
 ): ConditionedFields | undefined {
   const fail = (error: string) => void call.reply.error(error);
   const elements = kindOf(call).word;
-  const name = elements.toUpperCase();
+  const name = elements === "fields" ? "FIELDS" : "MEMBERS";
   let fields: FieldList | undefined;
   let condition = 0;
   for (let index = 3; index < call.argc; index++) {
-    const word = call.argWord(index);
+    const word = call.argIs(index, elements) ? elements : call.argWord(index);
     if (CONDITIONS.includes(word)) {
       if (condition !== 0 && call.argWord(condition) !== word) {
         return fail("ERR Multiple condition flags specified");
@@ -53,12 +53,12 @@ export function readConditionedFields(
         } argument`,
       );
     }
-    const count = call.argInteger(index + 1);
-    if (count === undefined || count < 1n || count > COUNT_MAX) {
+    const count = Number(call.argInteger(index + 1) ?? 0);
+    if (count < 1 || count > COUNT_MAX) {
       return fail(countError);
     }
     if (count > call.argc - first) return fail("ERR wrong number of arguments");
-    fields = { first, count: Number(count), step: 1 };
+    fields = { first, count, step: 1 };
     index = first + fields.count - 1;
   }
   if (fields === undefined) return fail(`ERR missing ${name} argument`);

@@ -35,10 +35,10 @@ export interface FieldList {
 export const ONE_FIELD: FieldList = { first: 2, count: 1, step: 1 };
 
 /** The arguments that name fields. */
-export function* indexesOf(
-  { first, count, step }: FieldList,
-): Generator<number> {
-  for (let i = 0; i < count; i++) yield first + i * step;
+export function indexesOf({ first, count, step }: FieldList): number[] {
+  const indexes = new Array<number>(count);
+  for (let i = 0; i < count; i++) indexes[i] = first + i * step;
+  return indexes;
 }
 
 /**
@@ -65,7 +65,7 @@ export function readFieldList(
     return undefined;
   }
   const first = index + 2;
-  if (count !== BigInt(call.argc - first)) {
+  if (Number(count) !== call.argc - first) {
     call.reply.error(
       `ERR The \`num${word}\` parameter must match the number of arguments`,
     );

@@ -50,7 +50,8 @@ const TIMES: Readonly<
   pxat: [1n, false],
 };
 
-const COUNT_MAX = 2n ** 31n - 1n;
+const COUNT_MAX = 2 ** 31 - 1;
+const NO_WORDS: ReadonlySet<string> = new Set();
 
 /** The choice of a time, or of another word in its place. */
 export function expiryChoice(word: string): Choice {
@@ -79,13 +80,13 @@ export function readFieldOptions(
 ): FieldOptions | undefined {
   const fail = (error: string) => void call.reply.error(error);
   const elements = kindOf(call).word;
-  const words = new Set<string>();
-  const made = new Set<Choice>();
+  let words: Set<string> | undefined;
+  /** A bit for each choice that has been made. */
+  let made = 0;
   let fields: FieldList | undefined;
   let whenMs: bigint | undefined;
   for (let index = 2; index < call.argc; index++) {
-    const word = call.argWord(index);
-    if (word === elements) {
+    if (call.argIs(index, elements)) {
       if (fields !== undefined) {
         const name = elements.toUpperCase();
         return fail(`ERR ${name} keyword specified multiple times`);
@@ -95,15 +96,16 @@ export function readFieldOptions(
       index += 1 + fields.count * rules.step;
       continue;
     }
-    const choice = rules.choices.find((one) => one.words.includes(word));
-    if (choice === undefined) {
+    const word = optionAt(call, index, rules);
+    if (word === undefined) {
       return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
     }
-    if (made.has(choice)) return fail(choice.error);
-    made.add(choice);
+    const choice = rules.choices.findIndex((one) => one.words.includes(word));
+    if ((made & 1 << choice) !== 0) return fail(rules.choices[choice].error);
+    made |= 1 << choice;
     const time = TIMES[word];
     if (time === undefined) {
-      words.add(word);
+      (words ??= new Set()).add(word);
       continue;
     }
     if (++index === call.argc) return fail("ERR missing expire time");
@@ -115,7 +117,19 @@ export function readFieldOptions(
   if (fields === undefined) {
     return fail(`ERR missing ${elements.toUpperCase()} argument`);
   }
-  return { fields, words, whenMs };
+  return { fields, words: words ?? NO_WORDS, whenMs };
+}
+
+/** The word of a choice that an argument is, if any. */
+function optionAt(
+  call: Call,
+  index: number,
+  { choices }: FieldOptionRules,
+): string | undefined {
+  for (const { words } of choices) {
+    for (const word of words) if (call.argIs(index, word)) return word;
+  }
+  return undefined;
 }
 
 /** The fields whose number is at an argument; there may be more arguments behind them. */
@@ -128,15 +142,15 @@ function readCountedFields(
     call.reply.error(errors.wrongArity(call.entry.fullName));
     return undefined;
   }
-  const count = call.argInteger(index);
-  if (count === undefined || count < 1n || count > COUNT_MAX) {
+  const count = Number(call.argInteger(index) ?? 0);
+  if (count < 1 || count > COUNT_MAX) {
     call.reply.error(`ERR invalid number of ${kindOf(call).word}`);
     return undefined;
   }
   const first = index + 1;
-  if (count * BigInt(step) > call.argc - first) {
+  if (count * step > call.argc - first) {
     call.reply.error("ERR wrong number of arguments");
     return undefined;
   }
-  return { first, count: Number(count), step };
+  return { first, count, step };
 }

@@ -80,7 +80,7 @@ export function notifyHash(
   fields: FieldList,
 ): void {
   if (isNew) call.notify("new", "new", 1);
-  notifyFields(call, event, indexesOf(fields));
+  notifyFields(call, event, call.keyspace.wantsFields ? indexesOf(fields) : []);
 }
 
 /** Tells of a change of fields, which these arguments name. */

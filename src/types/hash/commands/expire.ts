@@ -185,9 +185,9 @@ function expiryOrReply(
       : "ERR Parameter `numFields` should be greater than 0",
   );
   if (request === undefined) return undefined;
-  const { condition } = request;
+  const { condition, fields } = request;
   const conditions = condition === 0 ? 0 : CONDITIONS[call.argWord(condition)];
-  return { ...request, whenMs, conditions };
+  return { fields, condition, whenMs, conditions };
 }
 
 /** HEXPIRE and its kind: argument 2 counts `unitMs` milliseconds each from `baseMs` on. */

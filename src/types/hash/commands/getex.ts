@@ -86,11 +86,10 @@ function hgetdelHandler(call: Call): void {
     () => x.hashGetDelete(db, entry, fields.first, fields.count),
   );
   if (taken === 0) return;
-  call.rewrite([
-    "HDEL",
-    call.effectArg(1),
-    ...call.effectArgs(fields.first, fields.count),
-  ]);
+  if (call.services.effects.isRecording) {
+    const names = call.effectArgs(fields.first, fields.count);
+    call.rewrite(["HDEL", call.effectArg(1), ...names]);
+  }
   notifyFields(call, "hdel", present);
   deleteIfEmpty(call, entry);
 }
@@ -139,7 +138,8 @@ function getAndExpire(
     if (!call.x.hashAllowExpiry(entry)) return -1;
     return replyValues(call, entry, fields, (index) => timed.add(entry, index));
   });
-  if (!timed.isOver && timed.indexes.length > 0) {
+  const { isRecording } = call.services.effects;
+  if (isRecording && !timed.isOver && timed.indexes.length > 0) {
     const names = timed.indexes.map((index) => call.effectArg(index));
     const key = call.effectArg(1);
     call.rewrite(["HPEXPIREAT", key, whenMs, "FIELDS", names.length, ...names]);

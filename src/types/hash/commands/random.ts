@@ -39,6 +39,7 @@ export const hrandfield: CommandSpec = {
 
 /** Fields drawn between two looks at whether the reply still has room. */
 const DRAWN_AT_ONCE = 1000;
+const PAIRS_MAX = INT64_MAX / 2n;
 
 function hrandfieldHandler(call: Call): void {
   if (call.argc > 2) {
@@ -68,7 +69,7 @@ function readCount(call: Call, hasValues: boolean): bigint | undefined {
   if (call.argc > 4 || (hasValues && !call.argIs(3, "withvalues"))) {
     return refuse(errors.SYNTAX);
   }
-  if (hasValues && (count < -INT64_MAX / 2n || count > INT64_MAX / 2n)) {
+  if (hasValues && (count < -PAIRS_MAX || count > PAIRS_MAX)) {
     return refuse("ERR value is out of range");
   }
   return count;
@@ -120,7 +121,7 @@ function replyDistinct(
   const { x } = call;
   const total = x.hashCount(entry) >>> 0;
   const wanted = count < total ? Number(count) : total;
-  replyHeader(call, BigInt(wanted), hasValues);
+  call.reply.array(hasValues && x.replyProtocol() === 2 ? wanted * 2 : wanted);
   if (wanted === 1) x.hashRandomMany(entry, 1, hasValues);
   else call.keyspace.need(x.hashRandomDistinct(entry, wanted, hasValues));
 }

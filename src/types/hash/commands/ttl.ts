@@ -77,39 +77,31 @@ export const hpexpiretime: CommandSpec = {
 
 /** `HTTL` and `STTL` */
 export function httlHandler(call: Call): void {
-  const nowMs = BigInt(call.nowMs);
-  replyTimes(call, (whenMs) => (whenMs + 999n - nowMs) / 1000n);
+  replyTimes(call, call.nowMs, 1000);
 }
 
 /** `HPTTL` and `SPTTL` */
 export function hpttlHandler(call: Call): void {
-  const nowMs = BigInt(call.nowMs);
-  replyTimes(call, (whenMs) => whenMs - nowMs);
+  replyTimes(call, call.nowMs, 1);
 }
 
 /** `HEXPIRETIME` and `SEXPIRETIME` */
 export function hexpiretimeHandler(call: Call): void {
-  replyTimes(call, (whenMs) => (whenMs + 999n) / 1000n);
+  replyTimes(call, 0, 1000);
 }
 
 /** `HPEXPIRETIME` and `SPEXPIRETIME` */
 export function hpexpiretimeHandler(call: Call): void {
-  replyTimes(call, (whenMs) => whenMs);
+  replyTimes(call, 0, 1);
 }
 
-/** For each field -2 if it is not there, -1 if it does not expire, or what `shown` makes of the time. */
-function replyTimes(call: Call, shown: (whenMs: bigint) => bigint): void {
+/** For each field -2 if it is not there, -1 if it does not expire, or the units from `baseMs` until it does. */
+function replyTimes(call: Call, baseMs: number, unitMs: number): void {
   const entry = call.lookupReadOf(1, kindOf(call).type);
   if (entry === WRONG) return;
   const fields = readFieldList(call, 2, noElement(call));
   if (fields === undefined) return;
   if (entry === 0) return replyNoFields(call, fields);
   if (isLasting(call, entry)) return replyLasting(call, entry, fields);
-  call.reply.array(fields.count);
-  for (let index = fields.first; index < call.argc; index++) {
-    const ptr = call.argPtr(index);
-    const length = call.argLength(index);
-    const whenMs = call.x.hashFieldExpiry(entry, ptr, length);
-    call.reply.bigInteger(whenMs < 0n ? whenMs : shown(whenMs));
-  }
+  call.x.hashTimesReply(entry, baseMs, unitMs);
 }

@@ -63,8 +63,13 @@ function readScores(
   const max = x.boundScore();
   const isMaxExcluded = x.boundIsExclusive() !== 0;
   return {
-    ...{ kind: "score", minIndex, maxIndex, min, max },
-    ...{ isMinExcluded, isMaxExcluded },
+    kind: "score",
+    minIndex,
+    maxIndex,
+    min,
+    max,
+    isMinExcluded,
+    isMaxExcluded,
   };
 }
 
@@ -88,8 +93,13 @@ function readMembers(
     return undefined;
   }
   return {
-    ...{ kind: "lex", minIndex, maxIndex, min: 0, max: 0 },
-    ...{ isMinExcluded: false, isMaxExcluded: false },
+    kind: "lex",
+    minIndex,
+    maxIndex,
+    min: 0,
+    max: 0,
+    isMinExcluded: false,
+    isMaxExcluded: false,
   };
 }
 

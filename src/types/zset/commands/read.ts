@@ -166,9 +166,7 @@ function zscoreHandler(call: Call): void {
 
 function zmscoreHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  call.reply.array(call.argc - 2);
-  for (let i = 2; i < call.argc; i++) call.x.zscoreReply(entry, i);
+  if (entry !== WRONG) call.x.zmscoreReply(entry);
 }
 
 function zrankHandler(call: Call): void {
@@ -191,16 +189,5 @@ function replyRank(call: Call, isReverse: boolean): void {
     return;
   }
   const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  const rank = entry === 0
-    ? -1
-    : x.zsetRank(entry, x.argPtr(2), x.argLength(2));
-  if (rank < 0) {
-    if (withScore) reply.nullArray();
-    else reply.null();
-    return;
-  }
-  if (withScore) reply.array(2);
-  reply.integer(isReverse ? (x.zsetCount(entry) >>> 0) - 1 - rank : rank);
-  if (withScore) reply.double(x.zsetFoundScore());
+  if (entry !== WRONG) x.zrankReply(entry, isReverse, withScore);
 }

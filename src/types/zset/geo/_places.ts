@@ -20,12 +20,12 @@ export interface Place {
 const RADIANS_A_DEGREE = Math.PI / 180;
 
 /** The units of distances, by the words for them. */
-const METRES: ReadonlyMap<string, number> = new Map([
-  ["m", 1],
-  ["km", 1000],
-  ["ft", 0.3048],
-  ["mi", 1609.34],
-]);
+const UNITS: readonly { readonly word: string; readonly metres: number }[] = [
+  { word: "m", metres: 1 },
+  { word: "km", metres: 1000 },
+  { word: "ft", metres: 0.3048 },
+  { word: "mi", metres: 1609.34 },
+];
 
 /** The words for the units, as an argument. */
 export const UNIT: readonly ArgumentSpec[] = [
@@ -89,13 +89,11 @@ export function readPlace(call: Call, index: number): Place | undefined {
 
 /** Metres a unit; replies and returns undefined if there is no such unit. */
 export function readUnit(call: Call, index: number): number | undefined {
-  const metres = METRES.get(call.argWord(index));
-  if (metres === undefined) {
-    call.reply.error(
-      "ERR unsupported unit provided. please use M, KM, FT, MI",
-    );
+  for (const { word, metres } of UNITS) {
+    if (call.argIs(index, word)) return metres;
   }
-  return metres;
+  call.reply.error("ERR unsupported unit provided. please use M, KM, FT, MI");
+  return undefined;
 }
 
 /** The place of a member, undefined if it is not there. */
@@ -106,13 +104,8 @@ export function placeOf(
 ): Place | undefined {
   const { x } = call;
   if (!x.zsetFind(entry, x.argPtr(index), x.argLength(index))) return undefined;
-  return placeOfScore(call, x.zsetFoundScore());
-}
-
-/** The place that a score stands for. */
-export function placeOfScore(call: Call, score: number): Place {
-  call.x.geoDecode(score);
-  return { x: call.x.geoLongitude(), y: call.x.geoLatitude() };
+  x.geoDecode(x.zsetFoundScore());
+  return { x: x.geoLongitude(), y: x.geoLatitude() };
 }
 
 /** The place below the middle of several, which are points in space. */
@@ -137,26 +130,4 @@ function fixed(value: number, digits: number): string {
   if (!Number.isFinite(value)) return value < 0 ? "-inf" : "inf";
   if (Math.abs(value) < 1e21) return value.toFixed(digits);
   return `${BigInt(value)}.${"0".repeat(digits)}`;
-}
-
-/** Replies a distance with four decimals. */
-export function replyDistance(call: Call, distance: number): void {
-  call.reply.text(fixed(distance, 4));
-}
-
-/** Replies a longitude and a latitude with as many decimals as tell something. */
-export function replyPlace(call: Call, place: Place): void {
-  call.reply.array(2);
-  replyDegrees(call, place.x);
-  replyDegrees(call, place.y);
-}
-
-/** Redis: addReplyHumanLongDouble. */
-function replyDegrees(call: Call, degrees: number): void {
-  const text = degrees.toFixed(17).replace(/\.?0+$/, "").replace(/^-0$/, "0");
-  if (call.x.replyProtocol() === 2) call.reply.text(text);
-  else {
-    const line = `,${text}\r\n`;
-    call.x.outputAppend(call.core.putText(line), line.length);
-  }
 }

@@ -7,12 +7,9 @@ import {
   middleOf,
   type Place,
   placeOf,
-  placeOfScore,
   readNumber,
   readPlace,
   readUnit,
-  replyDistance,
-  replyPlace,
 } from "./_places.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
 
@@ -346,41 +343,25 @@ function searchShape(
   ) !== 0;
 }
 
-/** The indexes of the core's results, in the order and of the number asked for. */
-function find(call: Call, entry: number, options: SearchOptions): number[] {
+/** Has the core find the results and put them in order; how many of them are asked for. */
+function find(call: Call, entry: number, options: SearchOptions): number {
   const { x } = call;
   const { count, isAny, order } = options;
   x.geoResultsReset(isAny ? 0 : count, order === "desc" ? 1 : 0);
   if (!searchShape(call, entry, options)) throw new OutOfMemory();
   const total = x.geoResultCount() >>> 0;
-  const found = Array.from({ length: total }, (_, index) => index);
   // The nearest so many: that takes an order.
-  if (order !== "none" || (count !== 0 && !isAny)) {
-    const sign = order === "desc" ? -1 : 1;
-    const distances = found.map((index) => x.geoResultDistance(index));
-    found.sort((a, b) => sign * (distances[a] - distances[b]));
-  }
-  return count === 0 ? found : found.slice(0, count);
+  if (order !== "none" || (count !== 0 && !isAny)) x.geoResultsSort();
+  return count === 0 ? total : Math.min(count, total);
 }
 
 function replyFound(
-  call: Call,
+  { x }: Call,
   entry: number,
-  options: SearchOptions,
-  found: readonly number[],
+  { metres, withDistance, withHash, withPlace }: SearchOptions,
+  found: number,
 ): void {
-  const { reply, x } = call;
-  const { withDistance, withHash, withPlace, metres } = options;
-  const more = Number(withDistance) + Number(withHash) + Number(withPlace);
-  reply.array(found.length);
-  for (const index of found) {
-    const score = x.geoResultScore(index);
-    if (more > 0) reply.array(more + 1);
-    x.geoResultReply(entry, index);
-    if (withDistance) replyDistance(call, x.geoResultDistance(index) / metres);
-    if (withHash) reply.integer(score);
-    if (withPlace) replyPlace(call, placeOfScore(call, score));
-  }
+  x.geoResultsReply(entry, found, metres, withDistance, withHash, withPlace);
 }
 
 function storeNothing(call: Call, destination: number): void {
@@ -398,11 +379,11 @@ function store(
   form: SearchForm,
   entry: number,
   options: SearchOptions,
-  found: readonly number[],
+  found: number,
 ): void {
   const { keyspace, x } = call;
   const { destination, storesDistance, metres } = options;
-  if (found.length === 0) {
+  if (found === 0) {
     storeNothing(call, destination);
     return;
   }
@@ -410,7 +391,7 @@ function store(
   const keyLength = x.argLength(destination);
   const old = keyspace.typeOf(keyspace.peek(call.db, key, keyLength));
   keyspace.need(x.geoStoreBegin());
-  for (const index of found) {
+  for (let index = 0; index < found; index++) {
     const score = storesDistance
       ? x.geoResultDistance(index) / metres
       : x.geoResultScore(index);
@@ -418,13 +399,13 @@ function store(
   }
   keyspace.need(x.geoStoreEnd(call.db, key, keyLength));
   // Storing counts as one change.
-  call.addDirty(found.length - 1);
+  call.addDirty(found - 1);
   call.notifyPut(old, destination);
   const event = form.destination === undefined
     ? "georadiusstore"
     : "geosearchstore";
   call.notify("zset", event, destination);
-  call.reply.integer(found.length);
+  call.reply.integer(found);
 }
 
 function refuse(call: Call, error: string): undefined {

@@ -1,12 +1,6 @@
 /** Adding places. */
 
-import {
-  TYPE_ZSET,
-  ZSET_ADDED,
-  ZSET_NX,
-  ZSET_UPDATED,
-  ZSET_XX,
-} from "../../../core/mod.ts";
+import { TYPE_ZSET, ZSET_NX, ZSET_XX } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
@@ -73,59 +67,36 @@ function geoaddHandler(call: Call): void {
     call.reply.error(errors.SYNTAX);
     return;
   }
-  const scores: number[] = [];
-  for (let i = first; i < call.argc; i += 3) {
-    const place = readPlace(call, i);
-    if (place === undefined) return;
-    scores.push(call.x.geoEncode(place.x, place.y));
+  const read = call.x.geoaddScores(first);
+  if (read < 0) throw new OutOfMemory();
+  if (read === 0) {
+    // The first place that is not valid replies its error.
+    for (let i = first; readPlace(call, i) !== undefined;) i += 3;
+    return;
   }
   const entry = call.lookupWriteOf(1, TYPE_ZSET);
-  if (entry !== WRONG) add(call, entry, first, options, scores);
+  if (entry !== WRONG) add(call, entry, first, options);
 }
 
-function add(
-  call: Call,
-  entry: number,
-  first: number,
-  options: number,
-  scores: readonly number[],
-): void {
+function add(call: Call, entry: number, first: number, options: number): void {
   const { x } = call;
-  let added = 0;
-  let updated = 0;
-  if (!x.zsetExpect(entry, scores.length)) throw new OutOfMemory();
-  let current = entry;
-  for (const [i, score] of scores.entries()) {
-    const member = first + i * 3 + 2;
-    const result = x.zsetAdd(
-      call.db,
-      x.argPtr(1),
-      x.argLength(1),
-      current,
-      x.argPtr(member),
-      x.argLength(member),
-      score,
-      options & (ZSET_NX | ZSET_XX),
-    );
-    if (result === 0) throw new OutOfMemory();
-    if (result === ZSET_ADDED) added++;
-    else if (result === ZSET_UPDATED) updated++;
-    current = x.zsetAddedEntry();
-  }
-  if (added + updated > 0) {
+  call.keyspace.need(x.zaddRun(call.db, entry, first, options));
+  const added = x.zaddAdded() >>> 0;
+  const changed = added + (x.zaddUpdated() >>> 0);
+  if (changed > 0) {
     if (entry === 0) call.notify("new", "new", 1);
     call.notify("zset", "zadd", 1);
-    if (call.services.effects.isRecording) rewrite(call, first, scores);
+    if (call.services.effects.isRecording) rewrite(call, first);
   }
-  call.reply.integer((options & CH) !== 0 ? added + updated : added);
+  call.reply.integer((options & CH) !== 0 ? changed : added);
 }
 
-function rewrite(call: Call, first: number, scores: readonly number[]): void {
-  const pairs: EffectArgument[] = [];
-  for (let i = 1; i < first; i++) pairs.push(call.effectArg(i));
-  for (const [i, score] of scores.entries()) {
-    pairs.push(String(score), call.effectArg(first + i * 3 + 2));
-  }
+function rewrite(call: Call, first: number): void {
   // In lower case, as Redis has it.
-  call.rewrite(["zadd", ...pairs]);
+  const effect: EffectArgument[] = ["zadd"];
+  for (let i = 1; i < first; i++) effect.push(call.effectArg(i));
+  for (let i = 0, at = first + 2; at < call.argc; i++, at += 3) {
+    effect.push(String(call.x.zaddScoreAt(i)), call.effectArg(at));
+  }
+  call.rewrite(effect);
 }

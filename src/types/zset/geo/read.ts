@@ -10,17 +10,8 @@ import {
   OPTIONAL,
   string,
 } from "../../../commands/spec.ts";
-import {
-  placeOf,
-  readUnit,
-  replyDistance,
-  replyPlace,
-  UNIT,
-} from "./_places.ts";
+import { readUnit, UNIT } from "./_places.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
-
-const ALPHABET = "0123456789bcdefghjkmnpqrstuvwxyz";
-const HASH_CHARACTERS = 11;
 
 /** `GEODIST` */
 export const geodist: CommandSpec = {
@@ -81,39 +72,15 @@ function geodistHandler(call: Call): void {
   const metres = call.argc === 5 ? readUnit(call, 4) : 1;
   if (metres === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  const a = entry === 0 ? undefined : placeOf(call, entry, 2);
-  const b = a === undefined ? undefined : placeOf(call, entry, 3);
-  if (a === undefined || b === undefined) call.reply.null();
-  else replyDistance(call, call.x.geoDistance(a.x, a.y, b.x, b.y) / metres);
+  if (entry !== WRONG) call.x.geodistReply(entry, metres);
 }
 
 function geohashHandler(call: Call): void {
-  const { reply, x } = call;
   const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  reply.array(call.argc - 2);
-  for (let i = 2; i < call.argc; i++) {
-    if (entry === 0 || !x.zsetFind(entry, x.argPtr(i), x.argLength(i))) {
-      reply.null();
-      continue;
-    }
-    const score = x.zsetFoundScore();
-    let text = "";
-    for (let at = 0; at < HASH_CHARACTERS; at++) {
-      text += ALPHABET[x.geoStandardDigit(score, at)];
-    }
-    reply.text(text);
-  }
+  if (entry !== WRONG) call.x.geohashReply(entry);
 }
 
 function geoposHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  call.reply.array(call.argc - 2);
-  for (let i = 2; i < call.argc; i++) {
-    const place = entry === 0 ? undefined : placeOf(call, entry, i);
-    if (place === undefined) call.reply.nullArray();
-    else replyPlace(call, place);
-  }
+  if (entry !== WRONG) call.x.geoposReply(entry);
 }

@@ -107,7 +107,10 @@ function geosearchHandler(call: Call): void {
 
 function geosearchstoreHandler(call: Call): void {
   search(call, {
-    ...{ source: 2, first: 3, from: "options", mayStore: false },
+    source: 2,
+    first: 3,
+    from: "options",
+    mayStore: false,
     destination: 1,
   });
 }
