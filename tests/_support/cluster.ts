@@ -11,6 +11,7 @@ const SETTLE_MS_MAX = 30_000;
 export interface ClusterOptions {
   readonly binary?: string;
   readonly options?: readonly string[];
+  readonly environment?: Record<string, string>;
 }
 
 /** Running nodes. `await using` stops them and deletes their store. */
@@ -66,6 +67,7 @@ export class TestCluster implements AsyncDisposable {
     const isAikv = binary === aikvBinary();
     const node = await startServer({
       binary,
+      environment: this.#options.environment,
       options: [
         ...["--cluster-enabled", "yes", "--cluster-node-timeout", "5000"],
         ...isAikv ? ["--cluster-store", `file:${this.#store}`] : [],

@@ -73,6 +73,11 @@ export function chooseFirstTier(size: string): void {
   firstTierSize = size;
 }
 
+/** `reactor` for all AiKv servers of this run, if it says so. */
+export function chosenReactor(): string | undefined {
+  return Deno.env.get("AIKV_TEST_REACTOR");
+}
+
 export interface StartOptions {
   /** Path or name of the server; {@linkcode aikvBinary} unless given. */
   readonly binary?: string;
@@ -307,6 +312,10 @@ export async function spawnServer(
   const firstTier = chosenFirstTier();
   if (firstTier !== undefined && binary === aikvBinary()) {
     args.push("--first-tier-size", firstTier);
+  }
+  const reactor = chosenReactor();
+  if (reactor !== undefined && binary === aikvBinary()) {
+    args.push("--reactor", reactor);
   }
   args.push(...(options.options ?? []));
   const child = new Deno.Command(binary, {

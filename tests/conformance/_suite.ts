@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { chosenFirstTier } from "../_support/mod.ts";
+import { chosenFirstTier, chosenReactor } from "../_support/mod.ts";
 import { parseSuiteOutput, type UnitResult } from "./_output.ts";
 import {
   INSTANCE_FOLDERS,
@@ -82,6 +82,12 @@ function withChosenFirstTier(directive: string): string {
     : `first-tier-size ${size}\n${directive}`;
 }
 
+/** Directives, behind that for the reactor of the whole run. */
+function withChosenReactor(directive: string): string {
+  const choice = chosenReactor();
+  return choice === undefined ? directive : `reactor ${choice}\n${directive}`;
+}
+
 /** A suite made ready to run; see {@linkcode prepareSuite}. */
 export class Suite {
   constructor(readonly options: SuiteOptions) {}
@@ -93,7 +99,9 @@ export class Suite {
   async runUnit(name: string): Promise<UnitResult> {
     const { scratch, waiting, unitTimeoutMs } = this.options;
     const { unit, directive: own } = unitVariant(name);
-    const directive = withChosenFirstTier(withChosenThreads(own));
+    const directive = withChosenReactor(
+      withChosenFirstTier(withChosenThreads(own)),
+    );
     // Valkey's suite has a client of another name, and waits by itself.
     if (existsSync(join(scratch, CLIENT))) {
       await this.#adapt(CLIENT, (text) => clientFor(text, directive));

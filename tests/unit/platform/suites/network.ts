@@ -11,6 +11,7 @@ import type {
   Stream,
 } from "../../../../src/base/interfaces.ts";
 import { CertificateAuthority } from "../../../_support/certificates.ts";
+import { streamSuite } from "./streams.ts";
 import { freePort, inDirectory, type Test } from "./support.ts";
 
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -61,6 +62,8 @@ async function assertEcho(network: Network, target: ConnectTarget) {
 
 /** @param make makes the network of the platform */
 export function networkSuite(test: Test, make: () => Network): void {
+  streamSuite(test, make);
+
   test("a connection out carries bytes both ways, over TCP and a Unix socket", async () => {
     const network = make();
     const host = "127.0.0.1";
