@@ -21,6 +21,7 @@ const ADDRESS_BYTES = 128;
 
 export const EPOLLIN = 1;
 export const EPOLLOUT = 4;
+export const EPOLLRDHUP = 0x2000;
 /** `EPOLLERR` and `EPOLLHUP`, which are reported whatever was asked for. */
 export const EPOLL_ENDED = 8 | 16;
 
@@ -88,6 +89,11 @@ export class SocketCalls {
   /** Removes a descriptor from a set; false if it was not there. */
   unwatch(set: number, descriptor: number): boolean {
     return this.watch(set, descriptor, 0, 0);
+  }
+
+  /** Adds a descriptor to a set, without events and with the token 0. */
+  restore(set: number, descriptor: number): void {
+    this.#libc.epoll_ctl(set, EPOLL_CTL_ADD, descriptor, this.#event.fill(0));
   }
 
   /** Waits for events; returns how many there are for `descriptorAt` and `eventsAt`. */

@@ -92,6 +92,8 @@ export class Reactor implements StreamHost {
 
   forget(descriptor: number): void {
     this.#streams[descriptor] = undefined;
+    // The runtime frees its record of a socket only if it finds the socket in its set.
+    this.calls.restore(this.#runtime.set, descriptor);
   }
 
   later(done: Done, count: number): void {
@@ -174,16 +176,24 @@ export class Reactor implements StreamHost {
   #round(timeoutMs: number): boolean {
     const { calls } = this;
     const count = calls.wait(this.set, timeoutMs);
-    let hadEvents = false;
     this.#isRuntimeReady = false;
+    // A client is answered in the light of what other servers have sent before.
+    const hadLinks = this.#dispatch(count, true);
+    return this.#dispatch(count, false) || hadLinks;
+  }
+
+  /** Handles the events of links, or of the other streams; true if there were any. */
+  #dispatch(count: number, ofLinks: boolean): boolean {
+    const { calls } = this;
+    let hadEvents = false;
     for (let i = 0; i < count; i++) {
       const descriptor = calls.descriptorAt(i);
       if (descriptor === this.#runtime.set) this.#isRuntimeReady = true;
-      else {
-        hadEvents = true;
-        // An earlier stream of this round may have closed it.
-        this.#streams[descriptor]?.onEvents(calls.eventsAt(i));
-      }
+      // An earlier stream of this round may have closed it.
+      const stream = this.#streams[descriptor];
+      if (stream?.isLink !== ofLinks) continue;
+      hadEvents = true;
+      stream.onEvents(calls.eventsAt(i));
     }
     if (hadEvents) this.#settle();
     return hadEvents;

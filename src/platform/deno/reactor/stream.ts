@@ -7,6 +7,7 @@ import {
   EPOLL_ENDED,
   EPOLLIN,
   EPOLLOUT,
+  EPOLLRDHUP,
   type SocketCalls,
 } from "../_socket_calls.ts";
 
@@ -21,6 +22,7 @@ export interface StreamHost {
   readonly input: Uint8Array;
   /** Calls `done` soon, but not before the caller has returned. */
   later(done: Done, count: number): void;
+  /** The stream is about to close its connection. */
   forget(descriptor: number): void;
 }
 
@@ -36,6 +38,8 @@ const WAITING_WRITE_BYTES = READ_BYTES_MAX;
 
 /** See the top of the file. At most one read and one write are pending. */
 export class ReactorStream extends ConnStream implements Stream {
+  /** Whether it is read through promises, as the links between servers are. */
+  isLink = false;
   readonly #host: StreamHost;
   readonly #calls: SocketCalls;
   readonly #socket: number;
@@ -47,6 +51,8 @@ export class ReactorStream extends ConnStream implements Stream {
   #writers: (() => void)[] | undefined = undefined;
   /** The kernel has reported an error or a hang-up: a call that fails does so for good. */
   #hasEnded = false;
+  /** The peer has sent its last byte, so no read has to wait. */
+  #isPeerDone = false;
   #isClosed = false;
 
   constructor(
@@ -65,6 +71,7 @@ export class ReactorStream extends ConnStream implements Stream {
   onEvents(events: number): void {
     if (events !== EPOLLIN) {
       if ((events & EPOLL_ENDED) !== 0) this.#hasEnded = true;
+      if ((events & EPOLLRDHUP) !== 0) this.#isPeerDone = true;
       this.#watch(this.#watched & ~EPOLLOUT);
       this.#wakeWriters();
       if (events === EPOLLOUT || this.#isClosed) return;
@@ -103,15 +110,17 @@ export class ReactorStream extends ConnStream implements Stream {
   override read(bytes: Uint8Array): Promise<number> {
     if (this.#isClosed) return Promise.reject(this.#failure());
     if (bytes.length === 0) return Promise.resolve(0);
+    this.isLink = true;
     return new Promise((resolve, reject) => {
       this.#read = { bytes, resolve, reject };
-      this.#watch(this.#watched | EPOLLIN);
+      this.#watch(this.#watched | EPOLLIN | EPOLLRDHUP);
+      if (this.#isPeerDone) this.#finishRead();
     });
   }
 
   #finishRead(): void {
     const read = this.#read;
-    if (read === undefined) return this.#watch(this.#watched & ~EPOLLIN);
+    if (read === undefined) return this.#watch(this.#watched & EPOLLOUT);
     const count = this.#calls.receive(this.#socket, read.bytes);
     if (count < 0 && !this.#hasEnded) return;
     this.#read = undefined;
