@@ -203,7 +203,7 @@ export interface Stream {
    */
   mustDrain?(done: () => void): boolean;
   close(): void;
-  /** A number for `fd=`: the runtime does not tell the real descriptor. */
+  /** A number for `fd=`: it is not the real descriptor. */
   readonly descriptor: number;
   /** `ip:port`, `[ip6]:port` or `path:0`. */
   readonly remoteAddress: string;
