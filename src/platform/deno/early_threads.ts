@@ -23,5 +23,7 @@ export const IO_WORKER: URL = new URL(
 /** Threads that wait for their first message. */
 export const earlyThreads: Worker[] = Array.from(
   { length: threadCount(Deno.args) },
-  () => new Worker(IO_WORKER, { type: "module" }),
+  // Without `inherit`, which copies them, threads share one set of permissions.
+  () =>
+    new Worker(IO_WORKER, { type: "module", deno: { permissions: "inherit" } }),
 );

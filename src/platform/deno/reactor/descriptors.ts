@@ -86,9 +86,10 @@ export class Descriptors {
     for (let descriptor = 0; descriptor < end; descriptor++) {
       if (this.#taken[descriptor] !== undefined) continue;
       if (!isAddress(calls.addressOf(descriptor, "local"), local)) continue;
-      // A listening socket has no peer.
       const found = calls.addressOf(descriptor, "peer");
-      if (peer === undefined ? !found : !isAddress(found, peer)) continue;
+      // Without a peer, a Unix socket is the listener, and a TCP socket has been reset.
+      if (found === undefined && peer !== undefined) return undefined;
+      if (found === undefined || peer && !isAddress(found, peer)) continue;
       if (calls.unwatch(this.#runtimeSet, descriptor)) return descriptor;
     }
     return undefined;
