@@ -209,6 +209,8 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   zlexcount: ends(lex),
   zremrangebyrank: ends(integer),
   zremrangebyscore: ends(score),
+  bzpopmin: (random) => [zset(random), score(random)],
+  bzpopmax: (random) => [zset(random), integer(random)],
   zpopmin: pop,
   zpopmax: pop,
   geoadd: (random) => [
@@ -234,14 +236,17 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   ],
   xadd: (random) => [
     stream(random),
-    ...random.pick([[], [], ["MAXLEN", "~", integer(random)], ["NOMKSTREAM"]]),
+    ...random.pick([[], [], ["MAXLEN", "~", integer(random)], [
+      "MAXLEN",
+      integer(random),
+    ], ["NOMKSTREAM"]]),
     "*",
     ...some(random, () => [word(random), word(random)]).flat(),
   ],
   xtrim: (random) => [
     stream(random),
     "maxlen",
-    random.pick(["~", "~", "="]),
+    ...random.pick([["~"], ["~"], ["="], []]),
     integer(random),
   ],
 };
@@ -273,6 +278,12 @@ function commandOf(random: SeededRandom): string {
   if (oddity === 0) args.push(word(random));
   else if (oddity === 1) args.pop();
   return [name, ...args].join(" ");
+}
+
+/** A command, behind one that keeps it from blocking if it could. */
+function withoutBlocking(command: string): string[] {
+  const [name, key] = command.split(" ");
+  return name.startsWith("bz") ? [`zadd ${key} 1.5 c`, command] : [command];
 }
 
 /** A server, its client, and what has come of commands. */
@@ -347,8 +358,8 @@ async function compare(
   for (let done = 0; done < operations(10_000); done += PIPELINE) {
     const commands = Array.from(
       { length: PIPELINE },
-      () => wrap(commandOf(random)),
-    );
+      () => commandOf(random),
+    ).flatMap(withoutBlocking).map(wrap);
     const told = `seed ${random.seed}:\n${commands.join("\n")}`;
     assert.deepEqual(
       await open.run(commands),

@@ -23,7 +23,6 @@ import {
   areShort,
   effectNumber,
   ELEMENTS_MAX,
-  findOf,
   findToRead,
   hasMemory,
   KEY_ABSENT,
@@ -43,13 +42,25 @@ import { TYPE_STREAM } from "./tag";
 const ID_TEXT: u32 = <u32>memory.data(48);
 const EQUALS: u32 = <u32>memory.data<u8>([0x3d]);
 
-/** Length that arguments 2 to 4 give as `MAXLEN ~ length`; 0 if they do not, or it is that. */
+/** Whether the trimming that `readMaxlen` read is approximate, and the argument behind it. */
+let isApproximate: bool = false;
+let afterMaxlen: u32 = 0;
+
+/** Length that the arguments from 2 on give as `MAXLEN [~] length`; 0 if they do not, or it is that. */
 function readMaxlen(): i64 {
-  if (frameArgc < 5 || argWord(2) != WORD_MAXLEN || !isSign(3, 0x7e)) return 0;
-  return parseI64(argPtr(4), argLength(4)) ? max<i64>(parsedI64(), 0) : 0;
+  if (frameArgc < 4 || argWord(2) != WORD_MAXLEN) return 0;
+  isApproximate = frameArgc > 4 && isSign(3, 0x7e);
+  afterMaxlen = isApproximate ? 5 : 4;
+  return parseI64(argPtr(afterMaxlen - 1), argLength(afterMaxlen - 1)) ? max<i64>(parsedI64(), 0) : 0;
 }
 
-/** Removes old nodes as long as so many entries stay. Memory cannot run out here. */
+/** Whether a trimming is the handler's: an exact one has no limit of its own, and changes pages. */
+function isTrimLong(entry: u32, lengthMax: i64): bool {
+  if (isApproximate || entry == KEY_ABSENT) return false;
+  return entryIsPaged(entry) || <i64>lengthOf(streamOf(entry)) - lengthMax > <i64>ELEMENTS_MAX;
+}
+
+/** Removes old entries as long as so many stay. Memory cannot run out here. */
 function trim(stream: u32, lengthMax: i64): void {
   streamTrim(
     stream,
@@ -57,8 +68,8 @@ function trim(stream: u32, lengthMax: i64): void {
     <u64>lengthMax,
     0,
     0,
-    true,
-    trimLimit(),
+    isApproximate,
+    isApproximate ? trimLimit() : 0,
     REFERENCES_KEEP,
   );
 }
@@ -72,17 +83,17 @@ function changesNoPage(stream: u32, first: u32, fields: u32, lengthMax: i64): bo
   return lengthMax == 0 || excess <= 0 || excess < nodeCount(nodeListpack(nodeFirst(stream)));
 }
 
-/** XADD with an ID of the server's choice, without options or with `MAXLEN ~`. */
+/** XADD with an ID of the server's choice, without options or with `MAXLEN`. */
 export function laneXadd(): bool {
   if (frameArgc < 5) return false;
   const lengthMax = readMaxlen();
-  const idIndex: u32 = lengthMax != 0 ? 5 : 2;
+  const idIndex: u32 = lengthMax != 0 ? afterMaxlen : 2;
   if (idIndex >= frameArgc || !isSign(idIndex, 0x2a)) return false;
   const fields = (frameArgc - idIndex - 1) >> 1;
   if (fields == 0 || (frameArgc - idIndex & 1) == 0) return false;
   if (!hasMemory() || !areShort()) return false;
   const old = peekOf(TYPE_STREAM);
-  if (old == KEY_OTHER) return false;
+  if (old == KEY_OTHER || lengthMax != 0 && isTrimLong(old, lengthMax)) return false;
   const isPaged = old != KEY_ABSENT && entryIsPaged(old);
   if (isPaged && !changesNoPage(streamOf(old), idIndex + 1, fields, lengthMax)) return false;
   const key = argPtr(1);
@@ -121,23 +132,25 @@ function recordXadd(idIndex: u32, length: u64): void {
   effectEnd();
 }
 
-/** XTRIM with `MAXLEN ~`. */
+/** XTRIM with `MAXLEN`. */
 export function laneXtrim(): bool {
-  if (frameArgc != 5 || memoryNearLimit()) return false;
+  if (memoryNearLimit()) return false;
   const lengthMax = readMaxlen();
-  if (lengthMax == 0) return false;
-  const entry = findOf(TYPE_STREAM);
-  if (entry == KEY_OTHER) return false;
+  if (lengthMax == 0 || frameArgc != afterMaxlen) return false;
+  const entry = peekOf(TYPE_STREAM);
+  if (entry == KEY_OTHER || isTrimLong(entry, lengthMax)) return false;
   if (entry == KEY_ABSENT) {
     replyInteger(0);
     return true;
   }
   if (entryIsPaged(entry)) return false;
+  touchFound(entry);
   const stream = streamOf(entry);
   trim(stream, lengthMax);
   if (trimmed != 0) {
     touched(laneDb, entry, <u32>trimmed);
-    if (effectsRecording()) recordXtrim(lengthOf(stream));
+    if (!isApproximate) propagate();
+    else if (effectsRecording()) recordXtrim(lengthOf(stream));
   }
   replyInteger(<i64>trimmed);
   return true;

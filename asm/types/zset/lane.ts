@@ -1,11 +1,12 @@
 /** Kernels of the fast lane for sorted sets. */
-import { parsedF64 } from "../../base/float_parse";
+import { parsedF64, parseF64 } from "../../base/float_parse";
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
+import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../../keyspace/effects_log";
 import { deleteEntry } from "../../keyspace/keyspace";
 import { random32 } from "../../keyspace/random";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
-import { replyArray, replyDouble, replyInteger, replyNull } from "../../resp/reply";
+import { replyArray, replyBulk, replyDouble, replyInteger, replyNull } from "../../resp/reply";
 import { ADD_GT, ADD_INCR, ADD_LT, ADD_NX, ADD_XX, isPaged, zsetCount, zsetRemoveRange } from "./edit";
 import {
   areShort,
@@ -178,15 +179,45 @@ export function laneZpop(isMax: bool): bool {
     return true;
   }
   const count = min<u32>(wanted, zsetCount(entry));
-  const left = zsetCount(entry) - count;
-  zrangeReply(entry, 0, count, RANGE_SCORES | (hasCount ? 0 : RANGE_FLAT) | (isMax ? RANGE_REVERSE : 0));
-  zsetRemoveRange(laneDb, entry, isMax ? left : 0, count);
-  if (left == 0) deleteEntry(laneDb, entry);
+  pop(entry, count, isMax, hasCount ? 0 : RANGE_FLAT);
   propagate();
   return true;
 }
 
+/** Replies members from one end with their scores, and removes them. */
+function pop(entry: u32, count: u32, isMax: bool, flags: u32): void {
+  const left = zsetCount(entry) - count;
+  zrangeReply(entry, 0, count, RANGE_SCORES | flags | (isMax ? RANGE_REVERSE : 0));
+  zsetRemoveRange(laneDb, entry, isMax ? left : 0, count);
+  if (left == 0) deleteEntry(laneDb, entry);
+}
+
+/** Timeouts up to this are valid at any time. */
+const TIMEOUT_SECONDS_MAX: f64 = 1e9;
+const ZPOPMIN: u32 = <u32>memory.data<u8>([0x5a, 0x50, 0x4f, 0x50, 0x4d, 0x49, 0x4e]);
+const ZPOPMAX: u32 = <u32>memory.data<u8>([0x5a, 0x50, 0x4f, 0x50, 0x4d, 0x41, 0x58]);
+
+/** BZPOPMIN and BZPOPMAX of one key that exists. The effect is the command that does not block. */
+function laneBzpop(isMax: bool): bool {
+  if (frameArgc != 3 || memoryNearLimit() || !parseF64(argPtr(2), argLength(2), 0)) return false;
+  if (parsedF64() < 0 || parsedF64() > TIMEOUT_SECONDS_MAX) return false;
+  const entry = findToWrite(false);
+  if (entry <= KEY_OTHER) return false;
+  replyArray(3);
+  replyBulk(argPtr(1), argLength(1));
+  pop(entry, 1, isMax, RANGE_FLAT | RANGE_BARE);
+  if (effectsRecording()) {
+    effectBegin(laneDb, 2);
+    effectArgument(isMax ? ZPOPMAX : ZPOPMIN, 7);
+    effectArgument(argPtr(1), argLength(1));
+    effectEnd();
+  }
+  return true;
+}
+
 export function addMemberKernels(): void {
+  addWritingKernel("bzpopmax", (): bool => laneBzpop(true));
+  addWritingKernel("bzpopmin", (): bool => laneBzpop(false));
   addWritingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR));
   addReadingKernel("zmscore", laneZmscore);
   addReadingKernel("zrandmember", laneZrandmember);

@@ -235,7 +235,7 @@ Deno.test("a kernel leaves to its handler what needs policy", () => {
     ...[["ZRANGEBYSCORE", "z", "x", "1"], ["ZRANGEBYSCORE", "z", "0", "nan"]],
     ...[["ZRANGEBYSCORE", "z", "0", "1", "LIMIT", "0", "x"]],
     ...[["ZRANGEBYSCORE", "z", "0", "1", "WITHSCORE"]],
-    ...[["XTRIM", "text", "MAXLEN", "~", "5"], ["XTRIM", "x", "MAXLEN", "5"]],
+    ...[["XTRIM", "text", "MAXLEN", "~", "5"], ["XTRIM", "x", "MAXLEN", "0"]],
     ...[["ZPOPMAX", "text"], ["ZPOPMAX"], ["SPOP", "text"], ["SPOP", "past"]],
     ...[["SPOP", "s", "1"], ["SPOP"], ["LRANGE", "text", "0", "1"]],
     ...[["LRANGE", "past", "0", "1"], ["LRANGE", "l", "x", "1"]],
