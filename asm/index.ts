@@ -69,6 +69,7 @@ export { crc64 } from "./base/crc64";
 export { xxh3 } from "./base/xxh3";
 export { digestClear, digestMix, digestMixNumber } from "./base/sha1";
 export { digestWord, digestXor, digestXorDigest } from "./base/sha1";
+export { isPlainNumber, plainSum, plainSumPtr } from "./base/plain_sum";
 export { globMatch } from "./base/glob";
 export { bytesCompare, bytesEqual, bytesIndexOf } from "./base/bytes";
 export {

@@ -1,7 +1,7 @@
 /**
  * Sums of numbers as C's `long double` has them on x86-64: 64 bits of mantissa,
  * rounded to nearest, ties to even. src/base/long_double.ts has all of that type;
- * here is what many numbers are added with. Exponents do not end: no sum of
+ * here is what common numbers are added with. Exponents do not end: no sum of
  * doubles leaves the type's range.
  *
  *   a number  +0 u64 mantissa, its highest bit set, or 0
@@ -11,11 +11,13 @@ import { divideWide, divideWideRest, pow5 } from "./_wide";
 
 export const EXTENDED_BYTES: u32 = 16;
 const TOP: u64 = 1 << 63;
+/** Any number of so many decimal digits fits in 64 bits. */
+const DIGITS_MAX: u32 = 19;
 
 /** Results of `extendedParse`. */
 export const PARSED: u32 = 1;
 export const NO_NUMBER: u32 = 0;
-/** Perhaps a number: with an exponent, or of more than 19 digits. */
+/** Perhaps a number: with an exponent, or of more than 19 digits on a side of the point. */
 export const UNUSUAL: u32 = 2;
 
 // @ts-ignore: decorator
@@ -158,7 +160,7 @@ export function extendedParse(number: u32, ptr: u32, length: u32): u32 {
       continue;
     }
     if (byte - 48 > 9) return unusual(byte);
-    if ((count != 0 || byte != 48) && ++count > 19) return UNUSUAL;
+    if ((count != 0 || byte != 48) && ++count > DIGITS_MAX) return parseLong(number, ptr, length);
     isEmpty = false;
     digits = digits * 10 + <u64>(byte - 48);
     if (hasPoint) places++;
@@ -167,6 +169,34 @@ export function extendedParse(number: u32, ptr: u32, length: u32): u32 {
   if (digits == 0) places = 0;
   if (places > 27) return UNUSUAL;
   divideByTens(number, digits, places, sign == 0x2d);
+  return PARSED;
+}
+
+/** `extendedParse` of more than DIGITS_MAX digits: the integer part and the fraction are read apart. */
+function parseLong(number: u32, ptr: u32, length: u32): u32 {
+  const sign = <u32>load<u8>(ptr);
+  let whole: u64 = 0;
+  let digits: u64 = 0;
+  let count: u32 = 0;
+  let hasPoint = false;
+  for (let i: u32 = sign == 0x2b || sign == 0x2d ? 1 : 0; i < length; i++) {
+    const byte = <u32>load<u8>(ptr + i);
+    if (byte == 0x2e && !hasPoint) {
+      hasPoint = true;
+      whole = digits;
+      digits = 0;
+      count = 0;
+    } else if (byte - 48 > 9 || ++count > DIGITS_MAX) return UNUSUAL;
+    else digits = digits * 10 + <u64>(byte - 48);
+  }
+  // Neither part has all the significant digits, so `whole` is not 0.
+  const divisor = pow5(<i32>count) << <u64>count;
+  const scale = clz(divisor);
+  const fraction = divideWide(digits << scale, 0, divisor << scale);
+  const zeros = clz(whole);
+  const high = zeros == 0 ? whole : whole << zeros | fraction >> 64 - zeros;
+  const low = fraction << zeros | <u64>(divideWideRest() != 0);
+  setRounded(number, high, low, -<i32>zeros, sign == 0x2d);
   return PARSED;
 }
 

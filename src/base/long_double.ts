@@ -104,6 +104,8 @@ export function addLongDouble(a: LongDouble, b: LongDouble): LongDouble {
     return b.kind === "infinite" && a.negative !== b.negative ? NAN : a;
   }
   if (b.kind === "infinite") return b;
+  // Aligning a number with the exponent of zero would take 16,000 bits.
+  if (isZero(a) !== isZero(b)) return isZero(a) ? b : a;
   const exponent = Math.min(a.exponent, b.exponent);
   const sum = alignedTo(exponent, a) + alignedTo(exponent, b);
   if (sum === 0n) {
@@ -124,6 +126,13 @@ export function negateLongDouble(value: LongDouble): LongDouble {
 
 /** Whether `a < b`; false if one of them is NaN. */
 export function isLessLongDouble(a: LongDouble, b: LongDouble): boolean {
+  // The number with the greater exponent has the greater magnitude, so its sign decides.
+  if (
+    a.kind === "finite" && b.kind === "finite" && a.exponent !== b.exponent &&
+    !isZero(a) && !isZero(b)
+  ) {
+    return a.exponent > b.exponent ? a.negative : !b.negative;
+  }
   // Only equal numbers have no difference: it is never too small to be told.
   const difference = addLongDouble(a, negateLongDouble(b));
   return difference.negative && !isZero(difference);

@@ -5,15 +5,7 @@ import {
   HASH_ADD_OVERFLOW,
   TYPE_HASH,
 } from "../../../core/mod.ts";
-import {
-  addLongDouble,
-  formatLongDoubleHuman,
-  isInfiniteLongDouble,
-  isNaNLongDouble,
-  type LongDouble,
-  longDoubleFromInteger,
-} from "../../../base/long_double.ts";
-import { longDoubleAt } from "../../../commands/_long_double.ts";
+import { longDoubleAt, needSum } from "../../../commands/_long_double.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -26,8 +18,6 @@ import {
 } from "../../../commands/spec.ts";
 import { ONE_FIELD } from "./_field_list.ts";
 import { FIELD_FOUND, findField, HASH_GONE, notifyHash } from "./_fields.ts";
-
-const ZERO = longDoubleFromInteger(0n);
 
 /** `HINCRBY` */
 export const hincrby: CommandSpec = {
@@ -92,22 +82,23 @@ function hincrbyHandler(call: Call): void {
 
 function hincrbyfloatHandler(call: Call): void {
   const { core, x } = call;
-  const increment = longDoubleAt(call, call.argPtr(3), call.argLength(3));
-  if (increment === null) return call.reply.error(errors.NOT_A_FLOAT);
-  if (isNaNLongDouble(increment) || isInfiniteLongDouble(increment)) {
-    return call.reply.error("ERR value is NaN or Infinity");
+  if (x.isPlainNumber(call.argPtr(3), call.argLength(3)) === 0) {
+    const increment = longDoubleAt(call, call.argPtr(3), call.argLength(3));
+    if (increment === null) return call.reply.error(errors.NOT_A_FLOAT);
+    if (increment.kind !== "finite") {
+      return call.reply.error("ERR value is NaN or Infinity");
+    }
   }
   const old = call.lookupWriteOf(1, TYPE_HASH);
   if (old === WRONG) return;
   const found = findField(call, old, 2);
   const entry = found === HASH_GONE ? 0 : old;
-  const value = found === FIELD_FOUND ? foundNumber(call, entry) : ZERO;
-  if (value === null) return call.reply.error("ERR hash value is not a float");
-  const sum = addLongDouble(value, increment);
-  if (isNaNLongDouble(sum) || isInfiniteLongDouble(sum)) {
-    return call.reply.error("ERR increment would produce NaN or Infinity");
-  }
-  const text = formatLongDoubleHuman(sum);
+  const isFound = found === FIELD_FOUND;
+  if (isFound) x.hashFoundView(entry);
+  const ptr = isFound ? x.hashValuePtr() : core.putText("0");
+  const length = isFound ? x.hashValueLength() >>> 0 : 1;
+  const text = needSum(call, ptr, length, 3, "ERR hash value is not a float");
+  if (text === undefined) return;
   const result = x.hashSet(
     call.db,
     call.argPtr(1),
@@ -123,13 +114,6 @@ function hincrbyfloatHandler(call: Call): void {
   if (call.services.effects.isRecording) propagateSum(call, entry, text);
   notifyHash(call, entry === 0, "hincrbyfloat", ONE_FIELD);
   call.reply.text(text);
-}
-
-/** The number the field found last holds, or null. */
-function foundNumber(call: Call, entry: number): LongDouble | null {
-  const { x } = call;
-  x.hashFoundView(entry);
-  return longDoubleAt(call, x.hashValuePtr(), x.hashValueLength() >>> 0);
 }
 
 /**

@@ -6,13 +6,9 @@ import {
   TYPE_STRING,
 } from "../../../core/mod.ts";
 import {
-  addLongDouble,
-  formatLongDoubleHuman,
-  isInfiniteLongDouble,
-  isNaNLongDouble,
-  longDoubleFromInteger,
-} from "../../../base/long_double.ts";
-import { longDoubleAt } from "../../../commands/_long_double.ts";
+  needSum,
+  NUMBER_TEXT_BYTES_MAX,
+} from "../../../commands/_long_double.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -22,11 +18,9 @@ import {
   key,
   keyAt,
 } from "../../../commands/spec.ts";
-import { KEEP_EXPIRY, longDoubleIn, notifyStored } from "./_values.ts";
+import { KEEP_EXPIRY, notifyStored } from "./_values.ts";
 
 const I64_MIN = -0x8000000000000000n;
-
-const ZERO = longDoubleFromInteger(0n);
 
 /** `INCR` */
 export const incr: CommandSpec = {
@@ -160,20 +154,14 @@ function incrbyfloatHandler(call: Call): void {
   const { core, x } = call;
   const entry = call.lookupWrite(1);
   if (entry !== 0 && !call.checkType(entry, TYPE_STRING)) return;
-  const value = entry === 0 ? ZERO : longDoubleIn(call, entry);
-  const increment = value === null
-    ? null
-    : longDoubleAt(call, x.argPtr(2), call.argLength(2));
-  if (value === null || increment === null) {
-    call.reply.error(errors.NOT_A_FLOAT);
-    return;
+  const length = entry === 0 ? 1 : x.stringLength(entry) >>> 0;
+  // The view of a paged string is a copy.
+  if (length > NUMBER_TEXT_BYTES_MAX) {
+    return call.reply.error(errors.NOT_A_FLOAT);
   }
-  const sum = addLongDouble(value, increment);
-  if (isNaNLongDouble(sum) || isInfiniteLongDouble(sum)) {
-    call.reply.error("ERR increment would produce NaN or Infinity");
-    return;
-  }
-  const text = formatLongDoubleHuman(sum);
+  const ptr = entry === 0 ? core.putText("0") : x.stringView(entry);
+  const text = needSum(call, ptr, length, 2, errors.NOT_A_FLOAT);
+  if (text === undefined) return;
   const textPtr = call.keyspace.need(core.putText(text));
   call.keyspace.need(
     x.stringSetDigits(
