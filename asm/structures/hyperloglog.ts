@@ -123,57 +123,54 @@ export function denseSet(registers: u32, index: u32, value: u32): void {
 
 /** Sixteen dense registers (12 bytes) are read by loads of 16 bytes. */
 const PACKED_BYTES: u32 = 12;
-/** The last of them, where nothing is behind. */
-const lastPacked: u32 = <u32>memory.data(16, 16);
 
-/** The bytes of sixteen registers, as `unpack` takes them. */
+/**
+ * The masks of `unpackMax` and `packAll`. V8 keeps a loaded vector in a register, whereas it
+ * builds a constant one again at each use.
+ */
+const MASKS: u32 = <u32>memory.data<u32>([0x00000fff, 0x0fff0000, 0x003f003f, 0x3f003f00], 16);
+
 // @ts-ignore: decorator
 @inline
-function packedAt(registers: u32, index: u32): v128 {
-  const at = registers + (index >> 2) * 3;
-  if (index != REGISTERS - 16) return v128.load(at);
-  memory.copy(lastPacked, at, PACKED_BYTES);
-  return v128.load(lastPacked);
+function maskAt(index: u32): v128 {
+  return v128.load32_splat(MASKS + (index << 2));
 }
 
-/** Sixteen registers of 6 bits to a byte each. */
-// @ts-ignore: decorator
-@inline
-function unpack(packed: v128): v128 {
-  const spread = i8x16.swizzle(
-    packed,
-    i8x16(0, 1, 2, -1, 3, 4, 5, -1, 6, 7, 8, -1, 9, 10, 11, -1),
-  );
-  const first = v128.and(spread, i32x4.splat(0x3f));
-  const second = v128.and(i32x4.shl(spread, 2), i32x4.splat(0x3f00));
-  const third = v128.and(i32x4.shl(spread, 4), i32x4.splat(0x3f0000));
-  const fourth = v128.and(i32x4.shl(spread, 6), i32x4.splat(0x3f000000));
-  return v128.or(v128.or(first, second), v128.or(third, fourth));
-}
+/** The shuffles that give each three bytes a lane of four, and that close the gaps again. */
+const SPREAD: u32 = <u32>memory.data<i8>([0, 1, 2, -1, 3, 4, 5, -1, 6, 7, 8, -1, 9, 10, 11, -1], 16);
+const GATHER: u32 = <u32>memory.data<i8>([0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, -1, -1, -1, -1], 16);
 
-/** Sixteen registers of a byte each to 6 bits, in the first 12 bytes. */
-// @ts-ignore: decorator
-@inline
-function pack(bytes: v128): v128 {
-  const first = v128.and(bytes, i32x4.splat(0x3f));
-  const second = v128.and(i32x4.shr_u(bytes, 2), i32x4.splat(0xfc0));
-  const third = v128.and(i32x4.shr_u(bytes, 4), i32x4.splat(0x3f000));
-  const fourth = v128.and(i32x4.shr_u(bytes, 6), i32x4.splat(0xfc0000));
-  const words = v128.or(v128.or(first, second), v128.or(third, fourth));
-  return i8x16.swizzle(
-    words,
-    i8x16(0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, -1, -1, -1, -1),
-  );
+/** Raises registers of a byte each to the dense ones at `packed`; `count` is a multiple of 16. */
+function unpackMax(bytes: u32, packed: u32, count: u32): void {
+  const spread = v128.load(SPREAD);
+  const lowPair = maskAt(0);
+  const highPair = maskAt(1);
+  const lowOne = maskAt(2);
+  const highOne = maskAt(3);
+  for (const end = bytes + count; bytes < end; bytes += 16) {
+    const words = i8x16.swizzle(v128.load(packed), spread);
+    const pairs = v128.or(v128.and(words, lowPair), v128.and(i32x4.shl(words, 4), highPair));
+    const values = v128.or(v128.and(pairs, lowOne), v128.and(i32x4.shl(pairs, 2), highOne));
+    v128.store(bytes, i8x16.max_u(v128.load(bytes), values));
+    packed += PACKED_BYTES;
+  }
 }
 
 /** Dense registers from REGISTERS bytes. */
 export function packAll(registers: u32, bytes: u32): void {
-  let at = registers;
-  for (let i: u32 = 0; i < REGISTERS; i += 16) {
-    const packed = pack(v128.load(bytes + i));
-    store<u64>(at, <u64>i64x2.extract_lane(packed, 0));
-    store<u32>(at, <u32>i32x4.extract_lane(packed, 2), 8);
-    at += PACKED_BYTES;
+  const gather = v128.load(GATHER);
+  const lowPair = maskAt(0);
+  const highPair = maskAt(1);
+  const lowOne = maskAt(2);
+  const highOne = maskAt(3);
+  for (const end = bytes + REGISTERS; bytes < end; bytes += 16) {
+    const values = v128.load(bytes);
+    const pairs = v128.or(v128.and(values, lowOne), i32x4.shr_u(v128.and(values, highOne), 2));
+    const words = v128.or(v128.and(pairs, lowPair), i32x4.shr_u(v128.and(pairs, highPair), 4));
+    const packed = i8x16.swizzle(words, gather);
+    v128.store64_lane(registers, packed, 0);
+    v128.store32_lane(registers, packed, 2, 8);
+    registers += PACKED_BYTES;
   }
 }
 
@@ -202,11 +199,74 @@ export function readRun(at: u32, end: u32): void {
   } else runLength = byte + 1;
 }
 
+/** The registers of the runs that `skipRuns` skipped, and the last of those runs, or 0. */
+export let skippedRegisters: u32 = 0;
+export let skippedLast: u32 = 0;
+
+/**
+ * Skips runs from `at` on, sixteen bytes at a time, as long as they hold at most `limit`
+ * registers in all. Returns the first run that was not skipped.
+ */
+export function skipRuns(at: u32, end: u32, limit: u32): u32 {
+  let registers: u32 = 0;
+  let last: u32 = 0;
+  while (end - at > 16) {
+    const bytes = v128.load(at);
+    const likeXzero = i8x16.gt_s(bytes, i8x16.splat(0x3f));
+    const seconds = secondBytes(<u32>i8x16.bitmask(likeXzero));
+    const overhang = seconds >> 16;
+    const total = registers + registersIn(bytes, likeXzero, seconds) +
+      <u32>load<u8>(at, 16) * overhang;
+    if (total > limit) break;
+    registers = total;
+    last = at + 15 - (seconds >> 15 & 1);
+    at += 16 + overhang;
+  }
+  skippedRegisters = registers;
+  skippedLast = last;
+  return at;
+}
+
+/**
+ * A bit for each second byte of an XZERO, from a bit for each byte that looks like a first
+ * one. In a row of those every other one is, so a carry marks the rows that begin at odd bits.
+ */
+// @ts-ignore: decorator
+@inline
+function secondBytes(likeXzero: u32): u32 {
+  const even: u32 = 0x15555;
+  const following = likeXzero << 1;
+  const oddStarts = likeXzero & ~even & ~following;
+  return (even ^ oddStarts + likeXzero << 1) & following;
+}
+
+/** The registers that sixteen bytes of runs account for. */
+// @ts-ignore: decorator
+@inline
+function registersIn(bytes: v128, likeXzero: v128, seconds: u32): u32 {
+  const bits = i8x16(1, 2, 4, 8, 16, 32, 64, -128, 1, 2, 4, 8, 16, 32, 64, -128);
+  const spread = i8x16.swizzle(
+    i32x4.splat(seconds),
+    i8x16(0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 1, 1, 1, 1),
+  );
+  const isSecond = i8x16.eq(v128.and(spread, bits), bits);
+  const isVal = i8x16.lt_s(bytes, i8x16.splat(0));
+  const lengthBits = v128.bitselect(i8x16.splat(3), i8x16.splat(63), isVal);
+  const lengths = v128.and(bytes, lengthBits);
+  const ofFirst = i8x16.add(v128.andnot(lengths, likeXzero), i8x16.splat(1));
+  const low = i16x8.extadd_pairwise_i8x16_u(v128.bitselect(bytes, ofFirst, isSecond));
+  const high = i16x8.extadd_pairwise_i8x16_u(v128.and(lengths, v128.andnot(likeXzero, isSecond)));
+  const sums = i32x4.extadd_pairwise_i16x8_u(i16x8.add(low, i16x8.shl(high, 8)));
+  const pairs = <u64>i64x2.extract_lane(sums, 0) + <u64>i64x2.extract_lane(sums, 1);
+  return <u32>pairs + <u32>(pairs >> 32);
+}
+
 /** Whether the runs of a sparse one stand for all registers and no more. */
 export function sparseIsWhole(ptr: u32, length: u32): bool {
   const end = ptr + length;
-  let index: u32 = 0;
-  for (let at = ptr + HEADER_BYTES; at < end; at += runBytes) {
+  let at = skipRuns(ptr + HEADER_BYTES, end, REGISTERS);
+  let index = skippedRegisters;
+  for (; at < end; at += runBytes) {
     readRun(at, end);
     index += runLength;
     if (index > REGISTERS) return false;
@@ -249,11 +309,14 @@ export function unionClear(): void {
   memory.fill(union, 0, REGISTERS);
 }
 
+/** A copy of the last sixteen dense registers, behind which nothing may be read. */
+const lastPacked: u32 = <u32>memory.data(16, 16);
+
 function mergeDense(registers: u32): void {
-  for (let i: u32 = 0; i < REGISTERS; i += 16) {
-    const others = unpack(packedAt(registers, i));
-    v128.store(union + i, i8x16.max_u(v128.load(union + i), others));
-  }
+  const last = REGISTERS - 16;
+  unpackMax(union, registers, last);
+  memory.copy(lastPacked, registers + registerByte(last), PACKED_BYTES);
+  unpackMax(union + last, lastPacked, 16);
 }
 
 /** Merges one that looks right into the union; false when it is corrupt. */
@@ -292,20 +355,48 @@ function tally(value: u32, registers: u32): void {
   store<u32>(at, load<u32>(at) + registers);
 }
 
-/** Counts eight registers of a byte each. */
-function tallyEight(bytes: u64): void {
-  if (bytes == 0) return tally(0, 8);
-  for (let i = 0; i < 8; i++) {
-    tally(<u32>bytes & 63, 1);
-    bytes >>= 8;
-  }
-}
+/** Bytes whose matches fit counters of one byte: 128 vectors. */
+const TALLY_BYTES: u32 = 2048;
 
+/** Adds sixteen counters of one byte to the histogram. */
 // @ts-ignore: decorator
 @inline
-function tallySixteen(bytes: v128): void {
-  tallyEight(<u64>i64x2.extract_lane(bytes, 0));
-  tallyEight(<u64>i64x2.extract_lane(bytes, 1));
+function tallyLanes(value: u32, counts: v128): void {
+  const sums = i32x4.extadd_pairwise_i16x8_u(i16x8.extadd_pairwise_i8x16_u(counts));
+  const pairs = <u64>i64x2.extract_lane(sums, 0) + <u64>i64x2.extract_lane(sums, 1);
+  tally(value, <u32>pairs + <u32>(pairs >> 32));
+}
+
+/** Counts which of TALLY_BYTES registers hold `value` and each of the three values above it. */
+function tallyFour(from: u32, value: u32): void {
+  const first = i8x16.splat(<i8>value);
+  const second = i8x16.splat(<i8>(value + 1));
+  const third = i8x16.splat(<i8>(value + 2));
+  const fourth = i8x16.splat(<i8>(value + 3));
+  let firsts = i8x16.splat(0);
+  let seconds = firsts;
+  let thirds = firsts;
+  let fourths = firsts;
+  for (let at = from; at < from + TALLY_BYTES; at += 16) {
+    const bytes = v128.load(at);
+    firsts = i8x16.sub(firsts, i8x16.eq(bytes, first));
+    seconds = i8x16.sub(seconds, i8x16.eq(bytes, second));
+    thirds = i8x16.sub(thirds, i8x16.eq(bytes, third));
+    fourths = i8x16.sub(fourths, i8x16.eq(bytes, fourth));
+  }
+  tallyLanes(value, firsts);
+  tallyLanes(value + 1, seconds);
+  tallyLanes(value + 2, thirds);
+  tallyLanes(value + 3, fourths);
+}
+
+/** Counts the registers of the union, four values at a time, until all are accounted for. */
+function tallyUnion(): void {
+  let counted: u32 = 0;
+  for (let value: u32 = 0; value < 64 && counted < REGISTERS; value += 4) {
+    for (let from = union; from < union + REGISTERS; from += TALLY_BYTES) tallyFour(from, value);
+    for (let i = value; i < value + 4; i++) counted += load<u32>(histogram + (i << 2));
+  }
 }
 
 function tallySparse(ptr: u32, length: u32): bool {
@@ -376,14 +467,16 @@ function estimate(): i64 {
 /** The last cardinality that was computed. */
 export let cardinality: i64 = 0;
 
-/** Computes the cardinality of one that looks right; false when it is corrupt. */
+/** Computes the cardinality of one that looks right; false when it is corrupt. It may overwrite the union. */
 export function countOf(ptr: u32, length: u32): bool {
-  memory.fill(histogram, 0, 64 * 4);
   if (isDense(ptr)) {
-    for (let i: u32 = 0; i < REGISTERS; i += 16) {
-      tallySixteen(unpack(packedAt(ptr + HEADER_BYTES, i)));
-    }
-  } else if (!tallySparse(ptr, length)) return false;
+    unionClear();
+    mergeDense(ptr + HEADER_BYTES);
+    countUnion();
+    return true;
+  }
+  memory.fill(histogram, 0, 64 * 4);
+  if (!tallySparse(ptr, length)) return false;
   cardinality = estimate();
   return true;
 }
@@ -391,8 +484,6 @@ export function countOf(ptr: u32, length: u32): bool {
 /** Computes the cardinality of the union. */
 export function countUnion(): void {
   memory.fill(histogram, 0, 64 * 4);
-  for (let i: u32 = 0; i < REGISTERS; i += 16) {
-    tallySixteen(v128.load(union + i));
-  }
+  tallyUnion();
   cardinality = estimate();
 }

@@ -25,6 +25,9 @@ import {
   runBytes,
   runLength,
   runValue,
+  skippedLast,
+  skippedRegisters,
+  skipRuns,
   sparseToDense,
 } from "../../structures/hyperloglog";
 
@@ -215,9 +218,9 @@ function setSparse(index: u32, value: u32): i32 {
   if (!room(editLength + SPLIT_ROOM_BYTES)) return EDIT_OUT_OF_MEMORY;
   const data = editData;
   const end = data + editLength;
-  let at = data + HEADER_BYTES;
-  let before: u32 = 0;
-  let first: u32 = 0;
+  let at = skipRuns(data + HEADER_BYTES, end, index);
+  let before = skippedLast;
+  let first = skippedRegisters;
   while (at < end) {
     readRun(at, end);
     if (index < first + runLength) break;

@@ -232,6 +232,10 @@ function editUnion(): i32 {
       packAll(editData + HEADER_BYTES, union);
       break;
     }
+    if ((i & 15) == 0 && !v128.any_true(v128.load(union + i))) {
+      i += 15;
+      continue;
+    }
     const value = <u32>load<u8>(union + i);
     if (value == 0) continue;
     const result = editSet(i, value);
