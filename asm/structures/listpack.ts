@@ -34,6 +34,7 @@ const COUNT_UNKNOWN: u32 = 65535;
 /** As Redis: a listpack may be no larger. */
 export const LP_BYTES_MAX: u32 = 1 << 30;
 
+const SHORT_STRING: u32 = 0x80;
 const STRING_32: u32 = 0xf0;
 const INT_16: u32 = 0xf1;
 const INT_24: u32 = 0xf2;
@@ -104,6 +105,18 @@ function backBytes(length: u32): u32 {
 // @ts-ignore: decorator
 @inline
 export function elementBytes(p: u32): u32 {
+  const mark = <u32>load<u8>(p);
+  return isShortString(mark) ? mark - SHORT_STRING + 2 : anyElementBytes(p);
+}
+
+/** Whether the first byte of an element is that of a string of up to 63 bytes. */
+// @ts-ignore: decorator
+@inline
+function isShortString(mark: u32): bool {
+  return (mark & 0xc0) == SHORT_STRING;
+}
+
+function anyElementBytes(p: u32): u32 {
   const bytes = encodedBytes(p);
   return bytes + backBytes(bytes);
 }
@@ -243,6 +256,7 @@ export function lpFind(
 ): u32 {
   const isInteger = length <= 20 && parseI64(ptr, length);
   const integer = parsedI64();
+  if (!isInteger && length != 0 && length < 64) return findShort(p, ptr, length, skip);
   while (p != 0) {
     if (lpGet(p)) {
       if (isInteger && lpInt == integer) return p;
@@ -253,6 +267,28 @@ export function lpFind(
     for (let i = skip; i > 0 && p != 0; i--) p = lpNext(lp, p);
   }
   return 0;
+}
+
+/** `lpFind` of a text of 1 to 63 bytes that is no integer. Its last byte is compared first. */
+function findShort(p: u32, ptr: u32, length: u32, skip: u32): u32 {
+  if (p == 0) return 0;
+  const last = <u32>load<u8>(ptr + length - 1);
+  let toSkip: u32 = 0;
+  while (true) {
+    const mark = <u32>load<u8>(p);
+    const isShort = isShortString(mark);
+    if (!isShort && mark == <u32>LP_END) return 0;
+    if (toSkip != 0) toSkip--;
+    else {
+      toSkip = skip;
+      // A listpack from elsewhere may hold a short string in a longer encoding.
+      const mayMatch = isShort
+        ? mark - SHORT_STRING == length && <u32>load<u8>(p + length) == last
+        : mark >= 0xe0;
+      if (mayMatch && !lpGet(p) && lpLength == length && bytesEqual(lpPtr, ptr, length)) return p;
+    }
+    p += isShort ? mark - SHORT_STRING + 2 : anyElementBytes(p);
+  }
 }
 
 // ------------------------------------------------------------------ writing

@@ -7,7 +7,6 @@ import {
   lpAppend,
   lpBytes,
   lpCount,
-  lpEquals,
   lpFind,
   lpFirst,
   lpNew,
@@ -61,14 +60,11 @@ export function lpOfOne(ptr: u32, length: u32): u32 {
   return lp;
 }
 
-/** How many elements equal a string. */
-export function lpMatches(lp: u32, ptr: u32, length: u32): u32 {
+/** How many elements equal a string, counted up to `limit`. */
+export function lpMatches(lp: u32, ptr: u32, length: u32, limit: u32): u32 {
   let matches: u32 = 0;
   let p = lpFind(lp, lpFirst(lp), ptr, length, 0);
-  while (p != 0) {
-    matches++;
-    p = lpFind(lp, lpNext(lp, p), ptr, length, 0);
-  }
+  while (p != 0 && ++matches < limit) p = lpFind(lp, lpNext(lp, p), ptr, length, 0);
   return matches;
 }
 
@@ -92,17 +88,17 @@ export function lpWithout(
   let out = target + LP_HEADER_BYTES;
   let kept = lp + LP_HEADER_BYTES;
   let p = lpFirst(lp);
-  while (p != 0 && take != 0) {
+  while (take != 0) {
+    p = lpFind(lp, p, ptr, length, 0);
+    if (p == 0) break;
     // Looked at before what stands in front of it moves.
     const next = lpNext(lp, p);
-    if (lpEquals(p, ptr, length)) {
-      if (skip != 0) skip--;
-      else {
-        memory.copy(out, kept, p - kept);
-        out += p - kept;
-        kept = next != 0 ? next : end;
-        take--;
-      }
+    if (skip != 0) skip--;
+    else {
+      memory.copy(out, kept, p - kept);
+      out += p - kept;
+      kept = next != 0 ? next : end;
+      take--;
     }
     p = next;
   }

@@ -472,13 +472,13 @@ export let deleted: u32 = 0;
 /** `matchesIn` ran out of memory. */
 let isBlind: bool = false;
 
-/** How many elements of a node are equal to a string. */
-function matchesIn(node: u32, ptr: u32, length: u32): u32 {
+/** How many elements of a node are equal to a string, counted up to `limit`. */
+function matchesIn(node: u32, ptr: u32, length: u32, limit: u32): u32 {
   const data = nodeView(node);
   isBlind = data == 0;
   if (isBlind) return 0;
   let matches: u32 = 0;
-  if (!nodeIsPlain(node)) matches = lpMatches(data, ptr, length);
+  if (!nodeIsPlain(node)) matches = lpMatches(data, ptr, length, limit);
   else if (nodeBytes(node) == length && bytesEqual(data, ptr, length)) {
     matches = 1;
   }
@@ -524,7 +524,7 @@ export function listDeleteEqual(
   let ok = true;
   while (ok && node != 0 && deleted < limit) {
     const next = fromTail ? nodePrev(node) : nodeNext(node);
-    const matches = matchesIn(node, ptr, length);
+    const matches = matchesIn(node, ptr, length, fromTail ? u32.MAX_VALUE : limit - deleted);
     if (isBlind || !undoReserve(STEP_RECORDS)) ok = false;
     else if (matches != 0) {
       const take = min<u32>(matches, limit - deleted);
