@@ -429,6 +429,7 @@ export {
   sortLength,
   sortLoad,
   sortPtr,
+  sortReply,
   sortRun,
   sortScore,
   sortScores,

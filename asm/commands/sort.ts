@@ -20,6 +20,7 @@ import {
   LOOKUP_TOUCH,
 } from "../keyspace/keyspace";
 import { stringView, viewLength, viewPtr } from "../types/string/string";
+import { replyBulk } from "../resp/reply";
 import { entryOperations } from "../types/table";
 
 const RECORD_BYTES: u32 = 24;
@@ -107,6 +108,14 @@ export function sortPtr(index: u32): u32 {
 
 export function sortLength(index: u32): u32 {
   return load<u32>(recordAt(index), 12);
+}
+
+/** Replies with `total` elements from a place on, forwards or backwards. */
+export function sortReply(first: u32, total: u32, backwards: bool): void {
+  for (let i: u32 = 0; i < total; i++) {
+    const record = recordAt(backwards ? first - i : first + i);
+    replyBulk(load<u32>(record, 8), load<u32>(record, 12));
+  }
 }
 
 /**

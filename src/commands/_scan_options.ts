@@ -51,6 +51,10 @@ export function readScanCursor(
   index: number,
   bits = 32,
 ): number | undefined {
+  const plain = call.argInteger(index);
+  if (plain !== undefined && plain >= 0n && plain <= 0xffffffffn) {
+    return Number(plain);
+  }
   const text = call.argPrinted(index);
   const parts = /^[\t-\r ]*([+-]?)(?=[0-9])0*([0-9]{0,20})$/.exec(text);
   const value = BigInt(parts?.[2] || 0);

@@ -315,6 +315,7 @@ function dropExpired(call: Call, old: number): void {
 
 /** Propagates the command with the time at which the key expires. */
 function propagateAbsolute(call: Call, whenMs: bigint): void {
+  if (!call.services.effects.isRecording) return;
   const others = Array.from(
     { length: call.argc - 3 },
     (_, index) => call.effectArg(index + 3),

@@ -194,7 +194,9 @@ function deleteNow(call: Call, entry: number): void {
 function setExpiry(call: Call, entry: number, whenMs: bigint): void {
   call.keyspace.need(call.x.setExpiry(call.db, entry, whenMs));
   call.addDirty(1);
-  if (call.entry.fullName !== "pexpireat") {
+  if (
+    call.services.effects.isRecording && call.entry.fullName !== "pexpireat"
+  ) {
     const conditions = Array.from(
       { length: call.argc - 3 },
       (_, index) => call.effectArg(index + 3),

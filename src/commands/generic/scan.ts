@@ -202,7 +202,8 @@ export function stepThrough(
 ): Found {
   const { lsm } = call.services;
   if (lsm !== undefined) return stepWithStore(call, lsm, cursor, count, filter);
-  return { ...stepInMemory(call, cursor, count, filter, 0), names: [] };
+  const { next, looked, kept } = stepInMemory(call, cursor, count, filter, 0);
+  return { next, looked, kept, names: [] };
 }
 
 /**

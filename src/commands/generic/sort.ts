@@ -320,9 +320,12 @@ function replyPlaces(
 ): void {
   const { reply, x } = call;
   reply.array((places.end - places.first) * Math.max(gets.length, 1));
+  if (gets.length === 0) {
+    const { first, end, isReversed } = places;
+    return x.sortReply(placeAt(places, first), end - first, isReversed);
+  }
   for (let index = places.first; index < places.end; index++) {
     const place = placeAt(places, index);
-    if (gets.length === 0) reply.bulk(x.sortPtr(place), x.sortLength(place));
     for (const get of gets) {
       if (!findSortValue(call, get, place)) reply.null();
       else reply.bulk(sortValue.ptr, sortValue.length);

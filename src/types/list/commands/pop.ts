@@ -154,7 +154,8 @@ export function readManyPop(call: Call, index: number): ManyPop | undefined {
     }
     count = given;
   }
-  const keys = Array.from({ length: numkeys }, (_, i) => index + 1 + i);
+  const keys: number[] = [];
+  for (let key = index + 1; key < where; key++) keys.push(key);
   return { keys, isLeft, count };
 }
 

@@ -213,19 +213,23 @@ function readOperation(
   if (offset === undefined) return undefined;
   const operand = name === "get" ? 0n : call.needInteger(index + 3);
   if (operand === undefined) return undefined;
-  return { name, overflow, operand, ...type, ...offset };
+  const { isSigned, bits } = type;
+  const { byte, bit } = offset;
+  return { name, overflow, operand, isSigned, bits, byte, bit };
 }
 
 /** A type such as `u8`; if it is none, replies and returns undefined. */
 function readType(call: Call, index: number): IntegerType | undefined {
   const { x } = call;
-  const text = call.argText(index);
-  const isSigned = text.startsWith("i");
+  const { u8 } = call.core;
+  const ptr = call.argPtr(index) >>> 0;
+  const end = ptr + call.argLength(index);
   // Redis reads it as a C string.
-  const nul = text.indexOf("\0");
-  const length = (nul < 0 ? text.length : nul) - 1;
-  const isType = (isSigned || text.startsWith("u")) &&
-    x.parseI64(x.argPtr(index) + 1, length);
+  let length = 0;
+  while (ptr + length < end && u8[ptr + length] !== 0) length++;
+  const isSigned = u8[ptr] === "i".charCodeAt(0);
+  const isType = length > 0 && (isSigned || u8[ptr] === "u".charCodeAt(0)) &&
+    x.parseI64(ptr + 1, length - 1);
   const bits = isType ? Number(x.parsedI64()) : 0;
   if (bits < 1 || bits > (isSigned ? 64 : 63)) {
     call.reply.error(BAD_TYPE);

@@ -51,7 +51,7 @@ export interface IncrexOptions extends Readonly<Record<Subject, number>> {
 
 /** Reads the options; replies an error and returns undefined if they are wrong. */
 export function readIncrexOptions(call: Call): IncrexOptions | undefined {
-  const places: Record<Subject, number> = {
+  const options = {
     condition: 0,
     increment: 0,
     lower: 0,
@@ -59,28 +59,28 @@ export function readIncrexOptions(call: Call): IncrexOptions | undefined {
     expiry: 0,
     saturates: 0,
     onlyIfNone: 0,
+    isFloat: false,
+    expiryBits: 0,
+    conditionBits: 0,
   };
-  let isFloat = false;
-  let expiryBits = 0;
-  let conditionBits = 0;
   for (let index = 2; index < call.argc; index++) {
     const name = call.argWord(index);
     const word = WORDS.get(name);
     if (word !== undefined && !word.isAlone) index++;
     if (
-      word === undefined || places[word.subject] !== 0 || index === call.argc
+      word === undefined || options[word.subject] !== 0 || index === call.argc
     ) {
       call.reply.error(errors.SYNTAX);
       return undefined;
     }
-    places[word.subject] = index;
-    if (name === "byfloat") isFloat = true;
-    expiryBits |= word.expiry ?? 0;
-    conditionBits |= word.condition ?? 0;
+    options[word.subject] = index;
+    if (name === "byfloat") options.isFloat = true;
+    options.expiryBits |= word.expiry ?? 0;
+    options.conditionBits |= word.condition ?? 0;
   }
-  if (places.onlyIfNone !== 0 && expiryBits === PERSIST) {
+  if (options.onlyIfNone !== 0 && options.expiryBits === PERSIST) {
     call.reply.error(errors.SYNTAX);
     return undefined;
   }
-  return { ...places, isFloat, expiryBits, conditionBits };
+  return options;
 }
