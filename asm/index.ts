@@ -2,6 +2,7 @@
  * The ABI: every export of the core, flat; those of a type are in its folder.
  * Numbers only; only a host callback throws.
  */
+import { registerKeyKernels } from "./commands/lane_keys";
 import { laneSlotsInit } from "./commands/lane_slots";
 import { databasesInit } from "./keyspace/database";
 import { emittedInit } from "./structures/dict/dict_scan";
@@ -14,6 +15,9 @@ import { subscriptionsInit } from "./keyspace/subscriptions";
 import { touchedInit } from "./keyspace/touched";
 import { undoInit } from "./keyspace/undo";
 import { rdbInit } from "./rdb/out";
+
+// This runs once, when the core is instantiated.
+registerKeyKernels();
 
 /**
  * Sets the key space up, by slots if it is a cluster's; false when out of memory.

@@ -1,7 +1,7 @@
 /** Kernels of the fast lane for keys of any type. */
 import { memoryNearLimit } from "../base/memory";
 import { parsedI64, parseI64 } from "../base/number";
-import { nowMs, touch } from "../keyspace/clock";
+import { nowMs } from "../keyspace/clock";
 import { coldOn } from "../keyspace/cold";
 import {
   effectArgument,
@@ -9,7 +9,8 @@ import {
   effectEnd,
   effectsRecording,
 } from "../keyspace/effects_log";
-import { expiryOf, isExpired, setExpiry } from "../keyspace/expiry";
+import { expiryOf, isExpired, removeExpiry, setExpiry } from "../keyspace/expiry";
+import { hasSlots } from "../keyspace/key_hash";
 import { countLookup, deleteHashed } from "../keyspace/keyspace";
 import { dirtyAdd } from "../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../resp/frame";
@@ -22,7 +23,10 @@ import {
   hashAt,
   laneDb,
   propagate,
+  touchFound,
 } from "./lane_common";
+import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "./lane_words";
+import { addWritingKernel } from "./type_kernels";
 import { tierOn } from "../tier/state";
 
 /** Whether none of the keys at arguments `first`, `first + step`… has expired; they are near then. */
@@ -86,28 +90,72 @@ const PEXPIREAT: u32 = <u32>memory.data<u8>(
   [0x50, 0x45, 0x58, 0x50, 0x49, 0x52, 0x45, 0x41, 0x54],
 );
 
-/** EXPIRE and PEXPIRE without options. */
+/** EXPIRE and PEXPIRE, with one condition at most. */
 export function laneExpire(unitMs: i64): bool {
-  if (frameArgc != 3 || memoryNearLimit()) return false;
+  if (frameArgc != 3 && frameArgc != 4) return false;
   const whenMs = timeAhead(2, unitMs);
-  if (whenMs == 0) return false;
+  return whenMs != 0 && expireKey(whenMs, false);
+}
+
+/** The same for EXPIREAT and PEXPIREAT, of a time that is ahead. */
+function laneExpireAt(unitMs: i64): bool {
+  if (frameArgc != 3 && frameArgc != 4 || !parseI64(argPtr(2), argLength(2))) return false;
+  const units = parsedI64();
+  if (units <= 0 || units > UNITS_MAX || units * unitMs <= nowMs) return false;
+  return expireKey(units * unitMs, unitMs == 1);
+}
+
+/** Whether a condition lets an expiry (-1: none) become another. */
+function allows(condition: u64, fromMs: i64, toMs: i64): bool {
+  if (fromMs == -1) return condition == WORD_NX || condition == WORD_LT;
+  return condition == WORD_XX || condition == WORD_GT && toMs > fromMs ||
+    condition == WORD_LT && toMs < fromMs;
+}
+
+/** Sets the expiry of the key; `isOwnEffect` if the command is a PEXPIREAT. */
+function expireKey(whenMs: i64, isOwnEffect: bool): bool {
+  if (memoryNearLimit()) return false;
+  const hasCondition = frameArgc == 4;
+  const word = hasCondition ? argWord(3) : WORD_NX;
+  if (word != WORD_NX && word != WORD_XX && word != WORD_GT && word != WORD_LT) return false;
   const entry = find(1);
-  if (entry == 0) {
+  if (entry != 0 && isExpired(entry)) return false;
+  touchFound(entry);
+  if (entry == 0 || hasCondition && !allows(word, expiryOf(entry), whenMs)) {
     replyInteger(0);
     return true;
   }
-  if (isExpired(entry)) return false;
-  touch(entry);
   if (setExpiry(laneDb, entry, whenMs) == 0) return false;
   dirtyAdd(1);
-  if (effectsRecording()) {
-    effectBegin(laneDb, 3);
-    effectArgument(PEXPIREAT, 9);
-    effectArgument(argPtr(1), argLength(1));
-    effectNumber(whenMs);
-    effectEnd();
-  }
+  if (isOwnEffect) propagate();
+  else recordExpiry(whenMs, hasCondition);
   replyInteger(1);
+  return true;
+}
+
+/** The effect is a PEXPIREAT of the key, perhaps with the condition at argument 3. */
+export function recordExpiry(whenMs: i64, hasCondition: bool): void {
+  if (!effectsRecording()) return;
+  effectBegin(laneDb, hasCondition ? 4 : 3);
+  effectArgument(PEXPIREAT, 9);
+  effectArgument(argPtr(1), argLength(1));
+  effectNumber(whenMs);
+  if (hasCondition) effectArgument(argPtr(3), argLength(3));
+  effectEnd();
+}
+
+function lanePersist(): bool {
+  if (frameArgc != 2 || memoryNearLimit()) return false;
+  const entry = find(1);
+  if (entry != 0 && isExpired(entry)) return false;
+  touchFound(entry);
+  const expires = entry != 0 && expiryOf(entry) != -1;
+  if (expires) {
+    if (removeExpiry(laneDb, entry) == 0) return false;
+    dirtyAdd(1);
+    propagate();
+  }
+  replyInteger(expires ? 1 : 0);
   return true;
 }
 
@@ -124,4 +172,13 @@ export function laneTtl(unitMs: i64): bool {
     replyInteger(whenMs == -1 ? -1 : (leftMs + unitMs / 2) / unitMs);
   }
   return true;
+}
+
+/** Adds the kernels for keys of any type that have no number in kernels.ts. */
+export function registerKeyKernels(): void {
+  addWritingKernel("expireat", (): bool => laneExpireAt(1000));
+  addWritingKernel("pexpireat", (): bool => laneExpireAt(1));
+  addWritingKernel("persist", lanePersist);
+  // In a cluster, the lane checks only the slot of the first key.
+  addWritingKernel("unlink", (): bool => (frameArgc == 2 || !hasSlots) && laneDel());
 }

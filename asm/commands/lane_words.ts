@@ -3,12 +3,16 @@ import { argLength, argPtr } from "../resp/frame";
 
 // The bytes of words in lower case, the first one lowest.
 export const WORD_EX: u64 = 0x7865;
+export const WORD_GT: u64 = 0x7467;
+export const WORD_KEEPTTL: u64 = 0x6c74747065656b;
 export const WORD_LEFT: u64 = 0x7466656c;
 export const WORD_LIMIT: u64 = 0x74696d696c;
+export const WORD_LT: u64 = 0x746c;
 export const WORD_MAXLEN: u64 = 0x6e656c78616d;
 export const WORD_NX: u64 = 0x786e;
 export const WORD_PX: u64 = 0x7870;
 export const WORD_RIGHT: u64 = 0x7468676972;
+export const WORD_XX: u64 = 0x7878;
 
 const CASE: u64 = 0x2020202020202020;
 

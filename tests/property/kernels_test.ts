@@ -22,6 +22,8 @@ const KEYS = {
   string: ["s1", "s2"],
   list: ["l1", "l2", "l3"],
   set: ["e1", "e2"],
+  bitmap: ["b1"],
+  hyperLogLog: ["p1", "p2"],
   hash: ["h1", "h2"],
   zset: ["z1", "z2"],
   stream: ["x1", "x2"],
@@ -36,6 +38,9 @@ function keyOf(type: keyof typeof KEYS) {
 const string = keyOf("string");
 const list = keyOf("list");
 const set = keyOf("set");
+const bitmap = (random: SeededRandom) =>
+  keyOf(random.chance(0.7) ? "bitmap" : "string")(random);
+const hyperLogLog = keyOf("hyperLogLog");
 const hash = keyOf("hash");
 const zset = keyOf("zset");
 const stream = keyOf("stream");
@@ -48,6 +53,17 @@ const integer = (random: SeededRandom) =>
   random.pick([0, 1, 2, 3, 5, -1, -2, -5, 100, "x", "1.5", `${2n ** 63n}`]);
 const score = (random: SeededRandom) =>
   random.pick([0, 1, 2, 2.5, -3, "inf", "-inf", "(1", "nan", "x"]);
+const bit = (random: SeededRandom) =>
+  random.pick([0, 1, 7, 8, 13, 100, 700, -1, "x", 2 ** 32]);
+/** A time that is long past, far ahead or none. */
+const time = (random: SeededRandom) =>
+  random.pick([1, 4e9, 4e12, 4e12 + 1, 5e12, 6e12, 0, -1, "x", `${2n ** 62n}`]);
+const condition = (random: SeededRandom) =>
+  random.pick([[], [], [], ["NX"], ["xx"], ["GT"], ["lt"], ["XX", "GT"], [
+    "no",
+  ]]);
+const popCount = (random: SeededRandom) =>
+  random.chance(0.3) ? [integer(random)] : [];
 const side = (random: SeededRandom) =>
   random.pick(["LEFT", "right", "Left", "RIGHT", "middle"]);
 
@@ -131,14 +147,52 @@ const MAKERS: Readonly<Record<string, Maker>> = {
       ["PX", integer(random), "EX", 1],
       ["PX"],
       ["KEEPTTL"],
+      ["XX", "keepttl"],
+      ["NX", "XX"],
+      ["KEEPTTL", "EX", 5],
+      ["xx", "EX", integer(random)],
     ]),
   ],
   incr: (random) => [string(random)],
   decr: (random) => [string(random)],
   incrby: (random) => [string(random), integer(random)],
   strlen: (random) => [string(random)],
-  expire: (random) => [any(random), integer(random)],
-  pexpire: (random) => [any(random), integer(random)],
+  setex: (random) => [string(random), integer(random), word(random)],
+  psetex: (random) => [string(random), integer(random), word(random)],
+  setnx: (random) => [string(random), word(random)],
+  getdel: (random) => [string(random)],
+  getex: (
+    random,
+  ) => [string(random), random.pick(["EX", "px", "PXAT"]), integer(random)],
+  append: (random) => [bitmap(random), word(random)],
+  setrange: (
+    random,
+  ) => [bitmap(random), random.pick([0, 1, 5, 69, -1, "x"]), word(random)],
+  substr: (random) => [bitmap(random), integer(random), integer(random)],
+  getrange: (random) => [string(random), integer(random), integer(random)],
+  decrby: (
+    random,
+  ) => [
+    string(random),
+    random.chance(0.1) ? `${-(2n ** 63n)}` : integer(random),
+  ],
+  incrbyfloat: (
+    random,
+  ) => [string(random), random.pick([score, integer])(random)],
+  getbit: (random) => [bitmap(random), bit(random)],
+  setbit: (random) => [bitmap(random), bit(random), random.pick([0, 1, 1, 2])],
+  bitcount: (random) => [bitmap(random)],
+  pfadd: (
+    random,
+  ) => [hyperLogLog(random), ...some(random, () => random.integer(0, 40))],
+  pfcount: (random) => [hyperLogLog(random)],
+  expireat: (random) => [any(random), time(random), ...condition(random)],
+  pexpireat: (random) => [any(random), time(random), ...condition(random)],
+  persist: (random) => [any(random)],
+  unlink: (random) =>
+    random.chance(0.8) ? [any(random)] : [any(random), any(random)],
+  expire: (random) => [any(random), integer(random), ...condition(random)],
+  pexpire: (random) => [any(random), integer(random), ...condition(random)],
   ttl: (random) => [any(random)],
   pttl: (random) => [any(random)],
   mget: (random) => some(random, () => string(random)),
@@ -149,14 +203,29 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   rpoplpush: (random) => [list(random), list(random)],
   lpush: (random) => [list(random), ...some(random, () => word(random))],
   rpush: (random) => [list(random), ...some(random, () => word(random))],
-  lpop: (random) => [list(random)],
-  rpop: (random) => [list(random)],
+  lpop: (random) => [list(random), ...popCount(random)],
+  rpop: (random) => [list(random), ...popCount(random)],
   llen: (random) => [list(random)],
   lrange: (random) => [list(random), integer(random), integer(random)],
+  lpushx: (random) => [list(random), ...some(random, () => word(random))],
+  rpushx: (random) => [list(random), ...some(random, () => word(random))],
+  lindex: (random) => [list(random), integer(random)],
+  ltrim: (
+    random,
+  ) => [
+    list(random),
+    ...random.pick([[0, -1], [1, -1], [0, 2], [
+      integer(random),
+      integer(random),
+    ]]),
+  ],
   lrem: (random) => [list(random), integer(random), word(random)],
   sadd: (random) => [set(random), ...some(random, () => word(random))],
   srem: (random) => [set(random), ...some(random, () => word(random))],
   sismember: (random) => [set(random), word(random)],
+  smembers: (random) => [set(random)],
+  smismember: (random) => [set(random), ...some(random, () => word(random))],
+  srandmember: (random) => [set(random)],
   scard: (random) => [set(random)],
   spop: (random) => [set(random)],
   hget: (random) => [hash(random), word(random)],
@@ -265,7 +334,6 @@ const OTHERS: readonly Maker[] = [
   () => ["xgroup create queue group 0 MKSTREAM"],
   () => ["xadd queue 1-* field value"],
   () => ["xreadgroup GROUP group reader STREAMS queue >"],
-  (random) => ["persist", any(random)],
   (random) => ["select", random.pick([0, 0, 0, 1])],
 ];
 

@@ -5,12 +5,15 @@ import { touch } from "../../keyspace/clock";
 import { entryIs, entryIsPaged } from "../../keyspace/entry";
 import { isExpired } from "../../keyspace/expiry";
 import { countLookup, deleteKey, dropEntry } from "../../keyspace/keyspace";
+import { dirtyAdd } from "../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import {
   replyArray,
   replyBulk,
   replyInteger,
   replyNull,
+  replyNullArray,
+  replyOk,
 } from "../../resp/reply";
 import {
   listCreate,
@@ -22,6 +25,7 @@ import {
   listPush,
   listRelease,
   listRemove,
+  listTrim,
 } from "./list";
 import {
   areShort,
@@ -67,8 +71,40 @@ export function lanePush(atHead: bool): bool {
   return true;
 }
 
-/** LPOP and RPOP of one element. */
+/** LPUSHX and RPUSHX to a list that exists. */
+export function lanePushx(atHead: bool): bool {
+  return frameArgc >= 3 && peekOf(TYPE_LIST) > KEY_OTHER && lanePush(atHead);
+}
+
+/** LPOP and RPOP with a count. */
+function popSome(atHead: bool): bool {
+  if (memoryNearLimit() || !parseI64(argPtr(2), argLength(2))) return false;
+  const wanted = parsedI64();
+  if (wanted <= 0 || wanted > <i64>ELEMENTS_MAX) return false;
+  const entry = peekOf(TYPE_LIST);
+  if (entry == KEY_OTHER || entry != KEY_ABSENT && entryIsPaged(entry)) return false;
+  if (entry == KEY_ABSENT) {
+    replyNullArray();
+    return true;
+  }
+  touch(entry);
+  const length = listLengthOf(entry);
+  const count = min<u32>(<u32>wanted, length);
+  replyArray(count);
+  // Memory cannot run out here, nor below.
+  listReply(entry, atHead ? 0 : length - 1, count, !atHead);
+  if (count < length) listDrop(laneDb, entry, atHead, count);
+  else {
+    deleteKey(laneDb, argPtr(1), argLength(1));
+    dirtyAdd(<f64>(count - 1));
+  }
+  propagate();
+  return true;
+}
+
+/** LPOP and RPOP. */
 export function lanePop(atHead: bool): bool {
+  if (frameArgc == 3) return popSome(atHead);
   if (frameArgc != 2 || memoryNearLimit()) return false;
   const entry = peekOf(TYPE_LIST);
   if (entry == KEY_OTHER) return false;
@@ -116,6 +152,38 @@ export function laneLrange(): bool {
   replyArray(count);
   // Memory does not run out for what a compressed node needs.
   if (count != 0) listReply(entry, rangeStart, count, false);
+  return true;
+}
+
+export function laneLindex(): bool {
+  if (frameArgc != 3 || memoryNearLimit() || !parseI64(argPtr(2), argLength(2))) return false;
+  const given = parsedI64();
+  const entry = peekOf(TYPE_LIST);
+  if (entry == KEY_OTHER || entry != KEY_ABSENT && entryIsPaged(entry)) return false;
+  const length: i64 = entry == KEY_ABSENT ? 0 : <i64>listLengthOf(entry);
+  const index = given < 0 ? given + length : given;
+  // Finding an element takes a step for each node between it and the nearer end.
+  if (min<i64>(index, length - index) > <i64>ELEMENTS_MAX) return false;
+  if (index < 0 || index >= length) replyNull();
+  else if (!listReply(entry, <u32>index, 1, false)) return false;
+  touchFound(entry);
+  countLookup(entry != KEY_ABSENT);
+  return true;
+}
+
+/** LTRIM that removes few elements, and not all. */
+export function laneLtrim(): bool {
+  if (frameArgc != 4 || memoryNearLimit() || !readRange()) return false;
+  const entry = peekOf(TYPE_LIST);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
+  const length = listLengthOf(entry);
+  const count = <u32>countInRange(<i64>length);
+  if (count == 0 || length - count > ELEMENTS_MAX) return false;
+  touch(entry);
+  // Memory cannot run out here.
+  listTrim(laneDb, entry, rangeStart, count);
+  if (count != length) propagate();
+  replyOk();
   return true;
 }
 

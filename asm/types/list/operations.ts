@@ -1,4 +1,5 @@
 /** The operations of lists (types/table.ts). */
+import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
 import { sortAdd } from "../../commands/sort";
 import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { pagedOperations } from "../../paged/operations";
@@ -26,6 +27,7 @@ import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom, pagedSavePie
 import { decodeList, listEncoding } from "./rdb_decode";
 import { encodeList } from "./rdb_encode";
 import { writeList } from "./rewrite";
+import { laneLindex, laneLtrim, lanePushx } from "./lane";
 import { TYPE_LIST } from "./tag";
 
 @unmanaged
@@ -106,4 +108,8 @@ export function registerList(): void {
   registerRdbType(TYPE_LIST, RDB_LIST_ZIPLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST_2);
+  addReadingKernel("lindex", laneLindex);
+  addWritingKernel("ltrim", laneLtrim);
+  addWritingKernel("lpushx", (): bool => lanePushx(true));
+  addWritingKernel("rpushx", (): bool => lanePushx(false));
 }

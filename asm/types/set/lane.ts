@@ -1,8 +1,9 @@
 /** Kernels of the fast lane for sets. */
 import { memoryNearLimit } from "../../base/memory";
-import { deleteEntry } from "../../keyspace/keyspace";
+import { countLookup, deleteEntry } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyBulk, replyInteger, replyNull } from "../../resp/reply";
+import { setHasReply, setMembersReply } from "./commands/sets";
 import { viewLength, viewPtr } from "./member";
 import { recordRemoval, setRandom } from "./random";
 import {
@@ -14,12 +15,14 @@ import {
 } from "./set";
 import {
   areShort,
+  ELEMENTS_MAX,
   findToRead,
   hasMemory,
   KEY_ABSENT,
   KEY_OTHER,
   laneDb,
   peekLive,
+  peekOf,
   propagate,
   touchFound,
 } from "../../commands/lane_common";
@@ -27,18 +30,13 @@ import { TYPE_SET } from "./tag";
 import { entryIsPaged } from "../../keyspace/entry";
 import { fieldExpiresWhen } from "../../keyspace/field_expires";
 
-/** `peekLive` of a set, which marks the access. */
-function findToChange(): u32 {
-  const entry = peekLive(TYPE_SET);
-  if (entry != KEY_OTHER) touchFound(entry);
-  return entry;
-}
-
-/** SADD of one member. */
 export function laneSadd(): bool {
-  if (frameArgc != 3 || !hasMemory() || !areShort()) return false;
-  const entry = findToChange();
+  if (frameArgc < 3 || frameArgc > ELEMENTS_MAX || !hasMemory() || !areShort()) return false;
+  const entry = peekLive(TYPE_SET);
   if (entry == KEY_OTHER) return false;
+  // The page of a later member may be unreadable, so the handler's undo log is needed.
+  if (frameArgc != 3 && entry != KEY_ABSENT && entryIsPaged(entry)) return false;
+  touchFound(entry);
   const added = setAddArguments(laneDb, entry, argPtr(1), argLength(1), 2);
   if (added < 0) return false;
   if (added != 0) propagate();
@@ -79,6 +77,39 @@ export function laneSismember(): bool {
   if (entry == KEY_OTHER) return false;
   const has = entry != KEY_ABSENT && setHas(entry, argPtr(2), argLength(2));
   replyInteger(has ? 1 : 0);
+  return true;
+}
+
+export function laneSmismember(): bool {
+  if (frameArgc < 3 || frameArgc > ELEMENTS_MAX) return false;
+  const entry = peekOf(TYPE_SET);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
+  touchFound(entry);
+  countLookup(true);
+  setHasReply(entry, 2);
+  return true;
+}
+
+export function laneSmembers(): bool {
+  if (frameArgc != 2 || memoryNearLimit()) return false;
+  const entry = peekOf(TYPE_SET);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
+  if (setCard(entry) > ELEMENTS_MAX) return false;
+  touchFound(entry);
+  countLookup(true);
+  setMembersReply(entry, false);
+  return true;
+}
+
+/** SRANDMEMBER of one member. */
+export function laneSrandmember(): bool {
+  if (frameArgc != 2) return false;
+  const entry = peekLive(TYPE_SET);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER || entryIsPaged(entry)) return false;
+  touchFound(entry);
+  countLookup(true);
+  setRandom(entry);
+  replyBulk(viewPtr, viewLength);
   return true;
 }
 

@@ -1,4 +1,5 @@
 /** The operations of sets (types/table.ts). */
+import { addReadingKernel } from "../../commands/type_kernels";
 import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_HASHTABLE,
@@ -17,6 +18,7 @@ import {
 } from "../../rdb/layout";
 import { loaded, registerRdbType, registerType } from "../table";
 import { setCheck } from "./check";
+import { laneSmembers, laneSmismember, laneSrandmember } from "./lane";
 import { setDefrag } from "./defrag";
 import { setDigest } from "./digest";
 import { eachBegin, eachNext } from "./each";
@@ -129,4 +131,7 @@ export function registerSet(): void {
   registerRdbType(TYPE_SET, RDB_SET_METADATA);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK_EX);
   registerRdbType(TYPE_SET, RDB_SET_TABLE_EX);
+  addReadingKernel("smembers", laneSmembers);
+  addReadingKernel("smismember", laneSmismember);
+  addReadingKernel("srandmember", laneSrandmember);
 }

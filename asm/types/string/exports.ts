@@ -45,3 +45,4 @@ export {
   hllUnionStore,
 } from "./commands/hyperloglog";
 export { hllSelfTest, hllSelfTestDetail } from "./commands/hyperloglog_selftest";
+export { stringLimits } from "./lane_bits";

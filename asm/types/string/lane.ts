@@ -1,5 +1,7 @@
 /** Kernels of the fast lane for strings. */
+import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
+import { PLAIN_BYTES_MAX, plainSum, plainSumPtr } from "../../base/plain_sum";
 import { touch } from "../../keyspace/clock";
 import {
   ENCODING_INT,
@@ -8,16 +10,18 @@ import {
   entryEncoding,
   entryFlags,
   entryInlineLength,
+  entryIsPaged,
   entryIsString,
 } from "../../keyspace/entry";
-import { countLookup } from "../../keyspace/keyspace";
+import { countLookup, deleteEntry } from "../../keyspace/keyspace";
 import {
   effectArgument,
   effectBegin,
   effectEnd,
   effectsRecording,
 } from "../../keyspace/effects_log";
-import { isExpired } from "../../keyspace/expiry";
+import { isExpired, setExpiry } from "../../keyspace/expiry";
+import { dirtyAdd } from "../../keyspace/touched";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import {
   replyArray,
@@ -32,12 +36,17 @@ import {
   stringOverwriteRecord,
   stringPut,
   stringPutExpiring,
+  stringPutText,
   stringSum,
+  stringView,
 } from "./string";
+import { stringAppend, stringSetRange, writesToPages } from "./string_edit";
 import {
   areShort,
+  countInRange,
   effectNumber,
   find,
+  findOf,
   findToRead,
   hasMemory,
   KEY_ABSENT,
@@ -46,12 +55,14 @@ import {
   laneKeyHash,
   peekOf,
   propagate,
+  rangeStart,
+  readRange,
   touchFound,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
-import { areLive, areLiveToWrite, timeAhead } from "../../commands/lane_keys";
-import { argWord, WORD_EX, WORD_NX, WORD_PX } from "../../commands/lane_words";
-import { stringReply } from "./commands/strings";
+import { areLive, areLiveToWrite, recordExpiry, timeAhead } from "../../commands/lane_keys";
+import { argWord, WORD_EX, WORD_KEEPTTL, WORD_NX, WORD_PX, WORD_XX } from "../../commands/lane_words";
+import { stringRangeReply, stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
 import { peekedStore, peekedTouch, tierPeek } from "../../tier/in_place";
 import { tierOn } from "../../tier/state";
@@ -117,17 +128,23 @@ export function laneMget(): bool {
 
 /** When SET has the key expire, ms of Unix time; 0: never. */
 let setWhenMs: i64 = 0;
-/** Whether SET leaves a key as it is that is there. */
-let isSetNx: bool = false;
+/** WORD_NX or WORD_XX, if SET depends on whether the key is there; or 0. */
+let setCondition: u64 = 0;
+let setKeepsExpiry: bool = false;
 
-/** Reads NX, EX and PX from argument 3 on; false if there is anything else. */
+/** Reads NX, XX, KEEPTTL, EX and PX from argument 3 on; false if there is anything else, or a conflict. */
 function readSetOptions(): bool {
   setWhenMs = 0;
-  isSetNx = false;
+  setCondition = 0;
+  setKeepsExpiry = false;
   for (let i: u32 = 3; i < frameArgc; i++) {
     const word = argWord(i);
-    if (word == WORD_NX) {
-      isSetNx = true;
+    if ((word == WORD_NX || word == WORD_XX) && setCondition == 0) {
+      setCondition = word;
+      continue;
+    }
+    if (word == WORD_KEEPTTL) {
+      setKeepsExpiry = true;
       continue;
     }
     if (word != WORD_EX && word != WORD_PX) return false;
@@ -135,7 +152,7 @@ function readSetOptions(): bool {
     setWhenMs = timeAhead(i, word == WORD_EX ? 1000 : 1);
     if (setWhenMs == 0) return false;
   }
-  return true;
+  return !setKeepsExpiry || setWhenMs == 0;
 }
 
 export function laneSet(): bool {
@@ -152,18 +169,154 @@ export function laneSet(): bool {
   if (old != 0) {
     if (isExpired(old)) return false;
     touch(old);
-    if (!isPlain && isSetNx) {
-      replyNull();
-      return true;
-    }
+  }
+  if (!isPlain && setCondition == (old != 0 ? WORD_NX : WORD_XX)) {
+    replyNull();
+    return true;
   }
   const entry = isPlain || setWhenMs == 0
-    ? stringPut(laneDb, key, keyLength, value, length, false, old)
+    ? stringPut(laneDb, key, keyLength, value, length, !isPlain && setKeepsExpiry, old)
     : stringPutExpiring(laneDb, key, keyLength, value, length, setWhenMs, old);
   if (entry == 0) return false;
   if (isPlain || setWhenMs == 0) propagate();
-  else if (effectsRecording()) recordExpiringSet();
+  else if (effectsRecording()) recordExpiringSet(2, setWhenMs);
   replyOk();
+  return true;
+}
+
+/** SETEX and PSETEX. */
+export function laneSetex(unitMs: i64): bool {
+  if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
+  const whenMs = timeAhead(2, unitMs);
+  if (whenMs == 0) return false;
+  const old = findOf(TYPE_STRING);
+  if (old == KEY_OTHER) return false;
+  const key = argPtr(1);
+  if (stringPutExpiring(laneDb, key, argLength(1), argPtr(3), argLength(3), whenMs, old) == 0) {
+    return false;
+  }
+  if (effectsRecording()) recordExpiringSet(3, whenMs);
+  replyOk();
+  return true;
+}
+
+export function laneSetnx(): bool {
+  if (frameArgc != 3 || !hasMemory() || !areShort()) return false;
+  const old = findOf(TYPE_STRING);
+  if (old == KEY_OTHER) return false;
+  if (old == KEY_ABSENT) {
+    const key = argPtr(1);
+    if (stringPut(laneDb, key, argLength(1), argPtr(2), argLength(2), false, 0) == 0) return false;
+    propagate();
+  }
+  replyInteger(old == KEY_ABSENT ? 1 : 0);
+  return true;
+}
+
+/** `peekOf` a string that is the handler's also if it is paged, or longer than `bytesMax`. */
+export function peekString(bytesMax: u32): u32 {
+  const entry = peekOf(TYPE_STRING);
+  const isOther = entry > KEY_OTHER && (entryIsPaged(entry) || stringLength(entry) > bytesMax);
+  return isOther ? KEY_OTHER : entry;
+}
+
+/** `peekString` for a command that reads: marks the access, and counts a hit or a miss. */
+export function findStringToRead(bytesMax: u32): u32 {
+  const entry = peekString(bytesMax);
+  if (entry == KEY_OTHER) return entry;
+  touchFound(entry);
+  countLookup(entry != KEY_ABSENT);
+  return entry;
+}
+
+const DEL: u32 = <u32>memory.data<u8>([0x44, 0x45, 0x4c]);
+
+export function laneGetdel(): bool {
+  if (frameArgc != 2 || memoryNearLimit()) return false;
+  const entry = findStringToRead(VALUE_BYTES_MAX);
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) {
+    replyNull();
+    return true;
+  }
+  replyString(entry);
+  // Memory cannot run out here.
+  deleteEntry(laneDb, entry);
+  if (effectsRecording()) {
+    effectBegin(laneDb, 2);
+    effectArgument(DEL, 3);
+    effectArgument(argPtr(1), argLength(1));
+    effectEnd();
+  }
+  return true;
+}
+
+/** GETEX with EX or PX. */
+export function laneGetex(): bool {
+  if (frameArgc != 4 || memoryNearLimit()) return false;
+  const word = argWord(2);
+  if (word != WORD_EX && word != WORD_PX) return false;
+  const whenMs = timeAhead(3, word == WORD_EX ? 1000 : 1);
+  if (whenMs == 0) return false;
+  const entry = peekString(VALUE_BYTES_MAX);
+  if (entry == KEY_OTHER) return false;
+  if (entry == KEY_ABSENT) replyNull();
+  else {
+    touch(entry);
+    const current = setExpiry(laneDb, entry, whenMs);
+    if (current == 0) return false;
+    dirtyAdd(1);
+    recordExpiry(whenMs, false);
+    replyString(current);
+  }
+  countLookup(entry != KEY_ABSENT);
+  return true;
+}
+
+/** The least value of `proto-max-bulk-len`: a string may always be so long. */
+const ALLOWED_BYTES: u32 = 1 << 20;
+
+/** APPEND to a string that exists. */
+export function laneAppend(): bool {
+  if (frameArgc != 3 || !hasMemory() || !areShort()) return false;
+  const entry = peekString(ALLOWED_BYTES - argLength(2));
+  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  const have = stringLength(entry);
+  const length = have + argLength(2);
+  if (writesToPages(entry, have, length)) return false;
+  touch(entry);
+  if (stringAppend(laneDb, entry, argPtr(2), argLength(2)) == 0) return false;
+  propagate();
+  replyInteger(<i64>length);
+  return true;
+}
+
+/** SETRANGE within a string. */
+export function laneSetrange(): bool {
+  if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
+  if (argLength(3) == 0 || !parseI64(argPtr(2), argLength(2))) return false;
+  const offset = parsedI64();
+  const entry = peekString(ALLOWED_BYTES);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  const length = <i64>stringLength(entry);
+  if (offset < 0 || offset > length - <i64>argLength(3)) return false;
+  touch(entry);
+  if (stringSetRange(laneDb, entry, <u32>offset, argPtr(3), argLength(3)) == 0) return false;
+  propagate();
+  replyInteger(length);
+  return true;
+}
+
+/** GETRANGE of a range that is not empty. */
+export function laneGetrange(): bool {
+  if (frameArgc != 4 || !readRange()) return false;
+  const entry = peekString(u32.MAX_VALUE);
+  if (entry == KEY_ABSENT || entry == KEY_OTHER) return false;
+  const count = <u32>countInRange(<i64>stringLength(entry));
+  if (count == 0 || count > VALUE_BYTES_MAX) return false;
+  touch(entry);
+  countLookup(true);
+  stringRangeReply(entry, rangeStart, count);
   return true;
 }
 
@@ -171,13 +324,13 @@ const SET: u32 = <u32>memory.data<u8>([0x53, 0x45, 0x54]);
 const PXAT: u32 = <u32>memory.data<u8>([0x50, 0x58, 0x41, 0x54]);
 
 /** The effect names the time at which the key expires. */
-function recordExpiringSet(): void {
+function recordExpiringSet(valueIndex: u32, whenMs: i64): void {
   effectBegin(laneDb, 5);
   effectArgument(SET, 3);
   effectArgument(argPtr(1), argLength(1));
-  effectArgument(argPtr(2), argLength(2));
+  effectArgument(argPtr(valueIndex), argLength(valueIndex));
   effectArgument(PXAT, 4);
-  effectNumber(setWhenMs);
+  effectNumber(whenMs);
   effectEnd();
 }
 
@@ -197,7 +350,7 @@ export function laneMset(): bool {
   return true;
 }
 
-/** INCR, DECR and INCRBY. */
+/** INCR, DECR, INCRBY and DECRBY. */
 export function laneAddInteger(delta: i64): bool {
   if (!hasMemory() || argLength(1) > VALUE_BYTES_MAX) return false;
   const key = argPtr(1);
@@ -216,4 +369,36 @@ export function laneAddInteger(delta: i64): bool {
 export function laneIncrby(): bool {
   if (frameArgc != 3 || !parseI64(argPtr(2), argLength(2))) return false;
   return laneAddInteger(parsedI64());
+}
+
+export function laneDecrby(): bool {
+  if (frameArgc != 3 || !parseI64(argPtr(2), argLength(2))) return false;
+  return parsedI64() != i64.MIN_VALUE && laneAddInteger(-parsedI64());
+}
+
+const ZERO: u32 = <u32>memory.data<u8>([0x30]);
+const KEEPTTL: u32 = <u32>memory.data<u8>([0x4b, 0x45, 0x45, 0x50, 0x54, 0x54, 0x4c]);
+
+/** INCRBYFLOAT of plain numbers. */
+export function laneIncrbyfloat(): bool {
+  if (frameArgc != 3 || !hasMemory() || !areShort()) return false;
+  const entry = peekString(PLAIN_BYTES_MAX);
+  if (entry == KEY_OTHER) return false;
+  const length = entry == KEY_ABSENT
+    ? plainSum(ZERO, 1, argPtr(2), argLength(2))
+    : plainSum(stringView(entry), stringLength(entry), argPtr(2), argLength(2));
+  if (length == 0) return false;
+  touchFound(entry);
+  const sum = plainSumPtr();
+  if (stringPutText(laneDb, argPtr(1), argLength(1), sum, length, entry) == 0) return false;
+  if (effectsRecording()) {
+    effectBegin(laneDb, 4);
+    effectArgument(SET, 3);
+    effectArgument(argPtr(1), argLength(1));
+    effectArgument(sum, length);
+    effectArgument(KEEPTTL, 7);
+    effectEnd();
+  }
+  replyBulk(sum, length);
+  return true;
 }

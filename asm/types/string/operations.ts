@@ -1,6 +1,7 @@
 /** The operations of strings (types/table.ts). Their `value` is the entry, or the head of a paged one. */
 import { alloc, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
+import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
 import {
   ENCODING_PAGED,
   ENCODING_RAW,
@@ -19,6 +20,18 @@ import { goOnAt, place } from "../../rewrite/progress";
 import { hllLooksRight } from "../../structures/hyperloglog";
 import { loaded, registerRdbType, registerType } from "../table";
 import { decodeBitmap } from "./decode_bitmap";
+import {
+  laneAppend,
+  laneDecrby,
+  laneGetdel,
+  laneGetex,
+  laneGetrange,
+  laneIncrbyfloat,
+  laneSetex,
+  laneSetnx,
+  laneSetrange,
+} from "./lane";
+import { laneBitcount, laneGetbit, lanePfadd, lanePfcount, laneSetbit } from "./lane_bits";
 import {
   pagedStringCheck,
   pagedStringLength,
@@ -129,4 +142,20 @@ export function registerString(): void {
   paging.create = pagedStringNew;
   paging.absorb = absorb;
   paging.savePiece = savePiece;
+  addWritingKernel("setex", (): bool => laneSetex(1000));
+  addWritingKernel("psetex", (): bool => laneSetex(1));
+  addWritingKernel("setnx", laneSetnx);
+  addWritingKernel("getdel", laneGetdel);
+  addWritingKernel("getex", laneGetex);
+  addWritingKernel("append", laneAppend);
+  addReadingKernel("getrange", laneGetrange);
+  addReadingKernel("substr", laneGetrange);
+  addWritingKernel("setrange", laneSetrange);
+  addWritingKernel("decrby", laneDecrby);
+  addWritingKernel("incrbyfloat", laneIncrbyfloat);
+  addReadingKernel("getbit", laneGetbit);
+  addWritingKernel("setbit", laneSetbit);
+  addReadingKernel("bitcount", laneBitcount);
+  addWritingKernel("pfadd", lanePfadd);
+  addReadingKernel("pfcount", lanePfcount);
 }

@@ -389,6 +389,18 @@ export function stringPutExpiring(
   return put(db, key, keyLength, value, length, PUT_EXPIRING, whenMs, old);
 }
 
+/** `stringPut` that keeps the expiry, and keeps the digits of an integer as text. */
+export function stringPutText(
+  db: u32,
+  key: u32,
+  keyLength: u32,
+  value: u32,
+  length: u32,
+  old: u32,
+): u32 {
+  return put(db, key, keyLength, value, length, PUT_KEEP_EXPIRY | PUT_TEXT, 0, old);
+}
+
 /**
  * `stringSet` of digits, which may have to stay text. The expiry is `whenMs`; 0:
  * there is none; negative: it stays what it is.

@@ -20,7 +20,7 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
-import { argWord, WORD_NX } from "../../commands/lane_words";
+import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "../../commands/lane_words";
 import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
 import {
   RANGE_BARE,
@@ -44,10 +44,7 @@ import { isWithscore } from "./lane_range";
 import { TYPE_ZSET } from "./tag";
 
 const WORD_CH: u64 = 0x6863;
-const WORD_GT: u64 = 0x7467;
 const WORD_INCR: u64 = 0x72636e69;
-const WORD_LT: u64 = 0x746c;
-const WORD_XX: u64 = 0x7878;
 
 /** An option of the reply alone, beside those of `zsetAdd`. */
 const ADD_CH: u32 = 32;

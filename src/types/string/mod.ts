@@ -11,7 +11,7 @@ import type { DataType } from "../data_type.ts";
 import { STRING_COMMANDS } from "./command_list.ts";
 import { INTEGER_BYTES_MAX } from "./commands/_values.ts";
 import { lengthSavedBytes, stringSavedBytes } from "../_saved_bytes.ts";
-import { STRING_OPTIONS } from "./options.ts";
+import { followStringOptions, STRING_OPTIONS } from "./options.ts";
 
 export const STRING: DataType = {
   tag: TYPE_STRING,
@@ -33,7 +33,7 @@ export const STRING: DataType = {
   groups: { string: "Strings", bitmap: "Bitmaps", hyperloglog: "HyperLogLog" },
   aclCategories: ["string", "bitmap", "hyperloglog"],
   options: STRING_OPTIONS,
-  followOptions: undefined,
+  followOptions: followStringOptions,
   compileField: undefined,
   sortSource: undefined,
   copy: undefined,

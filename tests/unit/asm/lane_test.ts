@@ -185,11 +185,11 @@ Deno.test("a kernel leaves to its handler what needs policy", () => {
   lane.run("HSET", "large", "f", "v".repeat(100));
   lane.expireAt(0, "past", 999_999);
   const bailing = [
-    ...[["GET"], ["GET", "a", "b"], ["SET", "k"], ["SET", "k", "v", "XX"]],
+    ...[["GET"], ["GET", "a", "b"], ["SET", "k"], ["SET", "k", "v", "GET"]],
     ...[["SET", "k", "v", "PX", "0"], ["SET", "k", "v", "PX", "5", "EX", "5"]],
     ...[["SET", "k", "v", "EX"], ["SET", "k", "v", "PX", `${2n ** 62n}`]],
     ...[["EXPIRE", "past", "5"], ["EXPIRE", "text", "0"], ["TTL", "past"]],
-    ...[["PEXPIRE", "text", "5", "NX"], ["PEXPIRE", "text", "-1"]],
+    ...[["PEXPIRE", "text", "5", "NO"], ["PEXPIRE", "text", "-1"]],
     ...[["PING", "a", "b"], ["ECHO"], ["STRLEN"], ["MGET"], ["EXISTS"]],
     ...[["DEL"], ["MSET", "a"], ["MSET", "a", "1", "b"], ["MSET"]],
     ...[["INCR", "text"], ["INCR", "max"], ["DECR"], ["INCRBY", "n", "x"]],
@@ -199,12 +199,12 @@ Deno.test("a kernel leaves to its handler what needs policy", () => {
     ...[["INCR", "past"], ["MSET", "text", "1", "past", "2"]],
     ...[["SET", "k", "v".repeat(70_000)], ["SET", "k".repeat(70_000), "v"]],
     ...[["SADD", "text", "x"], ["SADD", "past", "x"], ["SADD", "s"]],
-    ...[["SADD", "s", "a", "b"], ["SADD", "s", "v".repeat(70_000)]],
+    ...[["SADD", "s", "a", "v".repeat(70_000)], ["SADD", "text", "a", "b"]],
     ...[["SISMEMBER", "text", "x"], ["SISMEMBER", "past", "x"]],
     ...[["SISMEMBER", "text"], ["GET", "s", "x"]],
     ...[["LPUSH", "text", "x"], ["RPUSH", "past", "x"], ["RPUSH", "l"]],
     ...[["LPUSH", "l", "a", "v".repeat(70_000)], ["LPOP", "text"]],
-    ...[["RPOP", "past"], ["LPOP", "l", "1"], ["LPOP"], ["LLEN", "text"]],
+    ...[["RPOP", "past"], ["LPOP", "l", "0"], ["LPOP"], ["LLEN", "text"]],
     ...[["LLEN", "past"], ["LLEN"], ["LREM", "text", "0", "x"]],
     ...[["LREM", "l", `${-(2n ** 63n)}`, "x"], ["RPOPLPUSH", "text", "l"]],
     ...[["LMOVE", "l", "l", "left", "up"], ["LMOVE", "l", "l", "left"]],
