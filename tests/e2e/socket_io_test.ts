@@ -25,6 +25,7 @@ const CHOICES: [string, StartOptions, string, boolean?][] = [
     { environment: { AIKV_ALLOW_FFI: "no" } },
     "streams",
   ],
+  ["with --io-threads 2", { options: ["--io-threads", "2"] }, "reactor"],
   ["with io-threads in a file", { config: "io-threads 2\n" }, "streams", true],
 ];
 
@@ -56,6 +57,12 @@ const PROBE = `
   }
 `;
 
+/** Prints whether a thread has the calls that a reactor needs. */
+const BOUND = `
+  import { socketCalls } from "${SOURCE}platform/deno/libc.ts";
+  console.log(socketCalls === undefined ? "libc is missing" : "libc is bound");
+`;
+
 /** Starts each worker from the module of the same name beside this one. */
 const REDIRECT = `
   import { probe } from "./probe.js";
@@ -78,7 +85,8 @@ async function probedMain(): Promise<string> {
   write("redirect.js", REDIRECT);
   for (const thread of ["io", "lsm", "heartbeat"]) {
     const name = `${thread}_worker.ts`;
-    write(name, `import "${SOURCE}bin/${name}"; ${probing(thread)}`);
+    const more = thread === "io" ? BOUND : "";
+    write(name, `import "${SOURCE}bin/${name}"; ${more} ${probing(thread)}`);
   }
   // The program serves only as the main module, so it is copied and not imported.
   const main = Deno.readTextFileSync(new URL("main.ts", SOURCE)).replaceAll(
@@ -114,6 +122,7 @@ Deno.test(
       environment: { AIKV_MAIN: await probedMain() },
     });
     await assertRefused(server, ["io", "io", "lsm", "main"]);
+    assert.equal(server.logs.match(/libc is bound/g)?.length, 2, server.logs);
   },
 );
 
