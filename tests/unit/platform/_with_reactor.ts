@@ -113,8 +113,10 @@ test("tasks that yield resume once, in order, after a ready socket", () =>
 
 test("an idle reactor makes few waits, even with bytes and an end that nobody reads", () =>
   withPair(async (near, far) => {
+    waits = 0;
     await near.write(new Uint8Array(2));
     await far.read(new Uint8Array(1));
+    assert.ok(waits > 0, "waits are not counted");
     near.close();
     // A reactor that spins or polls never has such a period.
     let before: number;
@@ -125,7 +127,6 @@ test("an idle reactor makes few waits, even with bytes and an end that nobody re
       await sleep(200);
     } while (waits - before > 2);
     assert.equal(await far.read(new Uint8Array(2)), 1);
-    assert.ok(waits > before);
   }));
 
 for (const [name, run] of tests) {
