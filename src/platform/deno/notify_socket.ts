@@ -12,10 +12,13 @@ export function openNotifySocket(
   const path = address.startsWith("@") ? `\0${address.slice(1)}` : address;
   // It has no address itself: nobody answers.
   const socket = Deno.listenDatagram({ transport: "unixpacket" });
+  // The runtime refuses a second datagram while one is on its way.
+  let previous: Promise<unknown> = Promise.resolve();
   return async (message) => {
-    await socket.send(encoder.encode(message), {
-      transport: "unixpacket",
-      path,
-    });
+    const sent = previous.then(() =>
+      socket.send(encoder.encode(message), { transport: "unixpacket", path })
+    );
+    previous = sent.catch(() => {});
+    await sent;
   };
 }
