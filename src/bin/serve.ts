@@ -375,6 +375,18 @@ async function serveConsole(
   await consoleServer.start();
 }
 
+async function startCore(platform: Platform, config: Config): Promise<Core> {
+  const wasm = platform.readProgramFile("wasm/aikv.wasm");
+  const seed = new Uint8Array(24);
+  platform.random.fill(seed);
+  return await Core.start(
+    await WebAssembly.compile(wasm),
+    config.values.databases,
+    seed,
+    config.values.clusterEnabled,
+  );
+}
+
 /**
  * Starts a server with the arguments of its command line; resolves when it is ready.
  * It goes on until it is told to stop, and then ends the program, as it does when it
@@ -419,17 +431,8 @@ export async function serve(
   if (config.values.databases > DATABASES_MAX) {
     lifecycle.fatal(`databases must be at most ${DATABASES_MAX}.`);
   }
-  const wasm = platform.readProgramFile("wasm/aikv.wasm");
-  const seed = new Uint8Array(24);
-  random.fill(seed);
-  const core = await Core.start(
-    await WebAssembly.compile(wasm),
-    config.values.databases,
-    seed,
-    config.values.clusterEnabled,
-  );
   const server = new Server({
-    core,
+    core: await startCore(platform, config),
     config,
     table: renames.length === 0 ? COMMAND_TABLE : commandTable(renames),
     log,

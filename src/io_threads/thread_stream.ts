@@ -243,7 +243,11 @@ export class ThreadStream implements Stream {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    const reader = this.#reader;
     this.#reader = undefined;
+    if (reader !== undefined) {
+      this.#host.later(() => reader.take(NOTHING, 0, 0), 0);
+    }
     this.#onDrained = undefined;
     this.#unread = new Pieces();
     const writer = this.#writer;

@@ -7,6 +7,8 @@
 /** The range of `io-threads` in which there are threads. */
 const THREADS_MIN = 2;
 const THREADS_MAX = 256;
+/** The root of the repository, or of what was compiled of it. */
+const ROOT = new URL("../../../", import.meta.url);
 
 function threadCount(args: readonly string[]): number {
   const at = args.lastIndexOf("--io-threads");
@@ -15,10 +17,7 @@ function threadCount(args: readonly string[]): number {
 }
 
 /** The module of I/O threads. It revokes its thread's permission first. */
-export const IO_WORKER: URL = new URL(
-  "../../bin/io_worker.ts",
-  import.meta.url,
-);
+export const IO_WORKER: URL = new URL("src/bin/io_worker.ts", ROOT);
 
 /** Threads that wait for their first message. */
 export const earlyThreads: Worker[] = Array.from(

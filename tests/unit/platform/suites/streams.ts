@@ -201,8 +201,7 @@ const CASES: Record<string, Case> = {
     const read = calls.read(stream);
     stream.close();
     stream.close();
-    // The stream of an I/O thread drops its reader instead.
-    if (stream.ioThread === undefined) assert.equal((await read).length, 0);
+    assert.equal((await read).length, 0);
     assert.equal((await drain(peer)).length, 0);
   },
 
