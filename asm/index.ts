@@ -69,6 +69,7 @@ export { memoryCensus, memoryClasses } from "./base/census";
 export { setHashSeed, siphash } from "./base/siphash";
 export { crc16, keySlot } from "./base/crc16";
 export { crc32c } from "./base/crc32c";
+export { laneLookForNoted, laneNoteKey } from "./commands/lane_ahead";
 export { crc64 } from "./base/crc64";
 export { xxh3 } from "./base/xxh3";
 export { digestClear, digestMix, digestMixNumber } from "./base/sha1";

@@ -10,7 +10,7 @@
  *
  * Where all of them are for one large collection, it is its members that are
  * looked for. The keys of a command that has many (MGET) are looked for together
- * as well.
+ * as well, and so are those of clients whose single commands have arrived together.
  *
  * Only short arguments are parsed here; the parser takes what is left. Nothing
  * else depends on what is found, and nothing is changed.
@@ -28,7 +28,7 @@ import { entryEncoding, valuePtr } from "../keyspace/entry";
 import { hasSlots, keyHash } from "../keyspace/key_hash";
 import { slotBucket } from "../keyspace/slot_keys";
 import { argLength, argPtr, frameArgc, frameBase, frameSetCount } from "../resp/frame";
-import { laneDb, laneHashSet } from "./lane_common";
+import { laneDb, laneDbSet, laneHashSet } from "./lane_common";
 import { entryOperations } from "../types/table";
 import { tierLookAhead } from "../tier/ahead";
 import { tierOn } from "../tier/state";
@@ -214,6 +214,37 @@ export function lookForKeys(first: u32, step: u32): void {
     }
     lookFor(0, hashes, at, 8);
   }
+}
+
+/** The most keys that `laneNoteKey` takes before `laneLookForNoted`. */
+export const NOTED_KEYS_MAX: u32 = 16;
+/** The hashes of the keys, all of one database, and a slot to parse into. */
+const noted: u32 = <u32>memory.data(128, 8);
+const notedCommand: u32 = <u32>memory.data(96, 8);
+let notedCount: u32 = 0;
+let notedDb: u32 = 0;
+
+/** Notes the key of a query that is one short command; false if a prefetch is of no use. */
+export function laneNoteKey(db: u32, query: u32, length: u32): bool {
+  if (dictCount(databaseDict(db)) < KEYS_MIN || length < 4 + BULK_BYTES_MIN) return false;
+  if (notedCount == NOTED_KEYS_MAX || notedCount != 0 && db != notedDb) return false;
+  const end = query + length;
+  if (!parseInto(notedCommand, query, end)) return false;
+  if (load<u32>(notedCommand) < 2 || load<u32>(notedCommand, 4) != end) return false;
+  notedDb = db;
+  store<u64>(noted + (notedCount++ << 3), keyHash(load<u32>(notedCommand, 24), load<u32>(notedCommand, 28)));
+  return true;
+}
+
+/** Looks for the noted keys, between turns, and forgets them. */
+export function laneLookForNoted(): void {
+  const count = notedCount;
+  notedCount = 0;
+  if (count < 2 || dictCount(databaseDict(notedDb)) < KEYS_MIN) return;
+  const db = laneDb;
+  laneDbSet(notedDb);
+  lookFor(0, noted, noted + (count << 3), 8);
+  laneDbSet(db);
 }
 
 /**

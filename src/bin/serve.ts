@@ -272,7 +272,10 @@ async function networkForClients(
     afterWaitingEvents: server.afterWaitingEvents,
     warn: (message) => log.clients.warning(message),
   });
-  threads.onBatch = replies.send;
+  threads.onBatch = () => {
+    server.arrivals.run();
+    replies.send();
+  };
   config.onChange("tcp-keepalive", () => {
     threads.keepAlive(config.values.tcpKeepalive > 0);
     return null;

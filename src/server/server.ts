@@ -42,6 +42,7 @@ import { Outcomes } from "./changes/outcomes.ts";
 import { TouchedKeys } from "./changes/touched.ts";
 import { Tracking } from "./changes/tracking.ts";
 import { Watches } from "./changes/watch.ts";
+import { Arrivals } from "./clients/arrivals.ts";
 import { Backlog } from "./clients/backlog.ts";
 import { ClientEviction } from "./clients/client_eviction.ts";
 import { LoginQueries } from "./clients/login_queries.ts";
@@ -139,6 +140,7 @@ export class Server implements Services, ServerFigures {
   readonly loginQueries = new LoginQueries();
   readonly outbox = new Outbox();
   readonly replies = new Replies();
+  readonly arrivals: Arrivals;
   readonly sendBuffers = new SendBuffers();
   readonly pubsub: PubSub;
   readonly notifications: Notifications;
@@ -216,6 +218,7 @@ export class Server implements Services, ServerFigures {
     this.random = parts.random;
     this.files = parts.files;
     this.network = parts.network;
+    this.arrivals = new Arrivals(parts.core);
     this.hasReactor = parts.hasReactor ?? false;
     this.process = parts.process;
     this.lifecycle = parts.lifecycle;

@@ -16,6 +16,8 @@ const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const SHUT_WR = 1;
 const EPIPE = 32;
+/** Copying so few bytes is quicker than making a view of them. */
+const SHORT_BYTES = 96;
 /** The size of `struct sockaddr_storage`. */
 const ADDRESS_BYTES = 128;
 
@@ -62,6 +64,7 @@ export class SocketCalls {
   readonly #unreadEvent = new Int32Array(EVENT_WORDS);
   readonly #address = new Uint8Array(ADDRESS_BYTES);
   readonly #addressLength = new Uint32Array(1);
+  readonly #short = new Uint8Array(SHORT_BYTES);
   readonly #errno: Int32Array;
 
   /** Needs the FFI permission, to take a view of this thread's `errno`. */
@@ -125,11 +128,22 @@ export class SocketCalls {
     return this.#libc.recv(descriptor, view, BigInt(view.length), MSG_DONTWAIT);
   }
 
-  /** Sends at most `bytes` without waiting; returns how many. */
-  send(descriptor: number, bytes: Uint8Array): number {
-    const view = bytes as Uint8Array<ArrayBuffer>;
+  /** Sends at most `count` bytes from `start` on, without waiting; returns how many. */
+  send(
+    descriptor: number,
+    source: Uint8Array,
+    start: number,
+    count: number,
+  ): number {
+    let view = this.#short;
+    if (count >= 0 && count <= SHORT_BYTES) {
+      for (let i = 0; i < count; i++) view[i] = source[start + i];
+    } else {
+      view = source.subarray(start, start + count) as Uint8Array<ArrayBuffer>;
+      count = view.length;
+    }
     const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
-    return this.#libc.send(descriptor, view, BigInt(view.length), flags);
+    return this.#libc.send(descriptor, view, BigInt(count), flags);
   }
 
   /** Whether the `send` that has just failed did so because the peer reads no more. */

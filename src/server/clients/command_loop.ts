@@ -44,6 +44,8 @@ export class CommandLoop implements InputTaker {
   readonly #query: QueryBuffer;
   /** The core's parser state of this client; 0 if there was no memory for it. */
   readonly #parser: number;
+  /** Its stream hands over bytes in rounds, together with those of other clients. */
+  readonly #isInRounds: boolean;
   #isInTurn = false;
   /** Bytes this turn began with. */
   #turnBytes = 0;
@@ -65,6 +67,7 @@ export class CommandLoop implements InputTaker {
     this.#client = connection.client;
     this.#sender = sender;
     this.#core = core;
+    this.#isInRounds = connection.stream.receive !== undefined;
     this.#input = new Input(parts, connection.stream, this);
     this.#query = new QueryBuffer(core, connection.client.id);
     this.#parser = core.x.alloc(PARSER_STATE_BYTES);
@@ -185,8 +188,18 @@ export class CommandLoop implements InputTaker {
       );
       return;
     }
-    if (query.isReady && !this.#isHeldUp()) this.#execute();
-    else parts.clientEviction.afterTurn(this.#client);
+    const { arrivals } = parts;
+    const client = this.#client;
+    if (!query.isReady || this.#isHeldUp()) {
+      parts.clientEviction.afterTurn(client);
+    } else if (
+      !this.#isInRounds || query.length !== bytes ||
+      !arrivals.add(this, client.db, query.ptr, bytes)
+    ) {
+      arrivals.run();
+      // One of those turns may have closed or paused this client.
+      if (!this.#isHeldUp()) this.#execute();
+    }
   }
 
   /** A client that must log in before it may do anything else holds little. */

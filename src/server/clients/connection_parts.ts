@@ -5,6 +5,7 @@ import type { CommandEntry } from "../../commands/entries.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
+import type { Arrivals } from "./arrivals.ts";
 import type { Backlog } from "./backlog.ts";
 import type { ClientEviction } from "./client_eviction.ts";
 import type { LoginQueries } from "./login_queries.ts";
@@ -17,6 +18,7 @@ export interface ConnectionParts {
   readonly core: Core;
   readonly config: Config;
   readonly stats: ServerStats;
+  readonly arrivals: Arrivals;
   readonly backlog: Backlog;
   readonly clientEviction: ClientEviction;
   readonly loginQueries: LoginQueries;

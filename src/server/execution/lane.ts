@@ -178,9 +178,10 @@ export class Lane {
     if (i32[this.#report + 2] !== 0) {
       stats.record(this.#ids[i32[this.#report + 1]], total, microseconds);
     } else {
-      for (let kernel = 1; kernel < this.#ids.length; kernel++) {
+      for (let kernel = 1, left = total; left > 0; kernel++) {
         const calls = x.laneCallsOf(kernel);
         if (calls === 0) continue;
+        left -= calls;
         stats.record(this.#ids[kernel], calls, microseconds * calls / total);
       }
     }

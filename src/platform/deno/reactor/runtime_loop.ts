@@ -103,7 +103,7 @@ export class RuntimeLoop {
   /** Ends a slice, and calls back when the runtime has polled its sockets and timers. */
   pass(callback: () => void): void {
     this.#afterPass = callback;
-    if (this.#calls.send(this.#writer, BYTE) !== 1) {
+    if (this.#calls.send(this.#writer, BYTE, 0, 1) !== 1) {
       throw new Error("the reactor's connection to itself has failed");
     }
   }

@@ -137,7 +137,7 @@ export class ReactorStream extends ConnStream implements Stream {
   // --------------------------------------------------------------- writing
 
   send(source: Uint8Array, start: number, count: number, done: Done): void {
-    const sent = this.#trySend(source.subarray(start, start + count));
+    const sent = this.#trySend(source, start, count);
     if (sent >= 0) this.#host.later(done, sent);
     else if (this.#hasEnded) {
       // The reader learns of the failure, as the end of the stream.
@@ -148,7 +148,7 @@ export class ReactorStream extends ConnStream implements Stream {
 
   override async write(bytes: Uint8Array): Promise<number> {
     for (let rest = bytes;;) {
-      const sent = this.#trySend(rest);
+      const sent = this.#trySend(rest, 0, rest.length);
       if (sent >= 0) return sent;
       if (this.#hasEnded) throw this.#failure();
       // A view of WASM memory is detached if that grows meanwhile.
@@ -157,10 +157,10 @@ export class ReactorStream extends ConnStream implements Stream {
     }
   }
 
-  #trySend(bytes: Uint8Array): number {
+  #trySend(source: Uint8Array, start: number, count: number): number {
     // The descriptor of a closed stream may belong to another.
     if (this.#isClosed) return -1;
-    const sent = this.#calls.send(this.#socket, bytes);
+    const sent = this.#calls.send(this.#socket, source, start, count);
     // A Unix socket whose peer has stopped reading stays writable.
     if (sent < 0 && this.#calls.isPipeBroken) this.#hasEnded = true;
     return sent;

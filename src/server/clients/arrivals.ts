@@ -1,0 +1,41 @@
+/**
+ * Short queries that have arrived in one round. Their turns are postponed to its end, so
+ * that the core can prefetch their keys together, as it does for a pipeline
+ * (asm/commands/lane_ahead.ts).
+ */
+
+import { type Core, NOTED_KEYS_MAX } from "../../core/mod.ts";
+
+/** A client with a complete query. */
+export interface Arrival {
+  /** Runs its turn, unless it has had one or is held up. */
+  resume(): void;
+}
+
+/** See the top of the file. */
+export class Arrivals {
+  readonly #core: Core;
+  #waiting: Arrival[] = [];
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  /** Takes a client whose query is worth a prefetch; if false, the caller runs its turn. */
+  add(arrival: Arrival, db: number, query: number, length: number): boolean {
+    if (this.#core.x.laneNoteKey(db, query, length) === 0) return false;
+    const count = this.#waiting.push(arrival);
+    if (count === 1) queueMicrotask(this.run);
+    else if (count === NOTED_KEYS_MAX) this.run();
+    return true;
+  }
+
+  /** Runs the turns that wait. To be called before the turn of a later query. */
+  readonly run = (): void => {
+    const now = this.#waiting;
+    if (now.length === 0) return;
+    this.#waiting = [];
+    this.#core.x.laneLookForNoted();
+    for (const one of now) one.resume();
+  };
+}
