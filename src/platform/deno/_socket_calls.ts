@@ -8,7 +8,8 @@ const EVENTS_MAX = 1024;
 /** `struct epoll_event` in 32-bit words: it is packed on x86-64, and aligned elsewhere. */
 const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
 const DATA_WORD = EVENT_WORDS - 2;
-const EPOLL_CLOEXEC = 0x80000;
+const O_CLOEXEC = 0x80000;
+const CLOCK_MONOTONIC = 1;
 const EPOLL_CTL_ADD = 1;
 const EPOLL_CTL_DEL = 2;
 const EPOLL_CTL_MOD = 3;
@@ -45,6 +46,11 @@ export const SOCKET_SYMBOLS = {
   epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
   epoll_wait: WAIT,
   epoll_wait_in_background: { ...WAIT, name: "epoll_wait", nonblocking: true },
+  timerfd_create: { parameters: ["i32", "i32"], result: "i32" },
+  timerfd_settime: {
+    parameters: ["i32", "i32", "buffer", "buffer"],
+    result: "i32",
+  },
   recv: TRANSFER,
   send: TRANSFER,
   shutdown: { parameters: ["i32", "i32"], result: "i32" },
@@ -65,6 +71,9 @@ export class SocketCalls {
   readonly #address = new Uint8Array(ADDRESS_BYTES);
   readonly #addressLength = new Uint32Array(1);
   readonly #short = new Uint8Array(SHORT_BYTES);
+  /** Two little-endian `struct itimerspec`: the new setting, and the former one. */
+  readonly #time = new Uint32Array(8);
+  readonly #formerTime = new Uint32Array(8);
   readonly #errno: Int32Array;
 
   /** Needs the FFI permission, to take a view of this thread's `errno`. */
@@ -77,7 +86,18 @@ export class SocketCalls {
 
   /** Creates an epoll set. */
   createSet(): number {
-    return this.#libc.epoll_create1(EPOLL_CLOEXEC);
+    return this.#libc.epoll_create1(O_CLOEXEC);
+  }
+
+  /** Creates a timer, which is readable from its expiry until it is set again. */
+  createTimer(): number {
+    return this.#libc.timerfd_create(CLOCK_MONOTONIC, O_CLOEXEC);
+  }
+
+  /** Sets a timer to expire once, in less than a second; 0 stops it. */
+  setTimer(timer: number, afterMs: number): void {
+    this.#time[6] = afterMs * 1e6;
+    this.#libc.timerfd_settime(timer, 0, this.#time, this.#formerTime);
   }
 
   /** Changes the level-triggered events that `set` reports of a descriptor; 0 is none. */

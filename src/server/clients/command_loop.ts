@@ -197,8 +197,8 @@ export class CommandLoop implements InputTaker {
       !arrivals.add(this, client.db, query.ptr, bytes)
     ) {
       arrivals.run();
-      // One of those turns may have closed or paused this client.
-      if (!this.#isHeldUp()) this.#execute();
+      // One of those turns may have been this client's, or have closed or paused it.
+      if (query.isReady && !this.#isHeldUp()) this.#execute();
     }
   }
 

@@ -34,6 +34,9 @@ export class Reactor implements StreamHost {
   readonly input: Uint8Array = new Uint8Array(READ_BYTES_MAX);
   readonly #runtime: RuntimeLoop;
   readonly #descriptors: Descriptors;
+  /** Ends the waits of a slice. A short timeout would reprogram the hardware for each. */
+  readonly #timer: number;
+  #isTimerSet = false;
   /** By descriptor. */
   readonly #streams: (ReactorStream | undefined)[] = [];
   /** Callbacks of sends, and their counts. */
@@ -60,7 +63,9 @@ export class Reactor implements StreamHost {
     if (loopCore === undefined) return undefined;
     const runtime = await RuntimeLoop.open(loopCore, calls);
     const set = runtime === undefined ? -1 : calls.createSet();
-    return set < 0 ? undefined : new Reactor(loopCore, calls, runtime!, set);
+    const timer = set < 0 ? -1 : calls.createTimer();
+    if (timer < 0 || !calls.watch(set, timer, 0, EPOLLIN)) return undefined;
+    return new Reactor(loopCore, calls, runtime!, set, timer);
   }
 
   private constructor(
@@ -68,9 +73,11 @@ export class Reactor implements StreamHost {
     calls: SocketCalls,
     runtime: RuntimeLoop,
     set: number,
+    timer: number,
   ) {
     this.calls = calls;
     this.set = set;
+    this.#timer = timer;
     this.#runtime = runtime;
     this.#descriptors = new Descriptors(
       core,
@@ -138,13 +145,15 @@ export class Reactor implements StreamHost {
       const yields = this.#yielded.length;
       const isDue = yields !== 0 || this.#passed.length !== 0;
       const mayWait = !mustReturn && !isDue && nowMs < this.#lingerUntilMs;
-      const hadEvents = this.#round(mayWait ? SLICE_MS : 0);
+      const hadEvents = this.#round(mayWait);
       if (isDue) this.#resume(this.#yielded.splice(0, yields));
       nowMs = performance.now();
       if (hadEvents) this.#noteEvents(nowMs);
       mustReturn = this.#isRuntimeReady || runtime.hasWork;
     } while (!mustReturn && nowMs < endMs && this.#isBusy(nowMs));
     this.#isInSlice = false;
+    if (this.#isTimerSet) this.calls.setTimer(this.#timer, 0);
+    this.#isTimerSet = false;
     if (!this.#isBusy(nowMs)) return this.#sleep();
     this.#passed = this.#passed.concat(this.#yielded.splice(0));
     this.#watchRuntime(true);
@@ -173,9 +182,14 @@ export class Reactor implements StreamHost {
   }
 
   /** Waits once and handles the events; true if a stream had any. */
-  #round(timeoutMs: number): boolean {
-    const { calls } = this;
-    const count = calls.wait(this.set, timeoutMs);
+  #round(mayWait: boolean): boolean {
+    const { calls, set } = this;
+    let count = mayWait && this.#isTimerSet ? 0 : calls.wait(set, 0);
+    if (count === 0 && mayWait) {
+      if (!this.#isTimerSet) calls.setTimer(this.#timer, SLICE_MS);
+      this.#isTimerSet = true;
+      count = calls.wait(set, SLEEP_MS);
+    }
     this.#isRuntimeReady = false;
     // A client is answered in the light of what other servers have sent before.
     const hadLinks = this.#dispatch(count, true);
