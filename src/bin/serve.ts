@@ -11,7 +11,7 @@ import { fromText, lowerCase } from "../base/byte_string.ts";
 import { EXIT_ENVIRONMENT } from "../base/exit_code.ts";
 import { fileErrorText } from "../base/file_error.ts";
 import type { HttpTrust, Network } from "../base/interfaces.ts";
-import type { Platform } from "../base/platform.ts";
+import type { Platform, Sockets } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
 import { COMMAND_TABLE, commandTable } from "../commands/table.ts";
 import {
@@ -226,6 +226,23 @@ async function joinCluster(
   lifecycle.onExit(cluster);
 }
 
+/** The reactor, if it is wanted and possible; the log says if only the first is true. */
+async function openReactor(
+  platform: Platform,
+  config: Config,
+  log: Log,
+): Promise<Sockets | undefined> {
+  if (!config.values.reactor || platform.openReactor === undefined) {
+    return undefined;
+  }
+  const reactor = await platform.openReactor();
+  if (reactor !== undefined) return reactor;
+  log.clients.notice(
+    "Sockets use the runtime's streams. The faster reactor needs Linux with glibc, the FFI permission, and the network permission for 127.0.0.1 without a port.",
+  );
+  return undefined;
+}
+
 /** Whether all I/O threads can have a reactor; if not, the log says how they can. */
 function haveThreadsReactors(
   platform: Platform,
@@ -400,9 +417,7 @@ export async function serve(
   args: readonly string[],
 ): Promise<Server> {
   const { config, log, directives, noteServer } = configure(runtime, args);
-  const reactor = config.values.reactor
-    ? await runtime.openReactor?.()
-    : undefined;
+  const reactor = await openReactor(runtime, config, log);
   const platform = { ...runtime, network: (reactor ?? runtime).network };
   const { clock, files, random, process } = platform;
   const { renames, users } = directives;

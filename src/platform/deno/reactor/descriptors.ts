@@ -11,6 +11,10 @@ const AF_INET = 2;
 const AF_INET6 = 10;
 /** A search ends so far above the highest descriptor that the reactor has had. */
 const DESCRIPTORS_ABOVE = 65536;
+/** It begins with so many descriptors near the last one. */
+const DESCRIPTORS_LIKELY = 32;
+/** The result of a search for a connection that has ended. */
+const RESET = -1;
 
 const decoder = new TextDecoder();
 
@@ -52,6 +56,8 @@ export class Descriptors {
    * the only one left in the runtime's set, unless an earlier search has failed.
    */
   #hasMissedUnix = false;
+  /** The descriptor with which a search begins. */
+  #likely = 0;
 
   constructor(
     core: LoopCore,
@@ -80,15 +86,34 @@ export class Descriptors {
     return found;
   }
 
+  /** The kernel gives out the lowest free descriptor, so this one may be the next. */
+  noteFreed(descriptor: number): void {
+    this.#likely = Math.min(this.#likely, descriptor);
+  }
+
   #search(local: Deno.Addr, peer: Deno.Addr | undefined): number | undefined {
-    const calls = this.#calls;
+    const likely = this.#likely;
     const end = this.#taken.length + DESCRIPTORS_ABOVE;
-    for (let descriptor = 0; descriptor < end; descriptor++) {
+    const found =
+      this.#searchIn(likely, likely + DESCRIPTORS_LIKELY, local, peer) ??
+        this.#searchIn(0, end, local, peer);
+    if (found === undefined || found === RESET) return undefined;
+    return this.#likely = found;
+  }
+
+  #searchIn(
+    start: number,
+    end: number,
+    local: Deno.Addr,
+    peer: Deno.Addr | undefined,
+  ): number | undefined {
+    const calls = this.#calls;
+    for (let descriptor = start; descriptor < end; descriptor++) {
       if (this.#taken[descriptor] !== undefined) continue;
       if (!isAddress(calls.addressOf(descriptor, "local"), local)) continue;
       const found = calls.addressOf(descriptor, "peer");
       // Without a peer, a Unix socket is the listener, and a TCP socket has been reset.
-      if (found === undefined && peer !== undefined) return undefined;
+      if (found === undefined && peer !== undefined) return RESET;
       if (found === undefined || peer && !isAddress(found, peer)) continue;
       if (calls.unwatch(this.#runtimeSet, descriptor)) return descriptor;
     }

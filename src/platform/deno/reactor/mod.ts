@@ -99,6 +99,7 @@ export class Reactor implements StreamHost {
 
   forget(descriptor: number): void {
     this.#streams[descriptor] = undefined;
+    this.#descriptors.noteFreed(descriptor);
     // The runtime frees its record of a socket only if it finds the socket in its set.
     this.calls.restore(this.#runtime.set, descriptor);
   }
