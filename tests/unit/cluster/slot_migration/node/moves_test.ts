@@ -213,7 +213,12 @@ async function moveHalf(
   target: SimulatedServer,
 ): Promise<void> {
   await target.call("CLUSTER", "MIGRATION", "IMPORT", SLOT, SLOT);
-  await world.until("some keys have come", () => sizeOf(target) > MANY / 10);
+  // The whole copy can fit into one step of `until`.
+  const endMs = world.time.nowMs + 60_000;
+  while (sizeOf(target) <= MANY / 10) {
+    assert(world.time.nowMs < endMs, "no keys have come");
+    await world.run(0.1);
+  }
   source.stop();
   await world.run(100);
   assert(sizeOf(target) < MANY);
