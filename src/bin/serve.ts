@@ -478,7 +478,7 @@ export async function serve(
   }
   const network = await networkForClients(platform, server);
   hearSignals(platform, lifecycle, log);
-  const early = new EarlyClients((stream) => server.clients.accept(stream));
+  const early = new EarlyClients((stream) => server.clients.admit(stream));
   const listeners = await openPorts(
     platform,
     network,

@@ -19,6 +19,9 @@ const UNAUTHENTICATED_OUTPUT_LIMIT: OutputBufferLimit = {
   softSeconds: 0,
 };
 
+/** Each connection that waits for a decision holds a descriptor beyond `maxclients`. */
+const UNDECIDED_MAX = 4;
+
 const PROTECTED_MODE_ERROR =
   "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above things in order for the server to start accepting connections from the outside.\r\n";
 
@@ -45,6 +48,8 @@ export class Registry implements ClientRegistry {
   readonly #refusals = new LastWords();
   /** Connections of clients that stand for others, of another node. */
   #standInCount = 0;
+  /** Connections that `admit` has not decided on yet. */
+  #undecided = 0;
   #nextId = 1;
 
   constructor(parts: RegistryParts) {
@@ -90,6 +95,22 @@ export class Registry implements ClientRegistry {
     if (!this.#adopted.delete(client.id)) return;
     client.isClosed = true;
     for (const forget of this.#closeHooks) forget(client);
+  }
+
+  /**
+   * `accept`, for which a full server first reads what waits on its other sockets:
+   * a client may have closed a connection just before it opened this one.
+   */
+  admit(stream: Stream): void {
+    const isFull = this.count - this.#standInCount >= this.maxClients;
+    if (!isFull || this.#undecided === UNDECIDED_MAX) {
+      return void this.accept(stream);
+    }
+    this.#undecided++;
+    this.#parts.afterWaitingEvents(() => {
+      this.#undecided--;
+      this.accept(stream);
+    });
   }
 
   /**
