@@ -5,12 +5,12 @@
  */
 
 // The first imports, so that no other module runs with the FFI permission.
-import { earlyThreads, IO_WORKER } from "./platform/deno/early_threads.ts";
+import { earlyThreads } from "./platform/deno/early_threads.ts";
 import { cachedRead, releasePages, socketCalls } from "./platform/deno/libc.ts";
 import { DenoFiles } from "./platform/deno/files.ts";
 import { denoPlatform } from "./platform/deno/mod.ts";
 import { openReactor } from "./platform/deno/sockets.ts";
-import { lineTo, startWorker } from "./platform/deno/worker_line.ts";
+import { lineTo } from "./platform/deno/worker_line.ts";
 import { serve } from "./bin/serve.ts";
 
 if (import.meta.main) {
@@ -24,7 +24,7 @@ if (import.meta.main) {
       const early = earlyThreads.pop();
       return early
         ? lineTo(early, beginning)
-        : startWorker(IO_WORKER, beginning);
+        : denoPlatform.startIoThread!(beginning);
     },
   }, Deno.args);
 }

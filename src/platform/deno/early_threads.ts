@@ -17,7 +17,7 @@ function threadCount(args: readonly string[]): number {
 }
 
 /** The module of I/O threads. It revokes its thread's permission first. */
-export const IO_WORKER: URL = new URL("src/bin/io_worker.ts", ROOT);
+const IO_WORKER: URL = new URL("src/bin/io_worker.ts", ROOT);
 
 /** Threads that wait for their first message. */
 export const earlyThreads: Worker[] = Array.from(

@@ -78,6 +78,11 @@ export class Registry implements ClientRegistry {
     return this.#parts.config.values.maxclients;
   }
 
+  /** Whether `maxclients` is reached. Clients of other nodes do not count. */
+  get #isFull(): boolean {
+    return this.count - this.#standInCount >= this.maxClients;
+  }
+
   /** Calls `forget` when a client goes, behind the hooks that are there already. */
   onClose(forget: (client: Client) => void): void {
     this.#closeHooks.push(forget);
@@ -102,8 +107,7 @@ export class Registry implements ClientRegistry {
    * a client may have closed a connection just before it opened this one.
    */
   admit(stream: Stream): void {
-    const isFull = this.count - this.#standInCount >= this.maxClients;
-    if (!isFull || this.#undecided === UNDECIDED_MAX) {
+    if (!this.#isFull || this.#undecided === UNDECIDED_MAX) {
       return void this.accept(stream);
     }
     this.#undecided++;
@@ -121,8 +125,7 @@ export class Registry implements ClientRegistry {
     const { access, config: { values }, log, stats } = this.#parts;
     stats.connectionsReceived++;
     this.#parts.turns.tick();
-    const others = this.count - this.#standInCount;
-    if (!isOwner && others >= values.maxclients) {
+    if (!isOwner && this.#isFull) {
       stats.connectionsRejected++;
       this.#refusals.send(stream, "-ERR max number of clients reached\r\n");
       return undefined;
