@@ -27,11 +27,9 @@ export const EPOLLOUT = 4;
 export const EPOLLRDHUP = 0x2000;
 /** `EPOLLERR` and `EPOLLHUP`, which are reported whatever was asked for. */
 export const EPOLL_ENDED = 8 | 16;
+export const EPOLLET = 1 << 31;
+const POLLIN = 1;
 
-const WAIT = {
-  parameters: ["i32", "buffer", "i32", "i32"],
-  result: "i32",
-} as const;
 const TRANSFER = {
   parameters: ["i32", "buffer", "usize", "i32"],
   result: "i32",
@@ -44,8 +42,12 @@ const NAME = {
 export const SOCKET_SYMBOLS = {
   epoll_create1: { parameters: ["i32"], result: "i32" },
   epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
-  epoll_wait: WAIT,
-  epoll_wait_in_background: { ...WAIT, name: "epoll_wait", nonblocking: true },
+  epoll_wait: { parameters: ["i32", "buffer", "i32", "i32"], result: "i32" },
+  poll: {
+    parameters: ["buffer", "usize", "i32"],
+    result: "i32",
+    nonblocking: true,
+  },
   timerfd_create: { parameters: ["i32", "i32"], result: "i32" },
   timerfd_settime: {
     parameters: ["i32", "i32", "buffer", "buffer"],
@@ -66,8 +68,8 @@ export class SocketCalls {
   readonly #libc: Symbols;
   readonly #events = new Int32Array(EVENTS_MAX * EVENT_WORDS);
   readonly #event = new Int32Array(EVENT_WORDS);
-  /** A background wait writes here. */
-  readonly #unreadEvent = new Int32Array(EVENT_WORDS);
+  /** The little-endian `struct pollfd` of a background wait. */
+  readonly #polled = Int32Array.of(-1, POLLIN);
   readonly #address = new Uint8Array(ADDRESS_BYTES);
   readonly #addressLength = new Uint32Array(1);
   readonly #short = new Uint8Array(SHORT_BYTES);
@@ -100,7 +102,10 @@ export class SocketCalls {
     this.#libc.timerfd_settime(timer, 0, this.#time, this.#formerTime);
   }
 
-  /** Changes the level-triggered events that `set` reports of a descriptor; 0 is none. */
+  /**
+   * Changes the events that `set` reports of a descriptor; 0 is none. The kernel also
+   * checks the descriptor again, even if the events stay the same.
+   */
   watch(set: number, descriptor: number, from: number, to: number): boolean {
     this.#event[0] = to;
     this.#event[DATA_WORD] = descriptor;
@@ -134,12 +139,8 @@ export class SocketCalls {
 
   /** Waits on a thread of the runtime's pool. The events stay for the next `wait`. */
   waitInBackground(set: number, timeoutMs: number): Promise<number> {
-    return this.#libc.epoll_wait_in_background(
-      set,
-      this.#unreadEvent,
-      1,
-      timeoutMs,
-    );
+    this.#polled[0] = set;
+    return this.#libc.poll(this.#polled, 1n, timeoutMs);
   }
 
   /** Fills at most `bytes` without waiting; returns how many, 0 at the end. */

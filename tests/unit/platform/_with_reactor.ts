@@ -3,6 +3,7 @@
 import { socketCalls } from "../../../src/platform/deno/libc.ts";
 import { strict as assert } from "node:assert";
 import type { Stream } from "../../../src/base/interfaces.ts";
+import { READ_BYTES_MAX } from "../../../src/base/limits.ts";
 import { ReactorStream } from "../../../src/platform/deno/reactor/stream.ts";
 import { openReactor } from "../../../src/platform/deno/sockets.ts";
 import { networkSuite } from "./suites/network.ts";
@@ -109,6 +110,51 @@ test("tasks that yield resume once, in order, after a ready socket", () =>
     await near.write(new Uint8Array(1));
     await far.read(new Uint8Array(1));
     assert.deepEqual(order, ["socket", 1, 2, 3]);
+  }));
+
+test("sockets are read in the order of their bytes, even right after a read", () =>
+  withSite(network, "127.0.0.1", async ({ address, accept }) => {
+    const first = await network.connect(address, 60_000);
+    const firstServed = await accept();
+    const second = await network.connect(address, 60_000);
+    const secondServed = await accept();
+    const order: string[] = [];
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const noting = (name: string) => ({
+      take: () => void (order.push(name) === 2 && resolve()),
+    });
+    secondServed.receive!(noting("second"));
+    firstServed.receive!({
+      // Both clients send before the reactor waits again.
+      take() {
+        second.write(new Uint8Array(1));
+        first.write(new Uint8Array(1));
+        firstServed.receive!(noting("first"));
+      },
+    });
+    await first.write(new Uint8Array(1));
+    await promise;
+    assert.deepEqual([...order], ["second", "first"]);
+    for (const one of [first, firstServed, second, secondServed]) one.close();
+  }));
+
+test("bytes and an end that arrived together are all received", () =>
+  withPair(async (near, far) => {
+    const bytes = new Uint8Array(READ_BYTES_MAX + 10);
+    let sent = 0;
+    while (sent < bytes.length) sent += await near.write(bytes.subarray(sent));
+    near.close();
+    let received = 0;
+    await new Promise<void>((resolve) => {
+      far.receive!({
+        take(_source, _start, count) {
+          received += count;
+          if (count === 0) resolve();
+          else far.receive!(this);
+        },
+      });
+    });
+    assert.equal(received, bytes.length);
   }));
 
 test("an idle reactor makes few waits, even with bytes and an end that nobody reads", () =>

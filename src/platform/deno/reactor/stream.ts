@@ -1,10 +1,16 @@
-/** A connection that the reactor reads and writes. The runtime only closes it. */
+/**
+ * A connection that the reactor reads and writes. The runtime only closes it.
+ *
+ * Events are edge-triggered, so that sockets are reported in the order in which their
+ * bytes arrived. A read that may have left something behind asks for a new event.
+ */
 
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { READ_BYTES_MAX } from "../../../base/limits.ts";
 import { ConnStream } from "../_conn_stream.ts";
 import {
   EPOLL_ENDED,
+  EPOLLET,
   EPOLLIN,
   EPOLLOUT,
   EPOLLRDHUP,
@@ -35,6 +41,8 @@ interface Read {
 
 /** The result of a `write` that has to wait is at most so many bytes. */
 const WAITING_WRITE_BYTES = READ_BYTES_MAX;
+/** The peer's end is watched too: behind its last bytes, it causes no event of its own. */
+const READABLE = EPOLLIN | EPOLLRDHUP;
 
 /** See the top of the file. At most one read and one write are pending. */
 export class ReactorStream extends ConnStream implements Stream {
@@ -45,6 +53,8 @@ export class ReactorStream extends ConnStream implements Stream {
   readonly #socket: number;
   /** The events that the set reports. `EPOLLIN` stays until it is reported in vain. */
   #watched = 0;
+  /** The last read filled its buffer, so the socket may hold bytes that cause no event. */
+  #mayHaveMore = false;
   #reader: ByteReader | undefined = undefined;
   #read: Read | undefined = undefined;
   /** Callers that wait for room in the socket. */
@@ -81,15 +91,28 @@ export class ReactorStream extends ConnStream implements Stream {
     const { input } = this.#host;
     const count = this.#calls.receive(this.#socket, input);
     if (count < 0 && !this.#hasEnded) return;
+    this.#mayHaveMore = count === input.length;
     this.#reader = undefined;
     reader.take(input, 0, count < 0 ? 0 : count);
   }
 
   #watch(events: number): void {
+    if (events !== this.#watched) this.#arm(events);
+  }
+
+  /** Waits for bytes, including those that have been reported and not read. */
+  #watchInput(): void {
+    const events = this.#watched | READABLE;
+    const isReported = this.#mayHaveMore || this.#isPeerDone || this.#hasEnded;
+    this.#mayHaveMore = false;
+    if (isReported || events !== this.#watched) this.#arm(events);
+  }
+
+  #arm(events: number): void {
     const from = this.#watched;
-    if (events === from) return;
+    const to = events === 0 ? 0 : events | EPOLLET;
     this.#watched = events;
-    if (this.#calls.watch(this.#host.set, this.#socket, from, events)) return;
+    if (this.#calls.watch(this.#host.set, this.#socket, from, to)) return;
     // The kernel has no memory for it, or `fs.epoll.max_user_watches` is reached.
     this.#watched = from;
     this.close();
@@ -100,7 +123,7 @@ export class ReactorStream extends ConnStream implements Stream {
   receive(reader: ByteReader): void {
     if (this.#isClosed) return this.#tellEnd(reader);
     this.#reader = reader;
-    this.#watch(this.#watched | EPOLLIN);
+    this.#watchInput();
   }
 
   #tellEnd(reader: ByteReader): void {
@@ -110,10 +133,11 @@ export class ReactorStream extends ConnStream implements Stream {
   override read(bytes: Uint8Array): Promise<number> {
     if (this.#isClosed) return Promise.reject(this.#failure());
     if (bytes.length === 0) return Promise.resolve(0);
-    this.isLink = true;
+    // A round skips a stream that becomes a link in the middle of it.
+    if (!this.isLink) this.isLink = this.#mayHaveMore = true;
     return new Promise((resolve, reject) => {
       this.#read = { bytes, resolve, reject };
-      this.#watch(this.#watched | EPOLLIN | EPOLLRDHUP);
+      this.#watchInput();
       if (this.#isPeerDone) this.#finishRead();
     });
   }
@@ -123,6 +147,7 @@ export class ReactorStream extends ConnStream implements Stream {
     if (read === undefined) return this.#watch(this.#watched & EPOLLOUT);
     const count = this.#calls.receive(this.#socket, read.bytes);
     if (count < 0 && !this.#hasEnded) return;
+    this.#mayHaveMore = count === read.bytes.length;
     this.#read = undefined;
     if (count < 0) read.reject(this.#failure());
     else read.resolve(count);
