@@ -1,6 +1,7 @@
 /** The scenarios of `requests.ts`. Each measures all contestants and returns a table. */
 
 import { cpuUsage } from "node:process";
+import { onSeparateCores } from "./_affinity.ts";
 import { alternate, type Program, type Row } from "./_comparison.ts";
 import { EpollLoad, type LoadResult, type Workload } from "./_epoll_load.ts";
 import { loadKeys, VALUE_BYTES } from "./_loader.ts";
@@ -18,7 +19,8 @@ import { follows, Shard, until } from "./_shard.ts";
 import { formatRate } from "./_statistics.ts";
 
 const CONNECTIONS = 50;
-const WARM_UP_SECONDS_MAX = 0.5;
+/** A server without a JIT compiler only has to fill its caches. */
+const NATIVE_WARM_UP_SECONDS = 0.3;
 const LARGE_VALUE_BYTES = 16 * 1024;
 const LARGE_VALUE_COUNT = 5000;
 const SUBSCRIBER_COUNTS = [1, 100, 1000];
@@ -56,6 +58,8 @@ export interface Setup {
   readonly contestants: readonly Contestant[];
   readonly rounds: number;
   readonly seconds: number;
+  /** How long AiKv gets each load before it is measured, so that V8 has compiled its code. */
+  readonly warmUpSeconds: number;
   readonly keys: KeyRange;
   /** A running server with the keys for each contestant, shared by the scenarios. */
   servers(): Promise<readonly BenchServer[]>;
@@ -100,7 +104,10 @@ function measure(
   const serverNs = server.cpuNs();
   const replicaNs = replica?.cpuNs() ?? 0;
   const before = cpuUsage();
-  const { writes, seconds, latencies, maxUs, sendDelays } = run(load);
+  const { writes, seconds, latencies, maxUs, sendDelays } = onSeparateCores(
+    server.pid,
+    () => run(load),
+  );
   const { user, system } = cpuUsage(before);
   const operations = writes * operationsPerWrite;
   // A percentile is the upper end of a bucket, which may exceed the longest latency.
@@ -120,15 +127,22 @@ function measure(
   };
 }
 
+function warmUpSeconds(server: BenchServer, setup: Setup): number {
+  const isNative = setup.contestants.some(({ title, isAikv }) =>
+    title === server.label && !isAikv
+  );
+  return isNative ? NATIVE_WARM_UP_SECONDS : setup.warmUpSeconds;
+}
+
 /** Connects a load to a server and warms both up. The stack closes the load. */
 function openTarget(
   stack: AsyncDisposableStack,
   server: BenchServer,
   workload: Workload,
-  { seconds }: Setup,
+  setup: Setup,
 ): Target {
   const load = stack.use(new EpollLoad(server.port, workload));
-  load.runClosed(Math.min(seconds, WARM_UP_SECONDS_MAX));
+  load.runClosed(warmUpSeconds(server, setup));
   return { server, load };
 }
 
@@ -227,8 +241,8 @@ export async function tailLatency(setup: Setup): Promise<string> {
     const { figures } = await alternateRuns(one, peers, setup);
     const rate = Math.max(...figures.map(({ perSecond }) => perSecond)) / 2;
     const seconds = setup.seconds * TAIL_ROUND_FACTOR;
-    for (const { load } of targets) {
-      load.runOpen(Math.min(seconds, WARM_UP_SECONDS_MAX), rate);
+    for (const { server, load } of targets) {
+      load.runOpen(warmUpSeconds(server, setup), rate);
     }
     const name = `${one.name}, ${formatRate(rate)}/s`;
     const run = (load: EpollLoad) => load.runOpen(seconds, rate);

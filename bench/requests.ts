@@ -59,6 +59,7 @@ const USAGE = `deno run --allow-all bench/requests.ts [options]
   --only LIST             scenarios (all but founding)
   --rounds N              (5)
   --seconds S             of one round (0.5); tail takes twice that, start 2 s
+  --warm-up S             of each load on AiKv, for V8 to compile (2); none in start
   --keys N                (1000000)
   --server PATH           the server measured (bin/aikv-server)
   --server-args="ARGS"    its extra arguments, separated by spaces
@@ -81,6 +82,7 @@ const { values } = parseArgs({
     only: { ...text, default: DEFAULT_NAMES.join(",") },
     rounds: { ...text, default: "5" },
     seconds: { ...text, default: "0.5" },
+    "warm-up": { ...text, default: "2" },
     keys: { ...text, default: "1000000" },
     server: { ...text, default: DEFAULT_SERVER },
     "server-args": text,
@@ -103,6 +105,12 @@ function count(name: "rounds" | "keys" | "requests"): number {
   const value = Number(values[name]);
   if (Number.isInteger(value) && value > 0) return value;
   refuse(`--${name} must be a positive integer.`);
+}
+
+function duration(name: "seconds" | "warm-up"): number {
+  const value = Number(values[name]);
+  if (value > 0 && value < Infinity) return value;
+  refuse(`--${name} must be a positive number.`);
 }
 
 function contestant(path: string, isAikv: boolean, args = ""): Contestant {
@@ -129,10 +137,8 @@ async function main(): Promise<void> {
   const scenarios = values.only.split(",").map((name) =>
     SCENARIOS.get(name) ?? refuse(`There is no scenario named ${name}.`)
   );
-  const seconds = Number(values.seconds);
-  if (!(seconds > 0 && seconds < Infinity)) {
-    refuse("--seconds must be a positive number.");
-  }
+  const seconds = duration("seconds");
+  const warmUpSeconds = duration("warm-up");
   const rounds = count("rounds");
   const keys = { firstKey: 0, keyCount: count("keys") };
   const contestants = findContestants();
@@ -152,8 +158,9 @@ async function main(): Promise<void> {
       `${keys.keyCount} keys; medians of ${rounds} rounds of ${seconds} s. ` +
       "CPU times are per request, of all threads.",
   );
+  const setup = { contestants, rounds, seconds, warmUpSeconds, keys, servers };
   for (const [title, run] of scenarios) {
-    const table = await run({ contestants, rounds, seconds, keys, servers });
+    const table = await run(setup);
     console.log(`\n### ${title}\n\n${table}`);
   }
 }
