@@ -13,8 +13,30 @@ const BULK_COPY_BYTES: u32 = 128;
 // @ts-ignore: decorator
 @inline
 export function bytesCopy(target: u32, source: u32, length: u32): void {
-  if (length >= BULK_COPY_BYTES) memory.copy(target, source, length);
+  if (length >= BULK_COPY_BYTES) bytesMove(target, source, length);
   else copySmall(target, source, length);
+}
+
+/** Up to this length, libc copies with vector instructions rather than `rep movsb`. */
+const VECTOR_COPY_BYTES: u32 = 2048;
+
+/**
+ * `memory.copy` for bytes that may be many. The two ranges may overlap.
+ *
+ * On AMD's Zen 3, `rep movsb` is 5 to 15 times slower if the target is 1 to 31 bytes
+ * ahead of the source within a page. That is common here, since large blocks are aligned
+ * and their headers are short, so such a copy is made in pieces.
+ */
+export function bytesMove(target: u32, source: u32, length: u32): void {
+  const distance = target - source;
+  if (((distance - 1) & 4095) < 31 && distance >= length) {
+    for (; length > VECTOR_COPY_BYTES; length -= VECTOR_COPY_BYTES) {
+      memory.copy(target, source, VECTOR_COPY_BYTES);
+      target += VECTOR_COPY_BYTES;
+      source += VECTOR_COPY_BYTES;
+    }
+  }
+  memory.copy(target, source, length);
 }
 
 /** Up to 127 bytes; the last load overlaps the one before it. */

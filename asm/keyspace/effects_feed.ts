@@ -5,6 +5,7 @@
  *
  *   +0 buffer (base/buffer.ts)   +16 u32 database selected last, or NO_DB
  */
+import { bytesMove } from "../base/bytes";
 import { alloc, free } from "../base/memory";
 import {
   BUFFER_BYTES,
@@ -99,7 +100,7 @@ export function feedCut(feed: u32, bytes: u32): void {
 /** Adds bytes as they are; false when out of memory. */
 export function feedWrite(feed: u32, ptr: u32, length: u32): bool {
   if (!bufferReserve(feed, length)) return false;
-  memory.copy(bufferTake(feed, length), ptr, length);
+  bytesMove(bufferTake(feed, length), ptr, length);
   return true;
 }
 
@@ -125,7 +126,7 @@ export function feedReserve(feed: u32, bytes: u32, count: u32): bool {
 /** Adds a command; `feedReserve` must have succeeded. */
 export function feedAdd(feed: u32, db: u32, ptr: u32, length: u32): void {
   select(feed, db);
-  memory.copy(bufferTake(feed, length), ptr, length);
+  bytesMove(bufferTake(feed, length), ptr, length);
 }
 
 /** Whether a reader of the feed wants an effect. */
@@ -169,7 +170,7 @@ export function feedAppend(feed: u32, isTransaction: bool, forReplicas: bool): b
     do i++; while (i < count && isWanted(i, forReplicas) && effectDb(i) == db);
     select(feed, db);
     const bytes = effectStart(i) - start;
-    memory.copy(bufferTake(feed, bytes), data + start, bytes);
+    bytesMove(bufferTake(feed, bytes), data + start, bytes);
   }
   if (framed) memory.copy(bufferTake(feed, EXEC_BYTES), EXEC, EXEC_BYTES);
   return true;

@@ -1,4 +1,5 @@
 /** The operations of strings (types/table.ts). Their `value` is the entry, or the head of a paged one. */
+import { bytesMove } from "../../base/bytes";
 import { alloc, usableSize } from "../../base/memory";
 import { digestMix } from "../../base/sha1";
 import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
@@ -63,7 +64,7 @@ export class StringOperations {
     if (encoding == ENCODING_PAGED) return pagedCopy(value);
     const bytes = stringLength(value);
     const block = alloc(bytes);
-    if (block != 0) memory.copy(block, valuePtr(value), bytes);
+    if (block != 0) bytesMove(block, valuePtr(value), bytes);
     return block;
   }
 

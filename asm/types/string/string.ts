@@ -4,6 +4,7 @@
  * longer or appended-to values in a block of their own with room to grow. Above
  * the LSM store, large ones are paged (paged.ts).
  */
+import { bytesMove } from "../../base/bytes";
 import { alloc, blockBytes, free, usableSize } from "../../base/memory";
 import { digitCount, parsedI64, parseI64, writeI64 } from "../../base/number";
 import { accessNew, touch, touchChanged, usesLfu } from "../../keyspace/clock";
@@ -132,7 +133,7 @@ export function stringSpan(entry: u32, offset: u32, limit: u32): u32 {
 /** Copies bytes that the string has to `target`. It may replace the view. */
 export function stringRead(entry: u32, offset: u32, length: u32, target: u32): void {
   if (entryIsPaged(entry)) pagedRead(valuePtr(entry), offset, length, target);
-  else memory.copy(target, stringView(entry) + offset, length);
+  else bytesMove(target, stringView(entry) + offset, length);
 }
 
 /** Length in bytes, without making the bytes. */
@@ -290,7 +291,7 @@ function put(
     } else {
       data = alloc(length);
       if (data == 0) return 0;
-      memory.copy(data, value, length);
+      bytesMove(data, value, length);
     }
   }
   if (old != 0 && !undoOpen && (oldExpires || !expiring)) {

@@ -4,6 +4,7 @@
  * room to grow, and is reported as raw from then on. A write that extends a
  * string by more than the paging threshold makes it a paged one (paged.ts) instead.
  */
+import { bytesMove } from "../../base/bytes";
 import { alloc, free, resize, usableSize } from "../../base/memory";
 import { databaseDict } from "../../keyspace/database";
 import { keysLocate } from "../../keyspace/database_keys";
@@ -70,7 +71,7 @@ function ownBlock(db: u32, entry: u32, have: u32, length: u32): u32 {
   let data = alloc(roomFor(length));
   if (data == 0) data = alloc(length);
   if (data == 0) return 0;
-  memory.copy(data, viewPtr, have);
+  bytesMove(data, viewPtr, have);
   const moved = withData(db, entry, ENCODING_RAW, data, have);
   if (moved == 0) free(data);
   return moved;
@@ -192,7 +193,7 @@ export function stringAppend(
     undoRecord(UNDO_LENGTH, db, grown, 0, <i64>have);
   }
   const body = entryBody(grown);
-  memory.copy(load<u32>(body) + have, value, length);
+  bytesMove(load<u32>(body) + have, value, length);
   store<u32>(body, have + length, 4);
   stringEdited(db, grown);
   return grown;
@@ -242,7 +243,7 @@ export function stringSetRange(
   const body = entryBody(grown);
   const data = load<u32>(body);
   if (offset > have) memory.fill(data + have, 0, offset - have);
-  memory.copy(data + offset, value, length);
+  bytesMove(data + offset, value, length);
   if (end > have) store<u32>(body, end, 4);
   stringEdited(db, grown);
   return grown;
@@ -268,7 +269,7 @@ export function stringSetPadded(
   const data = alloc(offset + length);
   if (data == 0) return 0;
   memory.fill(data, 0, offset);
-  memory.copy(data + offset, value, length);
+  bytesMove(data + offset, value, length);
   return stringSetBlock(db, key, keyLength, data, offset + length);
 }
 

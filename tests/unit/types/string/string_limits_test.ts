@@ -125,3 +125,18 @@ Deno.test("a PFADD that meets damage changes nothing", async () => {
   assert.deepEqual([outcome.effects, outcome.dirty], [[], 0]);
   assert.ok(snapshot(server, ["a"]).get("a")!.endsWith(` never ${damaged}`));
 });
+
+Deno.test("a long value is copied whole at every distance within a page", async () => {
+  const server = await startStrings();
+  const value = Array.from({ length: 2500 }, (_, i) => `${i},`).join("");
+  // The query stays where it is, so these steps try each kind of distance to it.
+  for (let offset = 0; offset < 4096; offset += 29) {
+    server.run("SETRANGE", "a", "16383", "x");
+    server.run("SETRANGE", "a", `${offset}`, value);
+    const last = offset + value.length - 1;
+    assert.equal(
+      server.run("GETRANGE", "a", `${offset}`, `${last}`).reply,
+      `$${value.length}\r\n${value}\r\n`,
+    );
+  }
+});
