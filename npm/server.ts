@@ -41,7 +41,7 @@ const TOOLS = {
   "aikv-check": async () =>
     (await import("../src/tools/check/main.ts")).runCheck,
   "aikv-cluster": async () =>
-    (await import("../src/tools/local_cluster/main.ts")).runCluster,
+    (await import("../src/tools/cluster_admin/main.ts")).runCluster,
   "aikv-follow": async () =>
     (await import("../src/tools/follow/main.ts")).runFollow,
 };

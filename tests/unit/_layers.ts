@@ -86,6 +86,10 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
   ],
   "tools/check": [...DATA, "types", "persistence"],
   "tools/local_cluster": ["base", "config", "types", ...CLUSTER],
+  "tools/cluster_admin": [
+    ...["base", "config", "tools/follow", "tools/local_cluster"],
+    ...CLUSTER,
+  ],
   "tools/follow": [
     "base",
     "core",

@@ -5,58 +5,16 @@
  * @module
  */
 
-import { fileErrorText } from "../../base/file_error.ts";
-import type { ConnectTarget, Files } from "../../base/interfaces.ts";
 import { RespClient } from "../../base/resp_client.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
-import {
-  EXIT,
-  move,
-  type MovingOptions,
-  type MovingParts,
-  parseOptions,
-  Screen,
-  USAGE,
-  UsageError,
-} from "./mod.ts";
+import { makeOpen } from "./connecting.ts";
+import { EXIT, move, parseOptions, Screen, USAGE, UsageError } from "./mod.ts";
 
-const CONNECT_MS_MAX = 5000;
 /** A server may be busy for a while: loading, or a slow command. */
 const SILENCE_MS_MAX = 10_000;
 /** INFO and CONFIG GET * are far shorter. */
 const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-
-function readPem(files: Files, path: string | undefined): string {
-  if (path === undefined) return "";
-  try {
-    return decoder.decode(files.readFile(path));
-  } catch (error) {
-    throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
-  }
-}
-
-function makeOpen(
-  { files, network }: ToolPlatform,
-  { tls }: MovingOptions,
-): MovingParts["open"] {
-  const authority = readPem(files, tls.cacert);
-  const certificate = readPem(files, tls.cert);
-  const key = readPem(files, tls.key);
-  return async ({ host, port, isTls }) => {
-    const target: ConnectTarget = isTls
-      ? {
-        kind: "tls",
-        host,
-        port,
-        authorities: authority === "" ? [] : [authority],
-        ...certificate !== "" && { own: { certificate, key } },
-      }
-      : { kind: "tcp", host, port };
-    return await network.connect(target, CONNECT_MS_MAX);
-  };
-}
 
 /** Runs `aikv-follow` with these arguments, and exits. */
 export async function runFollow(
@@ -84,7 +42,7 @@ export async function runFollow(
   let exitCode: number;
   try {
     const options = parseOptions(args, environment);
-    const open = makeOpen(platform, options);
+    const open = makeOpen(platform, options.tls);
     exitCode = await move({
       open,
       connect: async (endpoint) =>

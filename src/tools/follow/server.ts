@@ -112,9 +112,17 @@ export class Server {
   /** Its product, once that is known, and its address. */
   name: string;
   readonly #connect: Connect;
+  readonly #passwordAdvice: string;
   #connection: Connection | undefined = undefined;
 
-  constructor(endpoint: Endpoint, connect: Connect) {
+  /** @param passwordAdvice tells the user how to supply a missing password */
+  constructor(
+    endpoint: Endpoint,
+    connect: Connect,
+    passwordAdvice =
+      "put it in the URL, or in AIKV_FROM_PASSWORD or AIKV_TO_PASSWORD",
+  ) {
+    this.#passwordAdvice = passwordAdvice;
     this.endpoint = endpoint;
     this.name = addressOf(endpoint);
     this.#connect = connect;
@@ -197,7 +205,7 @@ export class Server {
     const text = toText(reply.text);
     throw new ServerError(
       text.startsWith("NOAUTH")
-        ? `${this.name} requires a password: put it in the URL, or in AIKV_FROM_PASSWORD or AIKV_TO_PASSWORD.`
+        ? `${this.name} requires a password: ${this.#passwordAdvice}.`
         : `${this.name} replied to ${command[0]} with: ${text}`,
     );
   }

@@ -32,8 +32,8 @@ function writerTo(write: (bytes: Uint8Array) => void): (line: string) => void {
   };
 }
 
-/** Runs `aikv-cluster` with these arguments, and exits. */
-export async function runCluster(
+/** Runs a command for the cluster on this machine, and exits. */
+export async function runLocalCluster(
   platform: ToolPlatform,
   args: readonly string[],
 ): Promise<void> {

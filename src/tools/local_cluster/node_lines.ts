@@ -1,4 +1,4 @@
-/** Reply of `CLUSTER NODES`, as far as it is needed here. */
+/** Parses the reply of `CLUSTER NODES`. */
 
 import type { SlotRange } from "../../cluster/topology/slots.ts";
 
@@ -12,22 +12,48 @@ export interface NodeLine {
   readonly slots: readonly SlotRange[];
 }
 
+/** A {@linkcode NodeLine} with the node's address and health. */
+export interface FullNodeLine extends NodeLine {
+  /** The advertised address; empty if nobody has met the node, or another node has taken it. */
+  readonly ip: string;
+  /** The announced host name; empty if there is none. */
+  readonly hostname: string;
+  readonly port: number;
+  readonly busPort: number;
+  /** The cluster considers the node down, or has found another node at its address. */
+  readonly isFailed: boolean;
+  /** Slots that are being moved key by key. Only the node that was asked has any. */
+  readonly openSlots: readonly number[];
+}
+
 /** Fields before the slots, of which some begin with `[`: they are half-way to another node. */
 const FIELDS = 8;
+/** For example `10.0.0.5:6379@16379,name.example`. */
+const ADDRESS = /^([^,]*):(\d+)@(\d+)(?:,([^,]*))?/;
 
-export function parseNodeLines(text: string): readonly NodeLine[] {
+export function parseNodeLines(text: string): readonly FullNodeLine[] {
   return text.trim().split("\n").map((line) => {
     const fields = line.trim().split(" ");
-    const [id, , flags, master] = fields;
-    const slots = fields.slice(FIELDS).filter((one) => /^\d/.test(one));
+    const [id, address = "", flagsText = "", master] = fields;
+    const flags = flagsText.split(",");
+    const [, ip = "", port = 0, busPort = 0, hostname = ""] =
+      ADDRESS.exec(address) ?? [];
+    const slots = fields.slice(FIELDS);
     return {
       id,
-      isAsked: flags.split(",").includes("myself"),
+      ip,
+      hostname,
+      port: Number(port),
+      busPort: Number(busPort),
+      isAsked: flags.includes("myself"),
+      isFailed: flags.includes("fail") || flags.includes("noaddr"),
       master: master === "-" ? undefined : master,
-      slots: slots.map((range) => {
+      slots: slots.filter((one) => /^\d/.test(one)).map((range) => {
         const [first, last = first] = range.split("-").map(Number);
         return { first, last };
       }),
+      openSlots: slots.filter((one) => one.startsWith("["))
+        .map((one) => parseInt(one.slice(1))),
     };
   });
 }

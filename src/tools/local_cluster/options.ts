@@ -41,6 +41,8 @@ export const USAGE =
   `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
        aikv-cluster status [--dir DIRECTORY]
        aikv-cluster stop [--dir DIRECTORY]
+       aikv-cluster apply --shard HOST:PORT,HOST:PORT... [--shard ...]...
+                          [--remove yes] [--accept-data-loss yes] [--wait SECONDS]
 
 Runs an AiKv cluster on this machine, to use more cores than one process can.
 Nodes that crash are restarted.

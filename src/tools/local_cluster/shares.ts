@@ -39,12 +39,13 @@ export function sharesFor(
   return shares;
 }
 
-function countOf(ranges: readonly SlotRange[]): number {
+/** The number of slots in the ranges. */
+export function countOf(ranges: readonly SlotRange[]): number {
   return ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 }
 
 /** Removes slots at the end of ranges, and returns them. */
-function takeLast(ranges: SlotRange[], count: number): SlotRange[] {
+export function takeLast(ranges: SlotRange[], count: number): SlotRange[] {
   const taken: SlotRange[] = [];
   for (let missing = count; missing > 0;) {
     const { first, last } = ranges.pop()!;

@@ -1,0 +1,31 @@
+/** `aikv-cluster apply`: makes the cluster match a list of shards. */
+
+import { UsageError } from "../local_cluster/options.ts";
+import type { Options } from "./options.ts";
+import { type AdminParts, reconcile } from "./reconcile.ts";
+
+/** Forms, extends or shrinks the cluster. Rejects with `AdminError` or `UsageError`. */
+export async function apply(
+  parts: AdminParts,
+  options: Options,
+): Promise<void> {
+  const shards = options.addressLists("shard");
+  if (shards.length === 0) throw new UsageError("apply requires --shard");
+  const isRemoving = options.isYes("remove");
+  const unlisted = await reconcile(parts, {
+    shards: shards.map((nodes) => ({ nodes, isFirstPreferred: true })),
+    isBalanced: true,
+    acceptsDataLoss: options.isYes("accept-data-loss"),
+    // A node that came back empty has left its former identity behind as a failed node.
+    removes: ({ isFailed }) => isRemoving || isFailed,
+    drains: () => isRemoving,
+  });
+  if (unlisted.length > 0) {
+    parts.screen.line(
+      `Not listed, and kept without --remove yes: ${unlisted.join(", ")}.`,
+    );
+  }
+  parts.screen.line(
+    "The cluster is ready: all slots are served and all replicas are in sync.",
+  );
+}

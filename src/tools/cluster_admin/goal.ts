@@ -1,0 +1,51 @@
+/** The layout that a command wants, and the steps that lead there. */
+
+import type { FullNodeLine } from "../local_cluster/node_lines.ts";
+import type { Address } from "./address.ts";
+import type { Report } from "./survey.ts";
+
+/** A shard as it should be. */
+export interface WantedShard {
+  /** Its nodes. The first one founds the shard if it is new. */
+  readonly nodes: readonly Address[];
+  /** The first node is the preferred master, and is made the master. */
+  readonly isFirstPreferred: boolean;
+}
+
+/** The cluster as it should be. */
+export interface Goal {
+  readonly shards: readonly WantedShard[];
+  /** Whether the shards are given equal numbers of slots. */
+  readonly isBalanced: boolean;
+  /** Whether a shard whose nodes are all gone may be dropped with its keys. */
+  readonly acceptsDataLoss: boolean;
+  /** Whether a node that is in none of `shards` is to leave the cluster. */
+  removes(node: FullNodeLine): boolean;
+  /** Whether a shard that is not among `shards` is to give its slots away. */
+  drains(nodes: readonly FullNodeLine[]): boolean;
+}
+
+/** A command for one node. */
+export interface Action {
+  readonly kind: "act";
+  /** What it does, for people. */
+  readonly text: string;
+  readonly node: Report;
+  readonly command: readonly string[];
+  /** Set for a slot migration. */
+  readonly migration?: {
+    /** Slots that remain to be moved, including these. */
+    readonly slotsLeft: number;
+    /** The nodes of the source, if it is being drained. */
+    readonly leaving: readonly Report[];
+  };
+}
+
+/** What to do next. */
+export type Step =
+  | Action
+  /** `copy` waits for data that are being copied, which may take any time. */
+  | { readonly kind: "wait" | "copy"; readonly text: string }
+  /** Only the user can remove the obstacle. */
+  | { readonly kind: "refuse"; readonly text: string }
+  | { readonly kind: "done"; readonly notes: readonly string[] };

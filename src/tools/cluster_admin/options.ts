@@ -1,0 +1,110 @@
+/** The command line of the commands that administer a running cluster. */
+
+import { didYouMean } from "../../base/suggestion.ts";
+import type { TlsPaths } from "../follow/options.ts";
+import { UsageError } from "../local_cluster/options.ts";
+import { type Address, addressText, parseAddress } from "./address.ts";
+import type { Login } from "./connections.ts";
+
+const CONNECTION = ["user", "tls", "cacert", "cert", "key"];
+
+/** The options of each command. */
+const COMMANDS = {
+  "apply": ["shard", "remove", "accept-data-loss", "wait", ...CONNECTION],
+} as const satisfies Record<string, readonly string[]>;
+
+export type Command = keyof typeof COMMANDS;
+
+const REPEATABLE = ["shard"];
+const WAIT_SECONDS_DEFAULT = 300;
+const WAIT_SECONDS_MAX = 86_400;
+
+export function isCommand(word: string | undefined): word is Command {
+  return word !== undefined && Object.hasOwn(COMMANDS, word);
+}
+
+/** A parsed command line. The constructor and the getters throw {@linkcode UsageError}. */
+export class Options {
+  readonly command: Command;
+  readonly #values = new Map<string, string[]>();
+
+  constructor(command: Command, args: readonly string[]) {
+    this.command = command;
+    const known = COMMANDS[command].map((name) => `--${name}`);
+    for (let index = 0; index < args.length; index++) {
+      const [word, ...rest] = args[index].split("=");
+      if (!known.includes(word)) {
+        // A stray word may be a password.
+        throw new UsageError(
+          word.startsWith("-")
+            ? `${command} has no option ${word}${didYouMean(word, known, ". ")}`
+            : `Argument ${index + 1} of ${command} is not an option`,
+        );
+      }
+      const value = rest.length > 0 ? rest.join("=") : args[++index];
+      if (!value || value.startsWith("--")) {
+        throw new UsageError(`${word} requires a value`);
+      }
+      const name = word.slice(2);
+      if (this.#values.has(name) && !REPEATABLE.includes(name)) {
+        throw new UsageError(`${word} is given twice`);
+      }
+      this.#values.set(name, [...this.#values.get(name) ?? [], value]);
+    }
+  }
+
+  text(name: string): string | undefined {
+    return this.#values.get(name)?.[0];
+  }
+
+  /** The value of an option that is `yes` or `no`; no by default. */
+  isYes(name: string): boolean {
+    const text = this.text(name) ?? "no";
+    if (text === "yes" || text === "no") return text === "yes";
+    throw new UsageError(`--${name} must be yes or no`);
+  }
+
+  /** One list of addresses for each time that the option is given. */
+  addressLists(name: string): Address[][] {
+    const lists = (this.#values.get(name) ?? []).map((list) =>
+      list.split(",").map((text) => parseAddress(`--${name}`, text))
+    );
+    const seen = new Set<string>();
+    for (const text of lists.flat().map(addressText)) {
+      if (seen.has(text)) throw new UsageError(`${text} is listed twice`);
+      seen.add(text);
+    }
+    return lists;
+  }
+
+  get waitMs(): number {
+    const text = this.text("wait") ?? `${WAIT_SECONDS_DEFAULT}`;
+    const seconds = /^\d+$/.test(text) ? Number(text) : NaN;
+    if (seconds >= 1 && seconds <= WAIT_SECONDS_MAX) return seconds * 1000;
+    throw new UsageError(
+      `--wait must be a number of seconds from 1 to ${WAIT_SECONDS_MAX}`,
+    );
+  }
+
+  get tls(): TlsPaths {
+    const [cacert, cert, key] = ["cacert", "cert", "key"]
+      .map((name) => this.text(name));
+    if ((cacert ?? cert ?? key) !== undefined && !this.isYes("tls")) {
+      throw new UsageError("--cacert, --cert and --key require --tls yes");
+    }
+    if ((cert === undefined) !== (key === undefined)) {
+      throw new UsageError("--cert and --key must be given together");
+    }
+    return { cacert, cert, key };
+  }
+
+  login(environment: (name: string) => string | undefined): Login {
+    const user = this.text("user") ?? "";
+    const password = environment("AIKV_PASSWORD") ||
+      environment("REDISCLI_AUTH") || "";
+    if (user !== "" && password === "") {
+      throw new UsageError("--user requires a password in AIKV_PASSWORD");
+    }
+    return { isTls: this.isYes("tls"), user, password };
+  }
+}

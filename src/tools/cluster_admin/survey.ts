@@ -1,0 +1,129 @@
+/** Collects what the nodes of a cluster report about themselves and each other. */
+
+import type { RespReply } from "../../base/resp_client.ts";
+import { Info, type Server, ServerError, textOf } from "../follow/server.ts";
+import {
+  type FullNodeLine,
+  parseNodeLines,
+} from "../local_cluster/node_lines.ts";
+import { countOf } from "../local_cluster/shares.ts";
+import { type Address, addressText } from "./address.ts";
+import type { Connections } from "./connections.ts";
+
+/** An atomic slot migration that has not ended. */
+export interface Migration {
+  readonly slots: string;
+  /** False while it waits for its first or next attempt. */
+  readonly isCopying: boolean;
+  readonly lastError: string;
+}
+
+/** The answers of one node. */
+export interface Report {
+  readonly address: Address;
+  /** The address as text. */
+  readonly name: string;
+  /** The IP address at which it answered. */
+  readonly ip: string;
+  /** Its own line of `lines`. */
+  readonly self: FullNodeLine;
+  /** The cluster as it sees it. */
+  readonly lines: readonly FullNodeLine[];
+  readonly info: Info;
+  readonly isClusterOk: boolean;
+  /** It is deleting the keys of slots that it has given away. */
+  readonly isTrimming: boolean;
+  readonly migrations: readonly Migration[];
+}
+
+/** A node that gave no report. */
+export interface Silence {
+  readonly address: Address;
+  /** A sentence that names the node. */
+  readonly problem: string;
+  /** The node is unreachable or busy, so waiting may help. */
+  readonly isTemporary: boolean;
+}
+
+/** A master and its replicas. */
+export interface Shard {
+  readonly master: FullNodeLine;
+  /** All of its nodes, the master first. */
+  readonly nodes: readonly FullNodeLine[];
+  readonly slotCount: number;
+}
+
+const ENDED = ["completed", "canceled", "failed"];
+
+/** Asks one node. */
+export async function ask(
+  connections: Connections,
+  address: Address,
+): Promise<Report | Silence> {
+  const server = connections.at(address);
+  const name = addressText(address);
+  try {
+    const info = new Info(textOf(await server.call("INFO")));
+    if (!info.isAikv || info.get("cluster_enabled") !== "1") {
+      const problem = info.isAikv
+        ? `${name} is not a cluster node: start it with --cluster-enabled yes`
+        : `${name} is ${info.product}, not AiKv`;
+      return { address, problem, isTemporary: false };
+    }
+    // In this order, a migration that has ended is never missing from the slots.
+    const migrations = await migrationsOf(server);
+    const lines = parseNodeLines(textOf(await server.call("CLUSTER", "NODES")));
+    const state = textOf(await server.call("CLUSTER", "INFO"));
+    return {
+      address,
+      name,
+      ip: connections.ipOf(address),
+      self: lines.find(({ isAsked }) => isAsked)!,
+      lines,
+      info,
+      isClusterOk: state.includes("cluster_state:ok"),
+      isTrimming: state.includes("active_trim_running:1"),
+      migrations,
+    };
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    const problem = error.message.replace(/\.$/, "");
+    const isTemporary = error.isAbsence ||
+      /with: (?:LOADING|BUSY|TRYAGAIN|CLUSTERDOWN|MASTERDOWN)/.test(problem);
+    return { address, problem, isTemporary };
+  }
+}
+
+async function migrationsOf(server: Server): Promise<Migration[]> {
+  const tasks = await server.call("CLUSTER", "MIGRATION", "STATUS", "ALL");
+  return (tasks as readonly (readonly RespReply[])[]).flatMap((task) => {
+    const words = task.map(textOf);
+    const field = (name: string) => words[words.indexOf(name) + 1];
+    return ENDED.includes(field("state")) ? [] : [{
+      slots: field("slots"),
+      isCopying: field("state") !== "connecting",
+      lastError: field("last_error"),
+    }];
+  });
+}
+
+export function isReport(answer: Report | Silence): answer is Report {
+  return "self" in answer;
+}
+
+/** Groups nodes into shards, in the order of their first slots; those without slots last. */
+export function shardsOf(lines: readonly FullNodeLine[]): Shard[] {
+  const start = ({ master }: Shard) =>
+    master.slots[0]?.first ?? Number.MAX_SAFE_INTEGER;
+  return lines.filter(({ master }) => master === undefined).map((master) => ({
+    master,
+    nodes: [master, ...lines.filter((line) => line.master === master.id)],
+    slotCount: countOf(master.slots),
+  })).sort((one, other) => start(one) - start(other));
+}
+
+/** Whether a node is loading its data or receiving a full sync. */
+export function isSyncing({ info }: Report): boolean {
+  return info.get("master_sync_in_progress") === "1" ||
+    info.get("loading") === "1";
+}
