@@ -176,6 +176,8 @@ export interface Random {
 export interface ByteReader {
   /** Takes `count` bytes, all of them, from `start` on; 0 is the end. */
   take(source: Uint8Array, start: number, count: number): void;
+  /** Memory that the stream may read into right now and pass to `take`, to save a copy. */
+  target?(): Uint8Array | undefined;
 }
 
 /** A connected byte stream. */

@@ -59,3 +59,27 @@ Deno.test("a client that closes its side after one command is still answered", a
     assert.equal(await new Response(conn.readable).text(), "$1\r\nv\r\n");
   }));
 });
+
+Deno.test("long and short queries of many clients arrive whole while the heap grows", async () => {
+  await using server = await startServer();
+  await Promise.all(Array.from({ length: 8 }, async (_, number) => {
+    using client = await server.connect();
+    const lengths = [
+      5000,
+      5000,
+      10,
+      16_384,
+      16_384,
+      16_000,
+      20_480,
+      3e6,
+      70_000,
+    ];
+    for (const [step, length] of [...lengths, ...lengths].entries()) {
+      const key = `${number}:${step}`;
+      const value = "".padEnd(length, `${key},`);
+      assert.equal(await client.call("SET", key, value), "OK");
+      assert.ok(await client.call("GET", key) === value, `${key} differs`);
+    }
+  }));
+});

@@ -96,6 +96,10 @@ export class CommandLoop implements InputTaker {
     return !this.#isHeldUp() || this.#listens();
   }
 
+  freeSpace(): Uint8Array | undefined {
+    return this.#query.freeSpace();
+  }
+
   missingBytes(): number {
     const { needed, length } = this.#query;
     return this.#isStranger ? -1 : Math.max(0, needed - length);
@@ -236,7 +240,7 @@ export class CommandLoop implements InputTaker {
       parts.lane.modeFor(client, length),
     );
     const isShort = next === NEED_MORE && this.#postponed === undefined &&
-      length <= SHORT_TURN_BYTES_MAX;
+      (length <= SHORT_TURN_BYTES_MAX || parts.lane.calls === 1);
     if (!isShort) {
       // Replies of other clients are not to wait for this one's commands.
       parts.replies.send();

@@ -16,6 +16,8 @@ export interface InputTaker {
   wantsBytes(): boolean;
   /** Takes `count` bytes, at least one, from `start` on. */
   takeBytes(source: Uint8Array, start: number, count: number): void;
+  /** Memory in which `takeBytes` would put the next bytes, if reading into it pays. */
+  freeSpace(): Uint8Array | undefined;
   /** Bytes that are known to be still to come; negative if the buffer is not to grow. */
   missingBytes(): number;
   /** The peer has sent its last byte. Told again in the place of each further read. */
@@ -58,6 +60,10 @@ export class Input implements ByteReader {
     if (stream.receive !== undefined) stream.receive(this);
     else stream.read(this.#buffer.bytes).then(this.#onRead, this.#onError);
   };
+
+  target(): Uint8Array | undefined {
+    return this.#taker.freeSpace();
+  }
 
   /** Takes bytes of a stream that hands them over. */
   take(source: Uint8Array, start: number, count: number): void {

@@ -5,12 +5,14 @@
  * rules of Redis's clientsCronResizeQueryBuffer.
  */
 
+import { strict as assert } from "node:assert";
 import {
   LOGIN_QUERY_BYTES_MIN,
   QUERY_BYTES_MIN,
   QUERY_IDLE_SECONDS,
   QUERY_LARGE_BYTES,
   QUERY_SLACK_BYTES,
+  READ_BYTES_MAX,
 } from "../../base/limits.ts";
 import type { Core } from "../../core/mod.ts";
 
@@ -19,6 +21,9 @@ const QUERY_BYTES_MAX = 0xfff00000;
 
 /** Copying fewer bytes one by one is quicker than making a view of them. */
 const LOOP_BYTES_MAX = 96;
+
+/** From this length on, a view to read into costs less than a copy. */
+const DIRECT_BYTES_MIN = 4096;
 
 /** A block larger than this grows by half rather than by what is needed. */
 const EXACT_BYTES_MAX = 64 * 1024;
@@ -47,6 +52,10 @@ export class QueryBuffer {
   #start = 0;
   /** Most bytes it held since the last look. */
   #peak = 0;
+  /** How many bytes were appended last. */
+  #lastCount = 0;
+  /** The last result of `freeSpace`. */
+  #offered: Uint8Array | undefined = undefined;
 
   /** Where bytes go when there are none before them. */
   readonly #color: number;
@@ -67,6 +76,18 @@ export class QueryBuffer {
     return this.length > 0 && this.length >= this.needed;
   }
 
+  /**
+   * The space behind the unread bytes, if the last read was long and another like it
+   * fits. `append` takes bytes from there without a copy, if it is called at once.
+   */
+  freeSpace(): Uint8Array | undefined {
+    if (this.#lastCount < DIRECT_BYTES_MIN) return undefined;
+    const used = this.#start + this.length;
+    const free = Math.min(this.room - used, READ_BYTES_MAX);
+    if (free < this.#lastCount) return undefined;
+    return this.#offered = this.#core.view(this.block + used, free);
+  }
+
   /** Adds `count` of `bytes` from `from` on; false when there is no memory for them. */
   append(bytes: Uint8Array, from: number, count: number): boolean {
     const length = this.length + count;
@@ -75,12 +96,15 @@ export class QueryBuffer {
     }
     const { u8 } = this.#core;
     const start = (this.block >>> 0) + this.#start + this.length;
-    if (count <= LOOP_BYTES_MAX) {
+    if (bytes === this.#offered) {
+      assert(bytes.byteOffset + from === start, "the query buffer has moved");
+    } else if (count <= LOOP_BYTES_MAX) {
       for (let i = 0; i < count; i++) u8[start + i] = bytes[from + i];
     } else {
       const isAll = count === bytes.length;
       u8.set(isAll ? bytes : bytes.subarray(from, from + count), start);
     }
+    this.#lastCount = count;
     this.length = length;
     if (length > this.#peak) this.#peak = length;
     return true;

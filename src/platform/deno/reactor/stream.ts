@@ -24,7 +24,7 @@ export interface StreamHost {
   readonly calls: SocketCalls;
   /** The epoll set of all streams. */
   readonly set: number;
-  /** Every `receive` reads into this buffer. */
+  /** `receive` reads into this buffer, unless its reader offers another. */
   readonly input: Uint8Array;
   /** Calls `done` soon, but not before the caller has returned. */
   later(done: Done, count: number): void;
@@ -88,7 +88,7 @@ export class ReactorStream extends ConnStream implements Stream {
     }
     const reader = this.#reader;
     if (reader === undefined) return this.#finishRead();
-    const { input } = this.#host;
+    const input = reader.target?.() ?? this.#host.input;
     const count = this.#calls.receive(this.#socket, input);
     if (count < 0 && !this.#hasEnded) return;
     this.#mayHaveMore = count === input.length;
