@@ -11,6 +11,7 @@ import {
   startServer,
   type TestServer,
 } from "../_support/mod.ts";
+import { until } from "../_support/contents.ts";
 
 async function startWithMetrics(
   ...options: string[]
@@ -257,6 +258,24 @@ Deno.test("a replica without its master lives, and is not ready", async () => {
   using client = await server.connect();
   await client.send("REPLICAOF", "NO", "ONE");
   assert.equal(await ask("readyz"), "200 ok\n");
+});
+
+Deno.test("a server that cannot save is not ready until it can", async () => {
+  const { server, port } = await startWithMetrics("--save", "3600 1");
+  await using _ = server;
+  const answers = (expected: string) =>
+    until(`/readyz answers ${expected}`, async () => {
+      const response = await fetch(`http://127.0.0.1:${port}/readyz`);
+      return `${response.status} ${await response.text()}` === expected;
+    });
+  using client = await server.connect();
+  // A snapshot cannot replace a directory.
+  await Deno.mkdir(`${server.directory}/dump.rdb`);
+  await client.call("BGSAVE");
+  await answers("503 writes are refused after a disk error\n");
+  await Deno.remove(`${server.directory}/dump.rdb`);
+  await client.call("BGSAVE");
+  await answers("200 ok\n");
 });
 
 Deno.test("a page that has its name lead to the server reads no metrics", async () => {

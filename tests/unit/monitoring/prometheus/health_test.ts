@@ -6,18 +6,32 @@ import { unreadiness } from "../../../../src/monitoring/prometheus/health.ts";
 function serverWith(parts: Readonly<Record<string, unknown>>): Services {
   return {
     lifecycle: {},
-    persistence: { isLoading: false },
+    persistence: { isLoading: false, writeRefusal: () => undefined },
+    appendOnly: { writeRefusal: () => undefined },
     replication: { master: undefined },
     cluster: undefined,
     ...parts,
   } as unknown as Services;
 }
 
+/** The view of node `a` in a cluster that is up. */
+function viewWith(inSync: readonly string[]) {
+  return { isOk: true, me: "a", myShard: { inSync } };
+}
+
 Deno.test("a server is ready unless clients should be sent elsewhere", () => {
   const cases: readonly [Record<string, unknown>, string | undefined][] = [
     [{}, undefined],
     [{ replication: { master: { state: "connected" } } }, undefined],
-    [{ cluster: { view: { isOk: true }, health: {} } }, undefined],
+    [{ cluster: { view: viewWith(["b", "a"]), health: {} } }, undefined],
+    [
+      { cluster: { view: viewWith(["b"]), health: {} } },
+      "this node is not in sync",
+    ],
+    [
+      { appendOnly: { writeRefusal: () => "MISCONF" } },
+      "writes are refused after a disk error",
+    ],
     [
       { cluster: { view: { isOk: true }, health: { isShardDown: true } } },
       "this node's shard is down",
