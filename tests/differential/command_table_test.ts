@@ -83,9 +83,11 @@ const NEWER_THAN_REFERENCE = [
   "cluster|cancelslotmigrations 9.0.0",
   "cluster|flushslot 9.0.0",
   "cluster|getslotmigrations 9.0.0",
+  "cluster|members 0.1.0",
   "cluster|migrateslots 9.0.0",
   "cluster|migration 8.4.0",
   "cluster|myshardid 7.2.0",
+  "cluster|replicate history 9.0.0",
   "cluster|setslot argument timeout 8.0.0",
   "cluster|slot-stats 8.2.0",
   "cluster|syncslots 8.4.0",
@@ -210,6 +212,7 @@ const CHANGED_SINCE_REFERENCE: Readonly<
   "acl|save": { tips: [] },
   "acl|setuser": { tips: [] },
   "client|setname": { tips: [] },
+  "cluster|replicate": { arity: 3 },
   "cluster|shards": { flags: ["stale"] },
   "cluster|slots": { flags: ["stale"] },
   "command|getkeys": { arity: -4 },
@@ -239,6 +242,8 @@ type Reply = Map<string, PlainValue>;
 
 function isNewer(since: string | undefined): boolean {
   if (since === undefined) return false;
+  // AiKv's own commands have its version.
+  if (since.startsWith("0.")) return true;
   const [a, b] = [since, REFERENCE_VERSION].map((version) =>
     version.split(".").map(Number)
   );

@@ -63,11 +63,6 @@ const KNOWN_COMMANDS: readonly KnownDifference[] = [
     why:
       "Redis has vector sets in no category, so `-@write` would not deny VADD.",
   },
-  {
-    is: /^cluster\|replicate lacks (NO|ONE)$/,
-    from: "valkey",
-    why: "A replica leaves its shard by CLUSTER RESET and CLUSTER MEET.",
-  },
 ];
 
 async function connect3(server: TestServer): Promise<RespClient> {

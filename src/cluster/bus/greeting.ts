@@ -18,10 +18,11 @@
 import type { Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
 import { equalsDigest, hmacSha256Hex } from "../../base/sha256.ts";
+import { FORMATS, newerFormatText } from "../topology/formats.ts";
 import type { Wire } from "./wire.ts";
 
 /** The latest version of what nodes say to each other that this one knows. */
-const VERSION = 1;
+const VERSION = FORMATS.bus;
 
 /**
  * Uses of a link: small messages; flows of bytes; those of published messages; or a
@@ -63,6 +64,9 @@ export class GreetingError extends Error {
 
 /** The peer is a node of this cluster's secret, but not the one that was looked for. */
 export class AnotherNode extends GreetingError {}
+
+/** The peer does not speak any version of the protocol that this release does. */
+export class NewerPeer extends GreetingError {}
 
 /** Everything that both sides have said, which the proofs are about. */
 interface Talk {
@@ -115,7 +119,9 @@ export async function introduce(
   wire.send("AIKV", String(VERSION), purpose, number);
   const [version, theirNumber] = await expect(wire, "NUMBER", 2);
   if (version !== String(VERSION)) {
-    throw new GreetingError(`unsupported cluster bus version ${version}`);
+    throw Number(version) > FORMATS.bus
+      ? new NewerPeer(newerFormatText("bus", Number(version)))
+      : new GreetingError(`unsupported cluster bus version ${version}`);
   }
   const talk: Talk = {
     version,

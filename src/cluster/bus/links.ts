@@ -21,6 +21,7 @@ import {
   type GreetingParts,
   type Identity,
   introduce,
+  NewerPeer,
   type Purpose,
 } from "./greeting.ts";
 import { CHECK_MS_MAX, Link, type LinkEvents } from "./link.ts";
@@ -288,10 +289,17 @@ export class Links {
         timeoutMs,
         signal,
       );
-      peer.isReplaced = false;
+      peer.isReplaced = peer.isNewer = false;
       return link;
     } catch (error) {
       peer.isReplaced ||= error instanceof AnotherNode;
+      // The link is retried every second, so the same problem is logged once.
+      if (error instanceof NewerPeer && !peer.isNewer) {
+        peer.isNewer = true;
+        this.#parts.log.warning(
+          `Cannot connect to node ${node}: ${error.message}`,
+        );
+      }
       throw error;
     }
   }

@@ -34,6 +34,8 @@ export class Peer {
   readonly #flowWays: Readonly<Record<FlowUse, FlowWay>>;
   /** Another node was met at its address. */
   isReplaced = false;
+  /** The log has said that it speaks only a newer protocol. */
+  isNewer = false;
 
   constructor(parts: PeerParts) {
     this.messages = new Outgoing({

@@ -145,6 +145,9 @@ export class StoreError extends Error {
   override readonly name = "StoreError";
 }
 
+/** A later release has written the store in a format that this one does not read. */
+export class NewerStoreError extends StoreError {}
+
 /** Throws where a transaction is none: an error of whoever made it. */
 export function assertTransaction(transaction: Transaction): void {
   const { conditions, changes } = transaction;

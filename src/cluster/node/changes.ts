@@ -18,6 +18,7 @@ import {
   parseDocument,
   shardOf,
 } from "../topology/document.ts";
+import { newerFormatOf } from "../topology/formats.ts";
 import { changedText, migrationTarget } from "../topology/generations.ts";
 import { joined, withoutNode } from "../topology/members.ts";
 import { factsText, parseFacts } from "../topology/node_facts.ts";
@@ -27,6 +28,7 @@ import {
   clusterKey,
   nodeKey,
 } from "../topology/store_keys.ts";
+import type { ClusterHealth } from "../../commands/services/cluster.ts";
 import type { Identity } from "./identity.ts";
 import type { Membership } from "./membership.ts";
 import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";
@@ -42,7 +44,7 @@ export interface ChangeParts {
   readonly mirror: StoreMirror;
   readonly journal: SlotJournal;
   readonly random: Random;
-  readonly health: { readonly storeState: string };
+  readonly health: Pick<ClusterHealth, "storeState" | "formatProblem">;
   /** Whether this node leads its shard. */
   leads(): boolean;
   /** Facts that changes depend on, besides the document. */
@@ -72,7 +74,7 @@ export interface Acquaintance {
 const OK: Answer = { reply: "OK" };
 const NOT_STORED: Answer = {
   error:
-    "ERR The cluster configuration is currently missing from the cluster store",
+    "ERR The cluster configuration is currently missing from the cluster store, or corrupt",
 };
 
 const HAS_KEYS: Answer = {
@@ -121,6 +123,10 @@ export class ClusterChanges {
         } else changes.push(request);
       }
       answers.push(...await this.#apply(changes));
+      // A client expects an empty master, but the old shard has to release the copy first.
+      if (changes.some(({ kind }) => kind === "replicate nobody")) {
+        await this.#parts.settled();
+      }
       return answers;
     } catch (error) {
       const answer = outOfReach(error);
@@ -134,6 +140,12 @@ export class ClusterChanges {
 
   get #isUnwritable(): boolean {
     return this.#parts.health.storeState === "unwritable";
+  }
+
+  /** The answer to every change while the cluster's state has a newer format. */
+  get #formatRefusal(): Answer | undefined {
+    const { formatProblem } = this.#parts.health;
+    return formatProblem ? { error: `ERR ${formatProblem}` } : undefined;
   }
 
   /** Rejects with `StoreError` if the store is still away: the journal would wait for it. */
@@ -151,6 +163,8 @@ export class ClusterChanges {
     for (let isFresh = false;;) {
       await membership.moving;
       this.#parts.catchUp();
+      const refusal = this.#formatRefusal;
+      if (refusal !== undefined) return requests.map(() => refusal);
       if (!journal.isSettled) {
         if (this.#isUnwritable) return requests.map(() => UNWRITABLE);
         await this.#checkStore();
@@ -252,10 +266,11 @@ export class ClusterChanges {
       for (;;) {
         await mirror.refresh();
         await membership.moving;
+        if (this.#formatRefusal !== undefined) return this.#formatRefusal;
         const mine = membership.stored;
         const theirs = this.#clusterOf(other.node);
         if (mine === undefined) return NOT_STORED;
-        if (theirs === undefined) return anotherStore(other);
+        if (theirs === undefined) return this.#notFound(other);
         const joint = mine.key === theirs.key ? [] : join(mine, theirs);
         if (typeof joint === "string") return { error: joint };
         const addresses = [me, other].flatMap((one) => this.#addressOf(one));
@@ -281,6 +296,17 @@ export class ClusterChanges {
     return undefined;
   }
 
+  /** Why no document that this release reads has a node. */
+  #notFound(other: Acquaintance): Answer {
+    for (const [, value] of this.#parts.mirror.under(CLUSTER_PREFIX)) {
+      const problem = newerFormatOf("document", value);
+      if (problem !== undefined && value.includes(other.node)) {
+        return { error: `ERR ${problem}` };
+      }
+    }
+    return anotherStore(other);
+  }
+
   /** Publishes the address of a node that has none. */
   #addressOf({ node, ip }: Acquaintance): readonly Swap[] {
     const { mirror } = this.#parts;
@@ -294,6 +320,7 @@ export class ClusterChanges {
 
   /** Leaves the cluster; hard: as another node. */
   async #reset(isHard: boolean): Promise<Answer> {
+    if (this.#formatRefusal !== undefined) return this.#formatRefusal;
     // A replica that was forgotten a moment ago still has its master's keys.
     await this.#parts.settled();
     const { identity: { ids: { node } }, membership, random } = this.#parts;

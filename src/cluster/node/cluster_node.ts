@@ -5,6 +5,7 @@
 
 import { fromBytes } from "../../base/byte_string.ts";
 import type { Clock, Files, Network, Random } from "../../base/interfaces.ts";
+import { randomId } from "../../base/random_id.ts";
 import { FrameError } from "../bus/frame_reader.ts";
 import type { Links } from "../bus/links.ts";
 import { parseMessage } from "../election/messages.ts";
@@ -194,6 +195,7 @@ export class ClusterNode implements ClusterControl {
       store,
       view: () => this.view,
       isObstructed: () => this.#shard.isObstructed,
+      onFormatProblem: () => this.#noteFormatProblem(),
     });
     this.#documents = new DeltaStore(store, parts.clock);
     this.#compactor = newCompactor(parts, store, () => this.view);
@@ -253,7 +255,8 @@ export class ClusterNode implements ClusterControl {
       mirror,
       membership,
       view: () => this.view,
-      led: () => this.#shard.led,
+      // A journal of a newer format must not be overwritten.
+      led: () => this.health.formatProblem ? undefined : this.#shard.led,
       hold: (slots) => this.#hold(slots),
       journalText: () => this.#shard.journalText,
       onSettled: () => this.moves.follow(this.view),
@@ -327,7 +330,7 @@ export class ClusterNode implements ClusterControl {
 
   /** In an outage of the shard: the error for commands that would be held up. */
   get outage(): string | undefined {
-    return this.health.isOutage ? DOWN : undefined;
+    return this.health.isOutage ? this.routing.formatError ?? DOWN : undefined;
   }
 
   /** Links to the other nodes. */
@@ -412,6 +415,7 @@ export class ClusterNode implements ClusterControl {
   #follow(view: ClusterView, before: ClusterView): void {
     const { blocking, log, pubsub, touched, whenSettled } = this.#parts;
     this.routing.view = view;
+    this.health.noteEntries(this.#keeper.formatProblem);
     this.#shard.follow();
     this.#journal.follow();
     this.moves.follow(view);
@@ -430,6 +434,17 @@ export class ClusterNode implements ClusterControl {
         this.view.ownerOf(this.#slotOf(name)) !== this.view.myShard
       );
     });
+  }
+
+  /** A node that cannot read the cluster's state refuses clients, and lets another lead. */
+  #noteFormatProblem(): void {
+    const { formatProblem } = this.health;
+    this.routing.formatError = formatProblem && `CLUSTERDOWN ${formatProblem}`;
+    this.#shard.follow();
+    if (formatProblem === undefined) return;
+    this.#shard.handOver();
+    const { blocking, whenSettled } = this.#parts;
+    whenSettled(() => blocking.endWhere(() => this.routing.formatError));
   }
 
   /** Tells those who hear of changed keys which ones have gone to another shard. */
@@ -542,6 +557,7 @@ export class ClusterNode implements ClusterControl {
         this.#hasLeftOvers(slot) && keyspace.slots!.count(slot) > 0,
       hasKeys: () => databases.length > 0,
       hasLeft: (node) => this.#keeper.hasLeft(node),
+      newId: () => randomId(this.#parts.random),
     };
   }
 

@@ -26,14 +26,15 @@ import type {
   Watcher,
 } from "../metadata_store/store.ts";
 import { DeltaBase, parseDelta } from "../topology/document_delta.ts";
+import { writableFormats } from "../topology/formats.ts";
 import {
   ALIVE_PREFIX,
   aliveKey,
   BASE_PREFIX,
   CLUSTER_PREFIX,
-  READS_DELTAS,
 } from "../topology/store_keys.ts";
 
+const DELTA_FORMAT = 2;
 /** Shorter documents are always written whole. */
 const DOCUMENT_BYTES_MIN = 2048;
 /** Changes that are further apart are written whole; so long after its delta, the writer folds it. */
@@ -61,8 +62,8 @@ export class DeltaStore implements Store {
   readonly #foldTimers = new Map<string, ReturnType<typeof setTimeout>>();
   /** By digest, the most recently stored last. */
   readonly #bases = new Map<string, DeltaBase>();
-  /** Whether a running node reads deltas, by its `alive/` key. */
-  readonly #readers = new Map<string, boolean>();
+  /** The formats that each running node reads, by its `alive/` key. */
+  readonly #readers = new Map<string, string>();
   /** The latest revision that is known of the store. */
   #revision = 0;
   #isClosed = false;
@@ -158,7 +159,7 @@ export class DeltaStore implements Store {
   #note({ key, value }: Change, revision: number): void {
     if (key.startsWith(ALIVE_PREFIX)) {
       if (value === null) this.#readers.delete(key);
-      else this.#readers.set(key, value === READS_DELTAS);
+      else this.#readers.set(key, value);
     }
     if (!key.startsWith(CLUSTER_PREFIX)) return;
     if (revision <= (this.#heads.get(key)?.revision ?? 0)) return;
@@ -246,7 +247,7 @@ export class DeltaStore implements Store {
   }
 
   get #hasOldNodes(): boolean {
-    return [...this.#readers.values()].includes(false);
+    return writableFormats(this.#readers.values()).document < DELTA_FORMAT;
   }
 
   // -------------------------------------------------------------------- folding

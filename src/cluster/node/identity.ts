@@ -129,6 +129,11 @@ function parse(path: string, bytes: Uint8Array): Ids {
   if (format === FORMAT && isId(node) && isId(cluster)) {
     return { node, cluster };
   }
+  if (Number(format) > FORMAT) {
+    throw new IdentityError(
+      `The cluster configuration file ${path} has format ${format}, which a later release of AiKv has written. Start this node with that release.`,
+    );
+  }
   throw new IdentityError(
     `The cluster configuration file ${path} is corrupt. Restore it from a backup. Without it, this node starts as a new node and its slots must be reassigned.`,
   );

@@ -15,6 +15,7 @@ import {
   parseDocument,
   shardOf,
 } from "../topology/document.ts";
+import { newerFormatOf } from "../topology/formats.ts";
 import { successor, withNewerSlots } from "../topology/generations.ts";
 import { clusterKey } from "../topology/store_keys.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
@@ -100,6 +101,9 @@ export class Membership {
     this.#seen = entry;
     const stored = parseDocument(value, this.#document);
     if (stored.kind === "damaged") {
+      // A change that is based on the previous revision would be refused forever.
+      this.#revision = 0;
+      if (newerFormatOf("document", value) !== undefined) return;
       log.cluster.warning(
         `The configuration of cluster ${ids.cluster} in the cluster store is corrupt; keeping the previous one: ${stored.problem}`,
       );

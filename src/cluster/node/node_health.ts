@@ -4,7 +4,12 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { probeRead, type Store, StoreError } from "../metadata_store/store.ts";
+import {
+  NewerStoreError,
+  probeRead,
+  type Store,
+  StoreError,
+} from "../metadata_store/store.ts";
 import type { ClusterView } from "../topology/view.ts";
 import type {
   ClusterHealth,
@@ -23,6 +28,8 @@ export interface NodeHealthParts {
   view(): ClusterView;
   /** Whether something lasting keeps this node's shard from electing a master. */
   isObstructed(): boolean;
+  /** Called when {@linkcode NodeHealth.formatProblem} has changed. */
+  onFormatProblem(): void;
 }
 
 const PROBE_MS = 2000;
@@ -42,7 +49,11 @@ export class NodeHealth implements ClusterHealth {
   storeState: StoreState = "available";
   /** Commands that the shard would hold up are refused. */
   isOutage = false;
+  formatProblem: string | undefined = undefined;
   readonly #parts: NodeHealthParts;
+  /** Newer formats of the store's entries, and of the store as a whole. */
+  #entryProblem: string | undefined = undefined;
+  #storeProblem: string | undefined = undefined;
   #isOutageLogged = false;
   #isWriteInDoubt = false;
   #probeCount = 0;
@@ -61,6 +72,23 @@ export class NodeHealth implements ClusterHealth {
     if (this.storeState === "available" && !isObstructed()) return false;
     // Nobody can be elected, and the view may still show the master as online.
     return !view().isMaster && master?.state !== "connected";
+  }
+
+  /** Notes whether the cluster's entries in the store have a newer format. */
+  noteEntries(problem: string | undefined): void {
+    this.#entryProblem = problem;
+    this.#updateFormatProblem();
+  }
+
+  #updateFormatProblem(): void {
+    const problem = this.#storeProblem ?? this.#entryProblem;
+    if (problem === this.formatProblem) return;
+    this.formatProblem = problem;
+    const log = this.#parts.log.cluster;
+    if (problem === undefined) {
+      log.notice("This node can read the cluster's state again");
+    } else log.warning(`${problem}. Until then, it rejects commands for data`);
+    this.#parts.onFormatProblem();
   }
 
   /** Another node of the shard is stalled, and is going to answer. */
@@ -87,8 +115,8 @@ export class NodeHealth implements ClusterHealth {
   /** Commands are refused from here on. Why a shard has no leader is for its members to say. */
   beginOutage(isLeader: boolean): void {
     this.isOutage = true;
-    this.#isOutageLogged = isLeader;
-    if (!isLeader) return;
+    this.#isOutageLogged = isLeader && this.formatProblem === undefined;
+    if (!this.#isOutageLogged) return;
     this.#parts.log.cluster.warning(
       `This master cannot acknowledge commands and rejects them with CLUSTERDOWN: ${this.#outageReason}. Connections waiting for the reply to an executed command are closed`,
     );
@@ -114,6 +142,7 @@ export class NodeHealth implements ClusterHealth {
       const [state, reason] = await this.#probe();
       if (this.#isClosed) return;
       this.#noteStore(state, reason);
+      this.#updateFormatProblem();
       this.#probeLater();
     }, PROBE_MS);
   }
@@ -130,10 +159,12 @@ export class NodeHealth implements ClusterHealth {
     this.#isWriteInDoubt = false;
     try {
       await probeRead(store);
+      this.#storeProblem = undefined;
       const problem = triesWrite ? await store.probeWrite?.() : undefined;
       return problem === undefined ? ["available"] : ["unwritable", problem];
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
+      if (error instanceof NewerStoreError) this.#storeProblem = error.message;
       return ["unreachable", error.message];
     }
   }

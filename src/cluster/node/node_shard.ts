@@ -483,7 +483,9 @@ export class NodeShard {
   #settings(
     { shard, others, isLeaving }: Pick<Place, "shard" | "others" | "isLeaving">,
   ): ShardSettings {
-    const { config: { values }, view } = this.#parts;
+    const { config: { values }, health, view } = this.#parts;
+    const isUnwilling = values.clusterReplicaNoFailover ||
+      health.formatProblem !== undefined;
     return {
       node: view().me,
       shard,
@@ -492,7 +494,7 @@ export class NodeShard {
       hasDiskError: this.#hasDiskError,
       failoverMs: values.clusterFailoverTimeout,
       minInSync: values.clusterMinInSync,
-      priority: values.clusterReplicaNoFailover ? 0 : values.replicaPriority,
+      priority: isUnwilling ? 0 : values.replicaPriority,
       isDurable: false,
       uncommittedBytesMax: UNCOMMITTED_BYTES_MAX,
       absenceMsMax: values.clusterNodeTimeout,

@@ -4,12 +4,13 @@
  */
 
 import { type Lease, type Store, StoreError } from "../metadata_store/store.ts";
+import { FORMATS, formatsText } from "../topology/formats.ts";
 import {
   factsText,
   type NodeFacts,
   parseFacts,
 } from "../topology/node_facts.ts";
-import { aliveKey, nodeKey, READS_DELTAS } from "../topology/store_keys.ts";
+import { aliveKey, nodeKey } from "../topology/store_keys.ts";
 import type { StoreMirror } from "../metadata_store/store_mirror.ts";
 
 /** Parts of a node that its registration uses. */
@@ -90,7 +91,7 @@ export class Registration {
     });
     const outcome = await store.commit({
       conditions: [],
-      changes: [{ key: aliveKey(node), value: READS_DELTAS, lease }],
+      changes: [{ key: aliveKey(node), value: formatsText(FORMATS), lease }],
     });
     if (outcome.kind !== "done") throw new StoreError(outcome.reason);
     this.#aliveNode = node;

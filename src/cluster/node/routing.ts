@@ -70,6 +70,8 @@ export class Routing {
   #slots: readonly number[] = [];
   /** Nobody of the node's shard has been able to answer for a while. */
   isDown = false;
+  /** The error for all commands with keys, while the cluster's state has a newer format. */
+  formatError: string | undefined = undefined;
   readonly #parts: RoutingParts;
   #view: ClusterView;
   /** By slot: 1 where commands are let through at once. */
@@ -168,6 +170,7 @@ export class Routing {
     }
     const places = this.#places[entry.id];
     if (places === NO_KEYS) return undefined;
+    if (this.formatError !== undefined) return this.formatError;
     const slot = places === QUEUED ? client.queueSlot : this.#rowSlotOf(entry);
     if (slot >= 0 && this.#served[slot] === 1) {
       if (this.isDown) return DOWN;
@@ -203,6 +206,7 @@ export class Routing {
    * another shard serves with nothing else to look at; negative in all other cases.
    */
   farSlot(client: Client, entry: CommandEntry): number {
+    if (this.formatError !== undefined) return SEVERAL;
     const slot = client.asking === undefined ? this.#rowSlotOf(entry) : SEVERAL;
     return slot >= 0 && this.#far[slot] === 1 ? slot : SEVERAL;
   }

@@ -61,7 +61,8 @@ export class ServiceHold {
   }
 
   #apply(): void {
-    const mode = this.#isStalled
+    const isUnreadable = this.#parts.health.formatProblem !== undefined;
+    const mode = this.#isStalled || isUnreadable
       ? "data"
       : modeOf(this.#executes, this.#isMaster);
     if (mode !== undefined || this.#executes !== undefined) this.#tickLater();
@@ -105,6 +106,8 @@ export class ServiceHold {
   };
 
   get #heldMsMax(): number {
+    // Waiting does not help a node that has to be upgraded.
+    if (this.#parts.health.formatProblem !== undefined) return 0;
     const leastMs = this.#mode === "write" ? WRITE_HOLD_MS_MAX : HOLD_MS_MAX;
     const isServing = (this.#executes ?? "nothing") !== "nothing";
     return Math.max(leastMs, isServing ? this.#parts.health.stallMsMax : 0);

@@ -26,6 +26,7 @@ import {
   type ShardState,
 } from "../election/record.ts";
 import type { Entry, Outcome, Store, Watch } from "../metadata_store/store.ts";
+import { newerFormatOf } from "../topology/formats.ts";
 import { shardKey } from "../topology/store_keys.ts";
 import { FailoverStory } from "./failover_story.ts";
 import type {
@@ -404,6 +405,8 @@ export class ShardRunner {
     }
     const state = parseRecord(value);
     if (state === undefined) {
+      // The node reports a newer format once, instead of at every reading.
+      if (newerFormatOf("record", value) !== undefined) return;
       this.#parts.log.warning(
         `The shard's record in the cluster store is invalid: ${value}`,
       );

@@ -3,12 +3,13 @@
 import { directPortOf } from "../../base/address.ts";
 import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
+import { AIKV_VERSION } from "../../base/version.ts";
 import { parseRecord } from "../election/record.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";
+import { FORMATS, formatsText } from "../topology/formats.ts";
 import {
   type NodeFacts,
   parseFacts,
-  PROTOCOL,
   UNKNOWN_FACTS,
 } from "../topology/node_facts.ts";
 import {
@@ -27,6 +28,7 @@ import { AttendanceList } from "./attendance.ts";
 import { ClusterCopy, type Remembered } from "./cluster_copy.ts";
 import type { Identity } from "./identity.ts";
 import { Membership } from "./membership.ts";
+import { NewerFormats } from "./newer_formats.ts";
 import { Registration } from "./registration.ts";
 import { StoreMirror } from "../metadata_store/store_mirror.ts";
 
@@ -61,6 +63,7 @@ export class ViewKeeper {
   readonly #parts: ViewKeeperParts;
   readonly #registration: Registration;
   readonly #attendance = new AttendanceList();
+  readonly #newerFormats = new NewerFormats();
   readonly #copy: ClusterCopy;
   /** Facts about nodes that the store no longer has, or not yet. */
   #remembered: Remembered["facts"];
@@ -113,6 +116,13 @@ export class ViewKeeper {
     return this.#view;
   }
 
+  /** Why this release cannot read the state of its cluster; undefined if it can. */
+  get formatProblem(): string | undefined {
+    const { cluster } = this.#parts.identity.ids;
+    const { shards } = this.#view.document;
+    return this.#newerFormats.problemOf(cluster, shards.keys());
+  }
+
   /** Follows the store; resolves when it has been read. */
   async start(): Promise<void> {
     await this.mirror.follow();
@@ -148,6 +158,7 @@ export class ViewKeeper {
   }
 
   #onChange(keys: readonly string[], isOthers: boolean): void {
+    if (this.#newerFormats.note(this.mirror, keys)) return this.#take();
     const { cluster, node } = this.#parts.identity.ids;
     const { document: { shards }, myShard, shardsByNode } = this.#view;
     const isOurs = (key: string) => {
@@ -292,7 +303,8 @@ export class ViewKeeper {
       staysReplica: values.clusterReplicaNoFailover ||
         values.replicaPriority === 0,
       run,
-      protocol: PROTOCOL,
+      release: AIKV_VERSION,
+      formats: formatsText(FORMATS),
     };
   }
 }

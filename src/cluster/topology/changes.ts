@@ -6,7 +6,7 @@
 
 import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
 import { withOwners, withShard } from "./edits.ts";
-import { forget, replicate } from "./members.ts";
+import { forget, replicate, replicateNobody } from "./members.ts";
 import type { SlotRange } from "./slots.ts";
 import type { Standing } from "./standing.ts";
 
@@ -62,6 +62,7 @@ export type DocumentRequest =
   | { readonly kind: "forget"; readonly node: string }
   /** The node that is asked becomes a replica of a master. */
   | { readonly kind: "replicate"; readonly master: string }
+  | { readonly kind: "replicate nobody" }
   | { readonly kind: "set epoch"; readonly epoch: number }
   | { readonly kind: "bump epoch" };
 
@@ -109,6 +110,8 @@ export function change(
       return ok(forget(document, request.node, standing));
     case "replicate":
       return ok(replicate(document, request.master, standing));
+    case "replicate nobody":
+      return ok(replicateNobody(document, standing));
     case "set epoch":
       return ok(setEpoch(document, mine, request.epoch));
     case "bump epoch":

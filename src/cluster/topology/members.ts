@@ -3,6 +3,7 @@
 import {
   type ClusterDocument,
   generationsOf,
+  newShard,
   type Shard,
   shardOf,
 } from "./document.ts";
@@ -83,6 +84,17 @@ export function replicate(
     ...left,
     shards: new Map(left.shards).set(shard.id, { ...shard, nodes }),
   };
+}
+
+/** CLUSTER REPLICATE NO ONE: a replica leaves its shard for a new one without slots. */
+export function replicateNobody(
+  document: ClusterDocument,
+  { node: me, isMaster, newId }: Standing,
+): ClusterDocument {
+  if (isMaster(me)) return document;
+  const left = withoutNode(document, me);
+  const shard = newShard(newId(), me);
+  return { ...left, shards: new Map(left.shards).set(shard.id, shard) };
 }
 
 /**

@@ -18,16 +18,10 @@ export interface NodeFacts {
   readonly staysReplica: boolean;
   /** Random number of the process: another one after each start. */
   readonly run: string;
-  /** Version of the cluster's rules that it keeps; 0 for a release that does not say. */
-  readonly protocol: number;
-}
-
-/** The version of this release. Version 2 has the rules R29 and S9 to S11. */
-export const PROTOCOL = 2;
-
-/** Whether a node keeps its shard's journal. One that has published nothing is taken to. */
-export function hasJournal({ protocol, run }: NodeFacts): boolean {
-  return run === "" || protocol >= PROTOCOL;
+  /** Its version of AiKv. Empty for a release that does not publish it, as the next. */
+  readonly release: string;
+  /** The formats that it reads (formats.ts). */
+  readonly formats: string;
 }
 
 /** Facts about a node that has not published any. */
@@ -41,7 +35,8 @@ export const UNKNOWN_FACTS: NodeFacts = {
   zone: "",
   staysReplica: false,
   run: "",
-  protocol: 0,
+  release: "",
+  formats: "",
 };
 
 /** Reads what a node has published; what is missing or of another type is as unknown. */

@@ -8,6 +8,7 @@ import {
   type CopyFigures,
   type LinkFacts,
   linksReply,
+  membersReply,
   shardsReply,
   slotsReply,
 } from "./replies.ts";
@@ -16,7 +17,13 @@ import { type InfoFigures, infoLines, nodesText } from "./texts.ts";
 import type { ClusterView } from "./view.ts";
 
 /** Names of the replies, as those of CLUSTER's subcommands. */
-export type ReadyReply = "slots" | "shards" | "nodes" | "info" | "links";
+export type ReadyReply =
+  | "slots"
+  | "shards"
+  | "nodes"
+  | "info"
+  | "links"
+  | "members";
 
 /** Facts besides the view, which replies may tell a little late. */
 export interface PassingFigures extends CopyFigures, InfoFigures {
@@ -92,6 +99,8 @@ export class ReadyReplies {
         return { text: nodesText(view, approach, figures) };
       case "info":
         return { text: `${this.infoLines().join("\r\n")}\r\n` };
+      case "members":
+        return membersReply(view, approach);
       case "links":
         return linksReply(figures.links());
     }

@@ -1,9 +1,10 @@
 /**
- * A view as clients and tools see it: the replies of CLUSTER SLOTS, SHARDS and LINKS.
- * Their shapes are Redis's.
+ * A view as clients and tools see it: the replies of CLUSTER SLOTS, SHARDS and LINKS,
+ * whose shapes are Redis's, and of CLUSTER MEMBERS.
  */
 
 import { type Approach, hostOf, portOf } from "./endpoints.ts";
+import { formatsText, parseFormats } from "./formats.ts";
 import type { ReplyValue } from "./resp.ts";
 import type { ClusterView, NodeView } from "./view.ts";
 
@@ -100,6 +101,23 @@ function nodeReply(
   );
   if (zone !== "") fields.push(["availability-zone", zone]);
   return new Map(fields);
+}
+
+/** CLUSTER MEMBERS. Clients reject unknown fields in CLUSTER SHARDS, so these are not there. */
+export function membersReply(
+  { nodes }: ClusterView,
+  approach: Approach,
+): ReplyValue {
+  return [...nodes.values()].map(({ id, facts }) =>
+    new Map<string, ReplyValue>([
+      ["id", id],
+      ["name", facts.nodename],
+      ["endpoint", hostOf(facts, approach)],
+      ["port", portOf(facts, approach)],
+      ["release", facts.release],
+      ["formats", formatsText(parseFormats(facts.formats))],
+    ])
+  );
 }
 
 /** CLUSTER LINKS. */

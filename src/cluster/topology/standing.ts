@@ -17,4 +17,6 @@ export interface Standing {
   hasKeys(): boolean;
   /** The node was a member until a moment ago, as far as is known here. */
   hasLeft(node: string): boolean;
+  /** An id for a new shard. */
+  newId(): string;
 }

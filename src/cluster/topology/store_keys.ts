@@ -10,7 +10,7 @@ export const leftOversKey = (shard: string) => `left-overs/${shard}`;
 export const importsPrefix = (shard: string) => `imports/${shard}/`;
 /** Facts that a node publishes of itself. */
 export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;
-/** Present as long as the node keeps a lease alive. */
+/** Present as long as the node keeps a lease alive; holds the formats that it reads. */
 export const aliveKey = (node: string) => `${ALIVE_PREFIX}${node}`;
 
 export const CLUSTER_PREFIX = "cluster/";
@@ -20,5 +20,5 @@ export const SHARD_PREFIX = "shard/";
 export const NODE_PREFIX = "node/";
 export const ALIVE_PREFIX = "alive/";
 
-/** Value of the `alive/` key of a node that reads documents of format 2. */
-export const READS_DELTAS = "format 2";
+/** The version of the store's keys, as a number; absent for version 1. */
+export const STORE_FORMAT_KEY = "store-format";

@@ -5,6 +5,7 @@
  */
 
 import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
+import { formatsText, writableFormats } from "./formats.ts";
 import { type NodeFacts, UNKNOWN_FACTS } from "./node_facts.ts";
 import {
   type OwnedSlots,
@@ -137,6 +138,14 @@ export class ClusterView {
       table[slot] = values[places[slot]];
     }
     return table;
+  }
+
+  /** The highest versions that all nodes read, running or not, as text. */
+  get formats(): string {
+    const nodes = [...this.nodes.values()];
+    return formatsText(
+      writableFormats(nodes.map(({ facts }) => facts.formats)),
+    );
   }
 
   /** Not lower than any config epoch; each election in a shard raises it. */

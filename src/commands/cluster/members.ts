@@ -8,6 +8,7 @@ import * as errors from "../errors.ts";
 import { replyUnknownSubcommand, unknownSubcommand } from "../help.ts";
 import type { ClusterControl } from "../services.ts";
 import {
+  block,
   type CommandSpec,
   integer,
   oneOf,
@@ -77,10 +78,19 @@ export const clusterReplicate: CommandSpec = {
   since: "3.0.0",
   group: "cluster",
   complexity: "O(1)",
-  arity: 3,
+  arity: -3,
   flags: ["admin", "stale", "no_async_loading"],
-  arguments: [string("node-id")],
-  clusterRequest: (call) => ({ kind: "replicate", master: call.argPrinted(2) }),
+  history: [[
+    "9.0.0",
+    "Added `NO ONE`, which makes a replica an empty master.",
+  ]],
+  arguments: [
+    oneOf("args", [
+      string("node-id"),
+      block("no-one", [token("no", "NO"), token("one", "ONE")]),
+    ]),
+  ],
+  clusterRequest: readReplicate,
   handler: changeHandler,
 };
 
@@ -169,6 +179,14 @@ function meetHandler(call: Call, cluster: ClusterControl): void {
     );
   }
   cluster.meet(call, { host, port: Number(port), busPort: Number(busPort) });
+}
+
+function readReplicate(call: Call): ClusterRequest | string {
+  if (call.argc === 3) return { kind: "replicate", master: call.argPrinted(2) };
+  if (call.argc > 4) return unknownSubcommand(call);
+  return call.argIs(2, "no") && call.argIs(3, "one")
+    ? { kind: "replicate nobody" }
+    : errors.SYNTAX;
 }
 
 function readReset(call: Call): ClusterRequest | string {

@@ -79,6 +79,19 @@ export const clusterLinks: CommandSpec = {
   handler: readyHandler("links"),
 };
 
+/** `CLUSTER MEMBERS` */
+export const clusterMembers: CommandSpec = {
+  name: "members",
+  summary: "Returns the name, release and formats of each node.",
+  since: "0.1.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 2,
+  flags: ["loading", "stale"],
+  tips: ["nondeterministic_output"],
+  handler: readyHandler("members"),
+};
+
 /** `CLUSTER MYID` */
 export const clusterMyid: CommandSpec = {
   name: "myid",

@@ -169,12 +169,17 @@ export function clusterInfoLines({ cluster }: Services): string[] {
 /** `# Cluster` */
 export function clusterLines({ cluster }: Services): string[] {
   if (cluster === undefined) return ["cluster_enabled:0"];
-  const { replicas, inSync } = cluster.view.myShard;
+  const { formats, me, myShard: { replicas, inSync }, nodes } = cluster.view;
+  const { facts } = nodes.get(me)!;
   return [
     "cluster_enabled:1",
     `cluster_shard_nodes:${replicas.length + 1}`,
     // Those that could lead without any loss.
     `cluster_shard_nodes_in_sync:${inSync.length}`,
     `cluster_store_state:${cluster.health.storeState}`,
+    `cluster_node_name:${facts.nodename}`,
+    `cluster_node_formats:${facts.formats}`,
+    `cluster_formats:${formats}`,
+    `cluster_format_error:${cluster.health.formatProblem ?? ""}`,
   ];
 }

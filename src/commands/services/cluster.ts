@@ -102,6 +102,8 @@ export interface ClusterHealth {
   readonly storeState: StoreState;
   /** This master refuses commands, or this replica has lost its master and cannot replace it. */
   readonly isShardDown: boolean;
+  /** Why this release cannot read the cluster's state, if a later one has written it. */
+  readonly formatProblem: string | undefined;
 }
 
 /** See the top of the file. */

@@ -47,6 +47,8 @@ const { blocking: BLOCKING, readonly: READONLY } = FLAG_BITS;
 export interface OwnKeys {
   /** Why the command in the current frame is not served here, as an error text. */
   refusal(client: Client, entry: CommandEntry): string | undefined;
+  /** Present while the node cannot read which shards there are. */
+  readonly formatError?: string;
   /** Whether the command has keys, and all of them are served here. */
   readonly hasPassedKeys: boolean;
   /** The one slot of its keys, if another shard certainly has it; else negative. */
@@ -125,7 +127,7 @@ export class Forwarding {
   refusal(client: Client, entry: CommandEntry): string | undefined {
     if (this.#isPlainlyElsewhere(client, entry)) return ELSEWHERE;
     const refusal = this.#ownKeys.refusal(client, entry);
-    if (isLeft(client)) return refusal;
+    if (isLeft(client) || this.#ownKeys.formatError) return refusal;
     const map = this.#map!;
     if (refusal?.startsWith(DOWN)) return refusal;
     if (client.isDirect) return this.#directRefusal(client, entry, refusal);

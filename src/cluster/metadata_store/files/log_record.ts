@@ -13,7 +13,8 @@
  */
 
 import { sha1 } from "../../../base/sha1.ts";
-import { StoreError, type Transaction } from "../store.ts";
+import { FORMATS, newerFormatText } from "../../topology/formats.ts";
+import { NewerStoreError, StoreError, type Transaction } from "../store.ts";
 import type { LeaseTerms, TableImage } from "../table.ts";
 
 const FORMAT_VERSION = 1;
@@ -103,6 +104,9 @@ export function imageOf(record: unknown): TableImage {
     & TableImage
     & { readonly version?: number };
   if (version === FORMAT_VERSION) return image;
+  if (Number(version) > FORMATS.store) {
+    throw new NewerStoreError(newerFormatText("store", Number(version)));
+  }
   throw new StoreError(
     version === undefined
       ? "the start of the log is corrupt"

@@ -13,7 +13,7 @@
 import type { Random } from "../../../base/interfaces.ts";
 import { STORE_LOG_BYTES_MIN } from "../../../base/limits.ts";
 import { randomId } from "../../../base/random_id.ts";
-import { type Outcome, StoreError } from "../store.ts";
+import { NewerStoreError, type Outcome, StoreError } from "../store.ts";
 import { type Step, StoreTable } from "../table.ts";
 import type { LogFile } from "./log_file.ts";
 import { type LogFolder, type OpenLog, passOver } from "./log_folder.ts";
@@ -147,7 +147,7 @@ export class SharedLog {
       for (const { isWritten, tell } of this.#served.values()) {
         tell({ kind: isWritten ? "unknown" : "refused", reason });
       }
-      throw new StoreError(reason);
+      throw error instanceof NewerStoreError ? error : new StoreError(reason);
     }
   }
 

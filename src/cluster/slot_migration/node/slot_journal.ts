@@ -24,7 +24,7 @@ import {
   successor,
   withNewerSlots,
 } from "../../topology/generations.ts";
-import { hasJournal } from "../../topology/node_facts.ts";
+import { newerFormatOf, writableFormats } from "../../topology/formats.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
@@ -102,9 +102,11 @@ export class SlotJournal {
 
   /** Whether this node leads, and no node of the cluster is of a release without journals. */
   get isInUse(): boolean {
-    const { nodes } = this.#parts.view();
-    return this.#led !== undefined &&
-      [...nodes.values()].every(({ facts }) => hasJournal(facts));
+    if (this.#led === undefined) return false;
+    // Facts that the store has lost must not turn off the journal, which repairs such losses.
+    const published = [...this.#parts.view().nodes.values()]
+      .flatMap(({ facts }) => facts.run === "" ? [] : [facts.formats]);
+    return writableFormats(published).journal >= 1;
   }
 
   /** Whether the document has everything that the journal says, or is about to say. */
@@ -193,7 +195,8 @@ export class SlotJournal {
   #parse(text: string): ParsedJournal {
     if (text === this.#parsed.text) return this.#parsed;
     const stored = parseDocument(text);
-    if (text !== "" && stored.kind === "damaged") {
+    const isOwnFormat = text !== "" && !newerFormatOf("journal", text);
+    if (isOwnFormat && stored.kind === "damaged") {
       this.#parts.log.cluster.warning(
         `Ignoring the corrupt slot journal in the shard's record: ${stored.problem}`,
       );

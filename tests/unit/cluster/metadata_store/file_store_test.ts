@@ -1,6 +1,8 @@
 import { strict as assert } from "node:assert";
 import { FileError } from "../../../../src/base/file_error.ts";
 import type { Files } from "../../../../src/base/interfaces.ts";
+import { sha1 } from "../../../../src/base/sha1.ts";
+import { NewerStoreError } from "../../../../src/cluster/metadata_store/store.ts";
 import { FileStore } from "../../../../src/cluster/metadata_store/files/file_store.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
 import { SystemRandom } from "../../../../src/platform/random.ts";
@@ -228,6 +230,25 @@ Deno.test("a store in files says why it cannot be used", async () => {
       new RegExp(`the directory ${directory}/no does not exist$`),
     );
   } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("a store in files with a newer format is reported as such, and left unchanged", async () => {
+  const directory = await Deno.makeTempDir();
+  const json = '{"version":2}';
+  const check = sha1(new TextEncoder().encode(json)).toHex().slice(0, 16);
+  const text = `\n${check} ${json.length} ${json}`;
+  await Deno.writeTextFile(`${directory}/log-1`, text);
+  const store = openStore(directory);
+  try {
+    await assert.rejects(store.read(""), NewerStoreError);
+    const changes = [{ key: "a", value: "1" }];
+    const outcome = await store.commit({ conditions: [], changes });
+    assert.match(JSON.stringify(outcome), /refused.*store has format 2/);
+    assert.equal(await Deno.readTextFile(`${directory}/log-1`), text);
+  } finally {
+    await store.close();
     await Deno.remove(directory, { recursive: true });
   }
 });

@@ -1,0 +1,100 @@
+/**
+ * Versions of the formats that the nodes of a cluster share. Each node publishes the
+ * highest versions that it reads, and a version is written only while every node reads it
+ * (decision 0075). A release reads all lower versions, too.
+ */
+
+import { AIKV_VERSION } from "../../base/version.ts";
+
+/** The highest version of each format, by its name; an absent name counts as 0. */
+export type Formats = Readonly<Record<string, number>>;
+
+/** The formats that this release reads. */
+export const FORMATS = {
+  /** Messages between nodes. Each connection negotiates its own version. */
+  bus: 1,
+  /** The cluster's document. Version 2 is a delta (document_delta.ts). */
+  document: 2,
+  /** The slot journal in a shard's record (R29, S9 to S11). */
+  journal: 1,
+  /** A shard's record. */
+  record: 1,
+  /** The store's keys, and the log of a `file:` store. */
+  store: 1,
+} as const;
+
+/** One of the formats that this release knows. */
+export type FormatName = keyof typeof FORMATS;
+
+/** The formats of a node that publishes none: those of the release `acacf855`. */
+const UNPUBLISHED: Formats = { bus: 1, document: 1, record: 1, store: 1 };
+
+const TITLES: Readonly<Record<FormatName, string>> = {
+  bus: "cluster bus protocol",
+  document: "cluster configuration",
+  journal: "slot journal",
+  record: "shard record",
+  store: "cluster store",
+};
+
+/** Formats as nodes publish and show them: `bus=1,document=2`. */
+export function formatsText(formats: Formats): string {
+  return Object.entries(formats).map((entry) => entry.join("=")).join();
+}
+
+/** Reads what a node has published. Names that this release does not know are kept. */
+export function parseFormats(text: string): Formats {
+  const entries = text.split(",")
+    .filter((part) => /^[a-z][a-z_]{0,31}=\d{1,9}$/.test(part))
+    .map((part) => part.split("="))
+    .map(([name, version]) => [name, Number(version)] as const);
+  return entries.length === 0 ? UNPUBLISHED : Object.fromEntries(entries);
+}
+
+/**
+ * The version gate: the highest version of each format that a writer may use.
+ * @param readers what each node that has to read it has published
+ * @param own the formats of the writer
+ */
+export function writableFormats(
+  readers: Iterable<string>,
+  own: Formats = FORMATS,
+): Formats {
+  const all = [...new Set(readers)].map(parseFormats);
+  return Object.fromEntries(
+    Object.entries(own).map(([name, version]) => [
+      name,
+      Math.min(version, ...all.map((formats) => formats[name] ?? 0)),
+    ]),
+  );
+}
+
+/** Says what to do about a version that this release does not read. */
+export function newerFormatText(name: FormatName, version: number): string {
+  return `The ${
+    TITLES[name]
+  } has format ${version}, but AiKv ${AIKV_VERSION} on this node reads only up to format ${
+    FORMATS[name]
+  }. Upgrade this node`;
+}
+
+/** The {@linkcode newerFormatText} for a JSON text of the store, if its `format` is newer. */
+export function newerFormatOf(
+  name: FormatName,
+  json: string,
+): string | undefined {
+  // All releases write the format first, and documents are too long to parse twice.
+  const version = Number(
+    /^\{"format":(\d+)[,}]/.exec(json)?.[1] ?? memberOf(json, "format"),
+  );
+  return version > FORMATS[name] ? newerFormatText(name, version) : undefined;
+}
+
+/** A member of a JSON object; undefined if the text is not JSON. */
+export function memberOf(json: string, name: string): unknown {
+  try {
+    return Object(JSON.parse(json))[name];
+  } catch {
+    return undefined;
+  }
+}
