@@ -5,6 +5,7 @@
  */
 
 import { type Core, NOTED_KEYS_MAX } from "../../core/mod.ts";
+import { Batch } from "./batch.ts";
 
 /** A client with a complete query. */
 export interface Arrival {
@@ -15,7 +16,7 @@ export interface Arrival {
 /** See the top of the file. */
 export class Arrivals {
   readonly #core: Core;
-  #waiting: Arrival[] = [];
+  readonly #waiting = new Batch<Arrival>(NOTED_KEYS_MAX, () => this.run());
 
   constructor(core: Core) {
     this.#core = core;
@@ -24,18 +25,15 @@ export class Arrivals {
   /** Takes a client whose query is worth a prefetch; if false, the caller runs its turn. */
   add(arrival: Arrival, db: number, query: number, length: number): boolean {
     if (this.#core.x.laneNoteKey(db, query, length) === 0) return false;
-    const count = this.#waiting.push(arrival);
-    if (count === 1) queueMicrotask(this.run);
-    else if (count === NOTED_KEYS_MAX) this.run();
+    this.#waiting.push(arrival);
     return true;
   }
 
   /** Runs the turns that wait. To be called before the turn of a later query. */
-  readonly run = (): void => {
-    const now = this.#waiting;
-    if (now.length === 0) return;
-    this.#waiting = [];
+  run(): void {
+    const waiting = this.#waiting;
+    if (waiting.isEmpty) return;
     this.#core.x.laneLookForNoted();
-    for (const one of now) one.resume();
-  };
+    while (!waiting.isEmpty) waiting.shift().resume();
+  }
 }

@@ -6,6 +6,8 @@
  * all that is to be written.
  */
 
+import { Batch } from "./batch.ts";
+
 /** So many at most: the first does not wait long for the last. */
 const WAITING_MAX = 16;
 
@@ -16,20 +18,15 @@ export interface Replying {
 
 /** See the top of the file. */
 export class Replies {
-  #waiting: Replying[] = [];
+  readonly #waiting = new Batch<Replying>(WAITING_MAX, () => this.send());
 
   /** The replies are sent soon, at the latest when what has been read is executed. */
   add(one: Replying): void {
-    const count = this.#waiting.push(one);
-    if (count === 1) queueMicrotask(this.send);
-    else if (count === WAITING_MAX) this.send();
+    this.#waiting.push(one);
   }
 
   /** Sends what waits. To be called before anything that may take long. */
-  readonly send = (): void => {
-    const now = this.#waiting;
-    if (now.length === 0) return;
-    this.#waiting = [];
-    for (const one of now) one.sendReplies();
-  };
+  send(): void {
+    while (!this.#waiting.isEmpty) this.#waiting.shift().sendReplies();
+  }
 }
