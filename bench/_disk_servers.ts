@@ -22,9 +22,11 @@ export function startLsm(
   label: string,
   binary: string,
   maxmemoryMib: number,
+  options: readonly string[] = [],
 ): Promise<BenchServer> {
   return BenchServer.start(label, binary, [
     ...["--storage-engine", "lsm", "--maxmemory", `${maxmemoryMib}mb`],
+    ...options,
   ]);
 }
 
@@ -32,10 +34,12 @@ export function startLsm(
 export function startKvrocks(
   binary: string,
   maxmemoryMib: number,
+  options: readonly string[] = [],
 ): Promise<BenchServer> {
   return BenchServer.launch("Kvrocks", binary, (directory) => [
     ...["--log-dir", directory, "--workers", "1"],
     ...["--rocksdb.block_cache_size", String(Math.ceil(maxmemoryMib / 2))],
+    ...options,
   ]);
 }
 
@@ -76,7 +80,8 @@ export function deviceBytesOf(server: BenchServer): number {
   }
 }
 
-function cpuUsOf(server: BenchServer): number {
+/** The CPU time of all threads that a server has had, in steps of 10 ms. */
+export function cpuUsOf(server: BenchServer): number {
   const { userUs, systemUs } = server.cpuTime();
   return userUs + systemUs;
 }

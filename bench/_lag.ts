@@ -5,13 +5,12 @@ import type { LagReport } from "./_lag_probe.ts";
 import { Load } from "./_load.ts";
 import type { BenchServer } from "./_process.ts";
 import type { Figures } from "./_rounds.ts";
-import { formatRate } from "./_statistics.ts";
 
 const SHAPE = { test: "set", pipeline: 16, clients: 50 };
 const REQUESTS_A_TURN = SHAPE.pipeline * SHAPE.clients;
 const WARM_UP_TURNS = 500;
 
-/** Prints the rate, too. */
+/** The percentiles of the lag, and the rate of `SET` that the master served meanwhile. */
 export async function lagUnderHalfLoad(
   master: BenchServer,
   replica: BenchServer,
@@ -28,11 +27,13 @@ export async function lagUnderHalfLoad(
       ...[master.port, replica.port, seconds].map(String),
     ],
     stdout: "piped",
+    stderr: "inherit",
   }).output();
   let isOver = false;
   probe.finally(() => isOver = true);
   let turns = 0;
-  for (const startMs = performance.now(); !isOver; turns++) {
+  const startMs = performance.now();
+  for (; !isOver; turns++) {
     const aheadMs = startMs + turns * turnMs - performance.now();
     if (aheadMs >= 1) await sleep(aheadMs);
     await load.run(1);
@@ -40,8 +41,9 @@ export async function lagUnderHalfLoad(
   const { stdout, success } = await probe;
   if (!success) throw new Error("the lag probe failed");
   const report: LagReport = JSON.parse(new TextDecoder().decode(stdout));
-  console.log(`  at ${formatRate(fullRate / 2)} requests/s:`);
   return {
+    "requests/s": turns * REQUESTS_A_TURN * 1000 /
+      (performance.now() - startMs),
     "p50 (ms)": report.p50Ms,
     "p99 (ms)": report.p99Ms,
     "p99.9 (ms)": report.p999Ms,

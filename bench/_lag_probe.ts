@@ -23,7 +23,7 @@ export interface LagReport {
 
 /** No other command of the load makes an event of its class. */
 const CHANNEL = "__keyevent@0__:rpush";
-const LAST_MESSAGES_MS = 2000;
+const LAST_MESSAGES_MS = 30_000;
 /** A message is the key's name, the time in microseconds, and ends its part of the stream. */
 const MESSAGE = /\$\d+\r\n(\d+)\r\n/g;
 

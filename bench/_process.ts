@@ -10,6 +10,7 @@ const POLL_MS = 10;
 /** The first of 100 ports that servers are given. */
 const FIRST_PORT = Number(Deno.env.get("AIKV_BENCH_PORT") ?? 21_600);
 const LAST_PORT = FIRST_PORT + 99;
+const BUS_PORT_OFFSET = 10_000;
 
 /** Linux reports process times in units of 1/100 s, on every architecture. */
 const CLOCK_TICKS_PER_SECOND = 100;
@@ -220,13 +221,15 @@ function statusBytes(pid: number, field: string): number {
 
 let nextPort = FIRST_PORT;
 
-/** A loopback port of the bench's range that was free a moment ago. */
+/** A loopback port of the bench's range that was free a moment ago, as was its bus port. */
 function findFreePort(): number {
   for (let attempt = FIRST_PORT; attempt <= LAST_PORT; attempt++) {
     const port = nextPort;
     nextPort = nextPort === LAST_PORT ? FIRST_PORT : nextPort + 1;
     try {
       Deno.listen({ hostname: "127.0.0.1", port }).close();
+      Deno.listen({ hostname: "127.0.0.1", port: port + BUS_PORT_OFFSET })
+        .close();
       return port;
     } catch (error) {
       if (!(error instanceof Deno.errors.AddrInUse)) throw error;

@@ -6,11 +6,14 @@ import { BenchServer } from "./_process.ts";
 const POLL_MS = 20;
 const SETTLE_MS_MAX = 30_000;
 
-/** Polls until a condition of replication holds. */
-export async function until(isSo: () => Promise<boolean>): Promise<void> {
+/** Polls until a condition holds, and fails with `problem` after 30 s. */
+export async function until(
+  isSo: () => Promise<boolean>,
+  problem = "no replica in sync",
+): Promise<void> {
   const deadlineMs = performance.now() + SETTLE_MS_MAX;
   while (!await isSo()) {
-    if (performance.now() > deadlineMs) throw new Error("no replica in sync");
+    if (performance.now() > deadlineMs) throw new Error(problem);
     await sleep(POLL_MS);
   }
 }

@@ -84,7 +84,7 @@ function setOption(
   checked(result, "setsockopt");
 }
 
-/** Blocking connections to one port, numbered from 0 in the order of {@linkcode connect}. */
+/** Blocking connections to loopback ports, numbered from 0 in the order of {@linkcode connect}. */
 export class Sockets {
   readonly #port: number;
   readonly #epoll = checked(libc.epoll_create1(CLOSE_ON_EXEC), "epoll_create1");
@@ -98,8 +98,8 @@ export class Sockets {
     checked(libc.prctl(PR_SET_TIMERSLACK, 1n), "prctl");
   }
 
-  /** Opens one more connection and returns its number. */
-  connect(): number {
+  /** Opens one more connection, by default to the constructor's port, and returns its number. */
+  connect(port = this.#port): number {
     const fd = libc.socket(AF_INET, SOCK_STREAM | CLOSE_ON_EXEC, 0);
     checked(fd, "socket (is `ulimit -n` too low?)");
     const index = this.#fds.push(fd) - 1;
@@ -107,7 +107,6 @@ export class Sockets {
     setOption(fd, SOL_SOCKET, SO_RCVTIMEO, timeout);
     setOption(fd, SOL_SOCKET, SO_SNDTIMEO, timeout);
     setOption(fd, IPPROTO_TCP, TCP_NODELAY, Int32Array.of(1));
-    const port = this.#port;
     const address = new Uint8Array(SOCKADDR_BYTES);
     address.set([AF_INET, 0, port >> 8, port & 0xff, ...LOOPBACK]);
     checked(libc.connect(fd, address, address.length), `connect to ${port}`);
@@ -142,12 +141,16 @@ export class Sockets {
     return this.#events[position * EVENT_WORDS + DATA_WORD];
   }
 
-  /** Sends all the bytes. */
-  send(index: number, bytes: Uint8Array<ArrayBuffer>): void {
-    const sent = send(this.#fds[index], bytes, bytes.length, MSG_NOSIGNAL);
-    if (sent === bytes.length) return;
+  /** Sends the first `length` bytes. */
+  send(
+    index: number,
+    bytes: Uint8Array<ArrayBuffer>,
+    length = bytes.length,
+  ): void {
+    const sent = send(this.#fds[index], bytes, length, MSG_NOSIGNAL);
+    if (sent === length) return;
     if (sent <= 0) throw new Error("the server does not read requests");
-    this.send(index, bytes.subarray(sent));
+    this.send(index, bytes.subarray(sent, length));
   }
 
   /** Reads at least one byte and returns how many. */

@@ -1,6 +1,7 @@
 /** GET and SET of numbered keys, for data sets that are larger than memory. */
 
 import type { RawClient } from "./_client.ts";
+import { Zipfian } from "./_zipfian.ts";
 
 const KEY_DIGITS = 12;
 const KEY = `$16\r\nkey:${"0".repeat(KEY_DIGITS)}`;
@@ -26,31 +27,16 @@ export function uniform(keys: number): Choice {
   return () => Math.floor(Math.random() * keys);
 }
 
-/**
- * Zipf's distribution, its ranks scattered over the keys. Source: Gray et al.,
- * Quickly generating billion-record synthetic databases, as in YCSB.
- */
+/** Zipf's distribution, its ranks scattered over the keys. */
 export function zipf(
   keys: number,
   theta: number,
   random: () => number = Math.random,
 ): Choice {
-  let zeta = 0;
-  for (let i = 1; i <= keys; i++) zeta += 1 / i ** theta;
-  const alpha = 1 / (1 - theta);
-  const eta = (1 - (2 / keys) ** (1 - theta)) / (1 - (1 + 0.5 ** theta) / zeta);
+  const ranks = new Zipfian(keys, theta);
   // A prime that does not divide the number of keys reaches each of them.
   const step = keys % 1_000_003 === 0 ? 1_000_033 : 1_000_003;
-  return () => {
-    const u = random();
-    const at = u * zeta;
-    const rank = at < 1
-      ? 0
-      : at < 1 + 0.5 ** theta
-      ? 1
-      : Math.floor(keys * (eta * u - eta + 1) ** alpha);
-    return rank * step % keys;
-  };
+  return () => ranks.rank(random()) * step % keys;
 }
 
 /** The commands that each client sends. */

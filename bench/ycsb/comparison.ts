@@ -1,0 +1,139 @@
+/** Runs the load phase and all workloads on several servers, in alternating rounds. */
+
+import process from "node:process";
+import { cpuUsOf, fillPageCache, untilIdle } from "../_disk_servers.ts";
+import type { BenchServer } from "../_process.ts";
+import { inTurn } from "../_rounds.ts";
+import { formatRate, median } from "../_statistics.ts";
+import { Generator, type RunResult } from "./generator.ts";
+import {
+  type Comparison,
+  LOAD_ROW,
+  type Measurement,
+  PIPELINE,
+  PIPELINED_ROW,
+  type Plan,
+} from "./results.ts";
+import { type Workload, WORKLOADS } from "./workloads.ts";
+
+/** The workloads that insert come last, in the order that YCSB recommends. */
+const SEQUENCE: readonly (readonly [string, Workload, pipeline: number])[] = [
+  ["A", WORKLOADS.A, 1],
+  [PIPELINED_ROW, WORKLOADS.A, PIPELINE],
+  ["B", WORKLOADS.B, 1],
+  ["C", WORKLOADS.C, 1],
+  ["F", WORKLOADS.F, 1],
+  ["D", WORKLOADS.D, 1],
+  ["E", WORKLOADS.E, 1],
+];
+
+/** One server, or the nodes of one cluster. */
+export type Nodes = readonly BenchServer[];
+
+function ownCpuUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** One side of a comparison, and its rounds of the current workload. */
+class Side {
+  readonly #generator: Generator;
+  readonly #isOnDisk: boolean;
+  #rounds: RunResult[] = [];
+  #failures = { errors: 0, misses: 0, wrong: 0 };
+  #cpuBeforeUs: number[] = [];
+  #generatorUs = 0;
+
+  constructor(readonly nodes: Nodes, { records, maxmemoryMib }: Plan) {
+    this.#generator = new Generator(nodes.map(({ port }) => port), records);
+    this.#isOnDisk = maxmemoryMib !== undefined;
+  }
+
+  /** Discards the rounds so far, but not their failures. */
+  startMeasuring(): void {
+    this.#rounds = [];
+    this.#generatorUs = 0;
+    this.#cpuBeforeUs = this.nodes.map(cpuUsOf);
+  }
+
+  /** Runs one round, and waits for the compactions that it leaves behind. */
+  async round(run: (generator: Generator) => RunResult): Promise<void> {
+    const beforeUs = ownCpuUs();
+    const result = run(this.#generator);
+    this.#generatorUs += ownCpuUs() - beforeUs;
+    this.#rounds.push(result);
+    this.#failures.errors += result.outcomes.error;
+    this.#failures.misses += result.outcomes.miss;
+    this.#failures.wrong += result.outcomes.wrong;
+    if (result.firstFailure !== undefined) {
+      const reply = JSON.stringify(result.firstFailure);
+      console.error(`${this.nodes[0].label} answered ${reply}`);
+    }
+    if (this.#isOnDisk) await Promise.all(this.nodes.map(untilIdle));
+  }
+
+  /**
+   * Sums up the rounds. CPU time is a total, because a median would leave out a compaction
+   * that only one round causes.
+   */
+  finish(): Measurement {
+    const rounds = this.#rounds;
+    const operations = sum(rounds.map(({ outcomes }) => outcomes.ok));
+    const cpuUs = this.nodes
+      .map((node, index) => cpuUsOf(node) - this.#cpuBeforeUs[index]);
+    const failures = this.#failures;
+    this.#failures = { errors: 0, misses: 0, wrong: 0 };
+    return {
+      perSecond: median(rounds.map((one) => one.outcomes.ok / one.seconds)),
+      p99Ms: median(rounds.map((one) => one.latencies.percentile(99))) / 1000,
+      cpuUs: sum(cpuUs) / operations,
+      busiestCpuUs: Math.max(...cpuUs) / operations,
+      generatorCpuUs: this.#generatorUs / operations,
+      ...failures,
+    };
+  }
+}
+
+/** Loads empty servers and measures every workload. Prints a line for each. */
+export async function compare(
+  servers: readonly Nodes[],
+  plan: Plan,
+): Promise<Comparison> {
+  const { clients: connections, rounds, seconds, maxmemoryMib } = plan;
+  const sides = servers.map((nodes) => new Side(nodes, plan));
+  const titles = servers.map(([{ label }]) => label);
+  const rows: Record<string, Measurement[]> = {};
+  const finishRow = (name: string): void => {
+    rows[name] = sides.map((side) => side.finish());
+    const cells = rows[name].map(({ perSecond, cpuUs }, index) =>
+      `${titles[index]} ${formatRate(perSecond)}/s at ${cpuUs.toFixed(1)} µs`
+    );
+    console.log(`  ${name}: ${cells.join("; ")}`);
+  };
+  for (const side of sides) {
+    side.startMeasuring();
+    await side.round((one) => one.load({ connections, pipeline: PIPELINE }));
+  }
+  finishRow(LOAD_ROW);
+  for (const [name, workload, pipeline] of SEQUENCE) {
+    const run = (generator: Generator): RunResult =>
+      generator.run(workload, { connections, pipeline }, seconds);
+    for (const side of sides) {
+      if (maxmemoryMib !== undefined) fillPageCache(side.nodes[0].directory);
+      await side.round(run);
+    }
+    for (const side of sides) side.startMeasuring();
+    for (let round = 0; round < rounds; round++) {
+      for (const side of inTurn(sides, round)) await side.round(run);
+    }
+    finishRow(name);
+  }
+  const peakMib = servers.map((nodes) =>
+    sum(nodes.map((node) => node.residentPeakBytes())) / 2 ** 20
+  );
+  return { plan, titles, peakMib, rows };
+}
