@@ -33,6 +33,7 @@ import {
   ensureMemoryLimit,
   LsmEngine,
 } from "../persistence/node/lsm_engine.ts";
+import { surveyData } from "../persistence/node/unread_data.ts";
 import { importAtStart } from "../persistence/node/lsm_import.ts";
 import {
   clientSocketsMax,
@@ -333,23 +334,13 @@ async function openPorts(
 /** Loads the data that there are; ends the process if it cannot. */
 async function takeData(platform: Platform, server: Server): Promise<void> {
   removeAbandoned(platform.files);
+  const reportUnread = surveyData(server);
   if (server.engine !== undefined) {
     const isTaken = await importAtStart(server, server.engine);
     if (!isTaken) platform.exit(EXIT_ENVIRONMENT);
-  } else warnOfIgnoredSnapshot(platform, server);
+  }
   if (!await loadData(server)) platform.exit(EXIT_ENVIRONMENT);
-}
-
-/** As in Redis, `appendonly yes` starts empty even if only a snapshot has the data. */
-function warnOfIgnoredSnapshot({ files }: Platform, server: Server): void {
-  const { appendonly, appenddirname, appendfilename, dbfilename } =
-    server.config.values;
-  const exists = (path: string) => files.stat(path) !== null;
-  if (!appendonly || exists(appenddirname) || exists(appendfilename)) return;
-  if (!exists(dbfilename)) return;
-  server.log.warning(
-    `Starting empty: appendonly is yes, so ${dbfilename} is not loaded, and the next save overwrites it. To keep its data, run SHUTDOWN NOSAVE, delete ${appenddirname}, start with appendonly no, and run CONFIG SET appendonly yes.`,
-  );
+  reportUnread();
 }
 
 function hearSignals(

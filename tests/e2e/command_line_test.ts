@@ -87,19 +87,3 @@ Deno.test("more databases than the heap holds are an error, not a crash", async 
   assert.equal(code, 1);
   assert.match(text, /databases must be at most 40000000\.\n$/);
 });
-
-Deno.test("a first start with appendonly warns that it leaves the snapshot unread", async () => {
-  const dir = await temporaryDirectory();
-  const start = async (appendonly, command) => {
-    await using server = await startServer({
-      options: ["--dir", dir, "--appendonly", appendonly],
-    });
-    using client = await server.connect();
-    await client.call(command);
-    return server.logs;
-  };
-  const warning = /Starting empty: .* dump\.rdb is not loaded/;
-  assert.doesNotMatch(await start("no", "SAVE"), warning);
-  assert.match(await start("yes", "PING"), warning);
-  assert.doesNotMatch(await start("yes", "PING"), warning);
-});

@@ -433,10 +433,27 @@ export class NodeShard {
     if (
       notes === undefined || !(isEmpty || isPartOf(notes, stream.id, offset))
     ) {
+      if (this.#hasKeys()) {
+        this.#warnOfLoadedData("is not this node's copy of its shard");
+      }
       return this.#foreignCopy();
     }
     const { endOffset, saved } = notes;
+    if (this.#hasKeys() && offset < (endOffset ?? 0)) {
+      this.#warnOfLoadedData(
+        "is older than what this node had when it stopped",
+      );
+    }
     return { saved, offset, isWhole: endOffset === offset };
+  }
+
+  /** The data may be a backup, which the other nodes are about to undo. */
+  #warnOfLoadedData(finding: string): void {
+    const { log, view } = this.#parts;
+    if (view().myShard.replicas.length === 0) return;
+    log.cluster.warning(
+      `The data loaded from disk ${finding}, and will be replaced if another node has the shard's data. To restore a backup, stop all nodes of the shard and remove the others' data files first`,
+    );
   }
 
   /** Data from elsewhere, which are like no others. */

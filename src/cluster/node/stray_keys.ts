@@ -109,6 +109,16 @@ export class StrayKeys {
         `I have keys for ${free.length} unassigned slots. Taking responsibility for them.`,
       );
     }
+    const foreign = slots.filter((slot) =>
+      owners[slot] !== undefined && owners[slot] !== view().myShard.id
+    );
+    if (foreign.length > 0) {
+      log.cluster.warning(
+        `This node holds keys in ${foreign.length} slots of other shards, such as slot ${
+          foreign[0]
+        }, and clients cannot see them. The slots are marked as importing: redis-cli --cluster fix moves the keys to their owners`,
+      );
+    }
     return true;
   }
 

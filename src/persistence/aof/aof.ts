@@ -263,6 +263,22 @@ export class Aof {
     directory.removeHistory();
   }
 
+  /**
+   * Makes the data that were loaded from elsewhere the first base, before `open`. Until
+   * the manifest names it, a restart finds no append-only file. Rejects with `AofError`.
+   */
+  async writeFirstBase(): Promise<void> {
+    const { directory } = this;
+    const next = directory.manifest.withBase(directory.prefix, this.#suffix, 0);
+    const { name } = next.base!;
+    try {
+      await this.#parts.startBase(this.#baseOptions(name)).done;
+    } catch (error) {
+      this.#failOpen(name, error);
+    }
+    directory.persist(next);
+  }
+
   #firstBase(manifest: Manifest): Manifest {
     const { log, writeBase } = this.#parts;
     const { directory } = this;

@@ -32,6 +32,9 @@ export class AofError extends Error {}
 /** Process, and number there, of a base on its way. */
 const TEMPORARY_SUFFIX = /^\d+-\d+\.aof$/;
 
+/** Behind the prefix of a base or an incremental file. */
+const LOG_SUFFIX = /^\d+\.(?:base\.rdb|base\.aof|incr\.aof)$/;
+
 /** Name of the file that a server locks which writes files of this name. */
 export function lockName(prefix: string): string {
   return `${prefix}.lock`;
@@ -220,6 +223,43 @@ export class AofDirectory {
     this.#log.notice(
       `Successfully migrated an old-style AOF file (${appendfilename}) into the AOF directory (${appenddirname}).`,
     );
+  }
+
+  /**
+   * Renames the files of a log whose manifest is missing, because a new log would
+   * overwrite them or append to them. Throws `AofError`.
+   */
+  setOrphansAside(): void {
+    if (!this.manifest.isEmpty) return;
+    const { appenddirname } = this.#settings;
+    const start = `${this.prefix}.`;
+    try {
+      const names = this.files.readDirectory(appenddirname).filter((name) =>
+        name.startsWith(start) && LOG_SUFFIX.test(name.slice(start.length))
+      );
+      // A base alone is left by a first start that was interrupted.
+      if (!names.some((name) => name.endsWith(".incr.aof"))) return;
+      let suffix = ".orphaned";
+      while (names.some((name) => this.exists(name + suffix))) suffix += "~";
+      // The incremental files go last, so an interruption leaves them to be found.
+      names.sort((a, b) =>
+        Number(a.endsWith(".incr.aof")) - Number(b.endsWith(".incr.aof"))
+      );
+      for (const name of names) {
+        this.files.rename(this.path(name), this.path(name + suffix));
+      }
+      this.#log.warning(
+        `The AOF manifest ${this.#manifestPath} is missing, so these files are not loaded, and were renamed to *${suffix}: ${
+          names.join(", ")
+        }`,
+      );
+    } catch (error) {
+      this.#fail(
+        `Cannot set aside the AOF files in ${appenddirname} that have no manifest: ${
+          fileErrorText(error)
+        }`,
+      );
+    }
   }
 
   /** Makes the directory, if it is not there. Throws `AofError`. */

@@ -76,6 +76,8 @@ export interface AppendOnlyParts {
   readonly engine: LsmEngine | undefined;
   readonly persistence: BaseWriter & {
     readonly isLoading: boolean;
+    /** Loads the RDB file; false if it cannot, and the log says why. */
+    loadAtStart(): Promise<boolean>;
     readonly loadedPosition: ReplicationPosition | undefined;
   };
   /** Runs the commands of the file. */
@@ -355,6 +357,10 @@ export class AppendOnly implements AofControl {
       this.#aof.directory.lock();
       this.#aof.directory.load();
       if (this.#hasStore) this.#beginBehindStore();
+      else {
+        this.#aof.directory.setOrphansAside();
+        if (this.#hasOnlySnapshot) return await this.#beginFromSnapshot();
+      }
       const result = await this.#loadInSlices(this.#aof.directory);
       this.#aof.open(result.unchecked, result.holeBytes > 0);
       this.loadedPosition = result.position === "unchanged"
@@ -366,6 +372,36 @@ export class AppendOnly implements AofControl {
       if (!(error instanceof AofError)) throw error;
       return false;
     }
+  }
+
+  get #hasOnlySnapshot(): boolean {
+    const { config: { values }, files } = this.#parts;
+    return this.#aof.directory.manifest.isEmpty &&
+      files.stat(values.dbfilename) !== null;
+  }
+
+  /**
+   * Loads the RDB file and makes its data the base of a new log, while clients are still
+   * answered `-LOADING`. Its replication offset is dropped, so replicas get a full sync.
+   */
+  async #beginFromSnapshot(): Promise<boolean> {
+    const { config: { values: { dbfilename } }, persistence } = this.#parts;
+    this.#log.notice(
+      `There is no append-only file; creating one from ${dbfilename}`,
+    );
+    if (!await persistence.loadAtStart()) {
+      this.#log.warning(
+        `Cannot start without an append-only file and with an unreadable ${dbfilename}. Replace it, or move it away to start empty.`,
+      );
+      return false;
+    }
+    persistence.noteLoading(0, 0);
+    this.#parts.updateLane();
+    await this.#aof.writeFirstBase();
+    this.#aof.open(undefined);
+    persistence.noteLoaded();
+    this.#parts.updateLane();
+    return true;
   }
 
   /** Makes the empty databases what the last checkpoint has. */
