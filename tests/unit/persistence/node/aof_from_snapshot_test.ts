@@ -71,7 +71,7 @@ Deno.test("a power cut at any step of that start loses nothing", () =>
       restore(server, bytes);
       server.cutPowerAfter(operations);
       isCut = await server.start().then(() => false, () => true);
-      server.files.hook = undefined;
+      server.files.hook = () => {};
       if (!isCut) server.cutPower();
       await server.start();
       assert.equal(await server.digest(), digest, `cut at ${operations}`);
