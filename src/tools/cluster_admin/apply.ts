@@ -12,8 +12,9 @@ export async function apply(
   const shards = options.addressLists("shard");
   if (shards.length === 0) throw new UsageError("apply requires --shard");
   const isRemoving = options.isYes("remove");
+  const isFirstPreferred = !options.isYes("keep-masters");
   const unlisted = await reconcile(parts, {
-    shards: shards.map((nodes) => ({ nodes, isFirstPreferred: true })),
+    shards: shards.map((nodes) => ({ nodes, isFirstPreferred })),
     isBalanced: true,
     acceptsDataLoss: options.isYes("accept-data-loss"),
     // A node that came back empty has left its former identity behind as a failed node.

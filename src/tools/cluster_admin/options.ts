@@ -10,7 +10,14 @@ const CONNECTION = ["user", "tls", "cacert", "cert", "key"];
 
 /** The options of each command. */
 const COMMANDS = {
-  "apply": ["shard", "remove", "accept-data-loss", "wait", ...CONNECTION],
+  "apply": [
+    "shard",
+    "remove",
+    "keep-masters",
+    "accept-data-loss",
+    "wait",
+    ...CONNECTION,
+  ],
 } as const satisfies Record<string, readonly string[]>;
 
 export type Command = keyof typeof COMMANDS;

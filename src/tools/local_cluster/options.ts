@@ -43,6 +43,7 @@ export const USAGE =
        aikv-cluster stop [--dir DIRECTORY]
        aikv-cluster apply --shard HOST:PORT,HOST:PORT... [--shard ...]...
                           [--remove yes] [--accept-data-loss yes] [--wait SECONDS]
+                          [--keep-masters yes]
 
 Runs an AiKv cluster on this machine, to use more cores than one process can.
 Nodes that crash are restarted.

@@ -39,7 +39,10 @@ Deno.test("apply forms, grows and shrinks a cluster under load, however often it
   await assertLayout(a, c);
 
   const swapped = c.toReversed();
-  await succeeds(["apply", ...shardOptions(a, swapped)]);
+  const swap = ["apply", ...shardOptions(a, swapped)];
+  await succeeds([...swap, "--keep-masters", "yes"]);
+  await assertLayout(a, c);
+  await succeeds(swap);
   await assertLayout(a, swapped);
   await load.verify();
 });
