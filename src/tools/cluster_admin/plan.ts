@@ -3,6 +3,7 @@
  * one survey and remembers nothing, so a command can be killed and run again at any point.
  */
 
+import { isIP } from "node:net";
 import { rangesText, type SlotRange } from "../../cluster/topology/slots.ts";
 import { countOf, takeLast } from "../local_cluster/shares.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
@@ -83,7 +84,8 @@ function joinCluster(layout: Layout): Step | undefined {
   const [node] = outsiders;
   if (node === undefined) return undefined;
   const { ip, port, busPort } = anchor.self;
-  const place = [ip || anchor.ip, `${port}`, `${busPort}`];
+  // A node may announce a host name, which CLUSTER MEET does not take.
+  const place = [isIP(ip) ? ip : anchor.ip, `${port}`, `${busPort}`];
   return act(`Adding ${node.name} to the cluster`, node, "MEET", ...place);
 }
 
