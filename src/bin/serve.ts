@@ -126,8 +126,14 @@ function showLogo(config: Config, log: Log, pid: number): void {
 
 /** A server that asks for no password is at the mercy of all who can reach it. */
 function warnIfOpen({ access, config, log }: Server): void {
-  const { protectedMode, bind } = config.values;
-  if (protectedMode || access.users.requireAuthentication) return;
+  const { protectedMode, bind, clusterPeers } = config.values;
+  if (access.users.requireAuthentication) return;
+  if (protectedMode) {
+    if (clusterPeers === "") return;
+    return log.warning(
+      "Protected mode refuses clients, replicas and redis-cli --cluster create from other machines. Set requirepass and masterauth on all nodes, or on a trusted network, protected-mode no.",
+    );
+  }
   const isEverywhere = hostsOf(bind).some((host) =>
     host === "0.0.0.0" || host === "::"
   );

@@ -62,6 +62,12 @@ All options are listed in docs/reference/options.md.
 const VERSION =
   `AiKv server v=${REDIS_VERSION} aikv=${AIKV_VERSION} sha=00000000:0 malloc=aikv bits=64 build=0\n`;
 
+/** Options that may go without a value. `--save` means `--save ""`, as it did before 7.0. */
+const IMPLIED_VALUES: ReadonlyMap<string, string> = new Map([
+  ["--save", '""'],
+  ["--multi-raft", "yes"],
+]);
+
 const NO_SENTINEL =
   "AiKv does not run as a Sentinel. Run redis-sentinel for that, and aikv-server without --sentinel.\n";
 const NO_MEMORY_TEST =
@@ -116,10 +122,10 @@ function parseOptions(
       options += arg.slice(2) + " ";
       // One word is only a name; more, as in "--port 6380", bring the value.
       isNameExpected = splitArguments(arg)?.length !== 1;
-      if (isNameExpected || lowerCase(arg) !== "--save") continue;
-      // `--save` without a value means `--save ""`, as it did before 7.0.
+      const implied = IMPLIED_VALUES.get(lowerCase(arg));
+      if (isNameExpected || implied === undefined) continue;
       const isNextName = args[i + 1]?.startsWith("--") ?? false;
-      if (isNextName || isLast) options += '""';
+      if (isNextName || isLast) options += implied;
       if (isNextName) isNameExpected = true;
     } else {
       options += quoteArgument(arg) + " ";

@@ -269,6 +269,11 @@ export class Loader {
     if (values.clusterEnabled && values.replicaof) {
       throw fatal("replicaof directive not allowed in cluster mode");
     }
+    if (values.clusterPeers !== "" && !values.clusterEnabled) {
+      throw fatal(
+        "--peers (cluster-peers) needs --multi-raft (cluster-enabled yes)",
+      );
+    }
     if (isSocketGroupNeeded(values)) {
       throw fatal(
         "AiKv cannot change the group of its Unix socket, so a group other than unixsocketgroup would get access. Remove unixsocketgroup, and either run the server in that group or put the socket in a setgid directory owned by that group",

@@ -1,5 +1,6 @@
 import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
 import { bool, number, oneOf, special, string } from "./option_types.ts";
+import { checkPeers } from "./peers.ts";
 import {
   formatSlotStatistics,
   parseSlotStatistics,
@@ -42,6 +43,7 @@ function checkSecret(secret: string): string | null {
 /** A node of a cluster. */
 export const CLUSTER_OPTIONS = [
   bool("cluster-enabled", false, "Run as a cluster node.", {
+    alias: "multi-raft",
     isImmutable: true,
   }),
   string(
@@ -62,6 +64,12 @@ export const CLUSTER_OPTIONS = [
     ["auto", "yes", "no"],
     "Whether AiKv compacts etcd's history, which affects all keys in etcd. `auto`: only if etcd has no keys outside this cluster's prefix. `yes`: a shared etcd too, keeping five minutes of history. `no`: never.",
     { since: "aikv" },
+  ),
+  string(
+    "cluster-peers",
+    "",
+    "Cluster bus addresses of other nodes, as `host:port,host:port`. After its start, the node checks that each is reachable and uses the same `cluster-store` and `cluster-secret`, and logs what to do if not. It does not join them.",
+    { alias: "peers", isImmutable: true, since: "aikv", validate: checkPeers },
   ),
   string(
     "cluster-config-file",
@@ -195,8 +203,9 @@ export const CLUSTER_OPTIONS = [
   string(
     "cluster-announce-human-nodename",
     null,
-    "Name of this node in the logs of other nodes.",
+    "Name of this node in logs, `INFO cluster` and `CLUSTER MEMBERS`.",
     {
+      alias: "node-id",
       since: "7.2",
       validate: checkNodename,
     },

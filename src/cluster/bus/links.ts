@@ -361,7 +361,9 @@ export class Links {
   }
 
   #welcome(wire: Wire, peer: Identity, purpose: Purpose): void {
-    const name = `${peer.node} ${purpose}`;
+    // Questions of one node may overlap, as CLUSTER MEET and its check of peers do.
+    const use = purpose === "question" ? this.#linkCount : purpose;
+    const name = `${peer.node} ${use}`;
     const flows = purpose === "flows" || purpose === "publish"
       ? this.#flowsFrom(wire, peer)
       : undefined;

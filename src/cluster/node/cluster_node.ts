@@ -178,6 +178,7 @@ export class ClusterNode implements ClusterControl {
     this.neighbours = new Neighbours({
       ...parts,
       identity,
+      store,
       secret,
       onChange: (node) => {
         this.#offsets.forget(node);

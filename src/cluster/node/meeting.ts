@@ -1,9 +1,10 @@
-/** Finding out which node is at an address, for CLUSTER MEET. */
+/** Finding out which node is at an address, for CLUSTER MEET and `cluster-peers`. */
 
 import { hostOf } from "../../base/address.ts";
+import type { Identity } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
 import type { MeetingPlace } from "../../commands/services.ts";
-import type { ClusterPort } from "../bus/node/cluster_port.ts";
+import type { ClusterPort, NodeAddress } from "../bus/node/cluster_port.ts";
 import type { Acquaintance } from "./changes.ts";
 
 const CONNECT_MS = 5000;
@@ -17,6 +18,16 @@ export function answerStrangers(links: Links): void {
   links.answer(WHO, () => "");
 }
 
+/** Asks who is at an address. Rejects with `ConnectError`, or if the handshake fails. */
+export async function identify(
+  port: ClusterPort,
+  address: NodeAddress,
+): Promise<Identity & { readonly ownIp: string }> {
+  const stream = await port.connect(address, CONNECT_MS);
+  const { from } = await port.links.askStranger(stream, WHO, "", ANSWER_MS);
+  return { ...from, ownIp: hostOf(stream.localAddress) };
+}
+
 /**
  * Asks who is there. Resolves to that node, and to the address that this one has
  * towards it; or to an error text.
@@ -26,12 +37,8 @@ export async function lookUp(
   { host, busPort }: MeetingPlace,
 ): Promise<{ other: Acquaintance; ownIp: string } | string> {
   try {
-    const stream = await port.connect({ host, port: busPort }, CONNECT_MS);
-    const { from } = await port.links.askStranger(stream, WHO, "", ANSWER_MS);
-    return {
-      other: { node: from.node, ip: host },
-      ownIp: hostOf(stream.localAddress),
-    };
+    const { node, ownIp } = await identify(port, { host, port: busPort });
+    return { other: { node, ip: host }, ownIp };
   } catch (error) {
     const reason = error instanceof Error ? error.message : error;
     return `ERR Cannot reach the node at ${host} on cluster bus port ${busPort}: ${reason}`;

@@ -3,6 +3,7 @@
 import type { Clock } from "../../base/interfaces.ts";
 import type { Links } from "../bus/links.ts";
 import type { Link } from "../bus/link.ts";
+import type { Store } from "../metadata_store/store.ts";
 import type { LinkFacts } from "../topology/replies.ts";
 import type { ClusterView } from "../topology/view.ts";
 import type { MeetingPlace } from "../../commands/services.ts";
@@ -15,7 +16,8 @@ import {
 } from "../bus/node/cluster_port.ts";
 import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
 import type { Identity } from "./identity.ts";
-import { answerStrangers, lookUp } from "./meeting.ts";
+import { answerStrangers, identify, lookUp } from "./meeting.ts";
+import { PeerCheck } from "./peer_check.ts";
 import { Publishing, type PublishingParts } from "./publishing.ts";
 
 /** A node is given at least so long to show a sign of life. */
@@ -30,6 +32,7 @@ export interface NeighboursParts
   readonly clock: Clock;
   readonly lifecycle: { readonly runId: string };
   readonly identity: Identity;
+  readonly store: Store;
   /** That of the cluster; throws `FileError` where it cannot be read. */
   readonly secret: () => Uint8Array;
   /** Called when there is a link to a node, and when it is lost. */
@@ -40,6 +43,7 @@ export interface NeighboursParts
 export class Neighbours {
   /** Tells the other nodes of the shard when this one is busy. */
   readonly heartbeats: HeartbeatThread;
+  readonly peerCheck: PeerCheck;
   readonly #port: ClusterPort;
   readonly #publishing: Publishing;
   /** Name by which the others know this node. */
@@ -73,6 +77,10 @@ export class Neighbours {
     this.heartbeats = new HeartbeatThread({ ...parts, port, settings });
     hearBusyNodes(this.links, parts);
     answerStrangers(this.links);
+    this.peerCheck = new PeerCheck({
+      ...parts,
+      identify: (address) => identify(port, address),
+    });
     this.#publishing = new Publishing({ ...parts, links: this.links });
   }
 
@@ -97,6 +105,7 @@ export class Neighbours {
 
   close(): Promise<void> {
     this.heartbeats.close();
+    this.peerCheck.close();
     return this.#port.close();
   }
 

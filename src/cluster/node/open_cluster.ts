@@ -49,6 +49,8 @@ export async function openCluster(
         ? `No cluster configuration found, I'm ${node}`
         : `Node configuration loaded, I'm ${node}`,
     );
+    const nodename = values.clusterAnnounceHumanNodename;
+    if (nodename) log.cluster.notice(`This node is named ${nodename}`);
     const { store, name, folder } = open();
     log.cluster.notice(`Using cluster store ${name}`);
     const secret = clusterSecret(parts, folder);
@@ -75,6 +77,7 @@ export async function openCluster(
       processes,
     );
     if (!await cluster.neighbours.open()) return undefined;
+    cluster.neighbours.peerCheck.start();
     const reading = cluster.start().then(() => {
       processes?.take(log.cluster);
       // The folder may be there only now.

@@ -178,6 +178,7 @@ export function clusterLines({ cluster }: Services): string[] {
     `cluster_shard_nodes_in_sync:${inSync.length}`,
     `cluster_store_state:${cluster.health.storeState}`,
     `cluster_node_name:${facts.nodename}`,
+    `cluster_peers:${cluster.neighbours.peerCheck.text}`,
     `cluster_node_formats:${facts.formats}`,
     `cluster_formats:${formats}`,
     `cluster_format_error:${cluster.health.formatProblem ?? ""}`,

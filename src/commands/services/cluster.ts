@@ -110,6 +110,8 @@ export interface ClusterHealth {
 export interface ClusterControl<Call> {
   readonly view: ClusterView;
   readonly health: ClusterHealth;
+  /** `text` has the state of each node in `cluster-peers`. */
+  readonly neighbours: { readonly peerCheck: { readonly text: string } };
   readonly keys: SlotKeys;
   readonly moves: MoveControl<Call>;
   readonly usage: {

@@ -28,6 +28,8 @@ const NEWER_NAMES = new Set([
   ...["execution-slower-than", "slow-execution-max-len"].map((one) =>
     `commandlog-${one}`
   ),
+  // AiKv's name for cluster-enabled.
+  "multi-raft",
   // Valkey's.
   ...["primaryauth", "primaryuser", "lua-enable-insecure-api"],
 ]);
