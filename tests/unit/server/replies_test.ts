@@ -36,7 +36,7 @@ Deno.test("who asks for replies to be sent while they are is served, too", async
     },
   });
   replies.send();
-  assert.deepEqual(log, ["first"]);
+  assert.deepEqual(log, ["first", "second"]);
   await new Promise((resolve) => setTimeout(resolve));
   assert.deepEqual(log, ["first", "second"]);
 });
