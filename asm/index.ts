@@ -336,6 +336,8 @@ export {
   laneNext,
   laneReport,
   laneReset,
+  laneResume,
+  laneRunQueued,
   laneState,
   laneTurn,
 } from "./commands/lane";

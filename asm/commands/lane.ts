@@ -459,6 +459,22 @@ export function laneNext(): i32 {
   return result;
 }
 
+/** `laneMode` and `laneNext` in one call, for the rest of a turn after a handler has run. */
+export function laneResume(database: u32, flags: u32): i32 {
+  laneMode(database, flags);
+  return laneNext();
+}
+
+/** Runs a kernel on a command that EXEC has put into the frame; false when its handler must run. */
+export function laneRunQueued(kernel: u32, database: u32, flags: u32): bool {
+  laneMode(database, flags);
+  // Its RESP is gone.
+  laneCommandSet(0, 0);
+  const hasRun = laneRun(kernel);
+  laneHashForget();
+  return hasRun;
+}
+
 /**
  * A look-up in a lower tier has thrown through a kernel, of `laneNext` or of a
  * script. The kernel has changed nothing, so it bails after all: returns the id of

@@ -247,15 +247,25 @@ export class Core {
     }
   }
 
-  /** `laneNext`, through which no failed fetch escapes. */
-  laneNext(): number {
+  /** `laneResume`, through which no failed fetch escapes. */
+  laneResume(db: number, mode: number): number {
     this.isAbandonable = isKernelAbandonable;
     try {
-      return this.x.laneNext();
+      return this.x.laneResume(db, mode);
     } catch (error) {
       return this.abortKernel(error);
     } finally {
       this.isAbandonable = undefined;
+    }
+  }
+
+  /** `laneRunQueued`, through which no failed fetch escapes. */
+  laneRunQueued(kernel: number, db: number, mode: number): boolean {
+    try {
+      return this.x.laneRunQueued(kernel, db, mode) !== 0;
+    } catch (error) {
+      this.abortKernel(error);
+      return false;
     }
   }
 

@@ -49,6 +49,7 @@ export class Notifications implements EventListener {
   readonly #keyspace: Keyspace;
   readonly #pubsub: Channels;
   #bits = 0;
+  #isListening = false;
 
   constructor(keyspace: Keyspace, pubsub: Channels) {
     this.#keyspace = keyspace;
@@ -61,13 +62,19 @@ export class Notifications implements EventListener {
     this.update();
   }
 
-  /** To be called when there begin or cease to be subscribers. */
-  update(): void {
+  /**
+   * To be called when there begin or cease to be subscribers. Returns whether it has
+   * begun or ceased to listen.
+   */
+  update(): boolean {
     const bits = this.#bits;
     const isHeard = (bits & DESTINATIONS) !== 0 &&
       (bits & ~DESTINATIONS) !== 0 && this.#pubsub.clientCount > 0;
+    if (isHeard === this.#isListening) return false;
+    this.#isListening = isHeard;
     if (isHeard) this.#keyspace.addListener(this);
     else this.#keyspace.removeListener(this);
+    return true;
   }
 
   get wantsFields(): boolean {

@@ -18,9 +18,8 @@ export class Subscriptions {
   /** Memory of it, about. */
   bytes = 0;
 
-  get isEmpty(): boolean {
-    return this.channels.size + this.patterns.size +
-        this.shardChannels.size === 0;
+  get size(): number {
+    return this.channels.size + this.patterns.size + this.shardChannels.size;
   }
 
   /** The number its replies tell: shard channels are counted by themselves. */
@@ -30,19 +29,26 @@ export class Subscriptions {
       : this.channels.size + this.patterns.size;
   }
 
-  /** False if it was there. */
-  add(kind: SubscriptionKind, name: string): boolean {
-    if (this[kind].has(name)) return false;
-    this[kind].add(name);
-    this.bytes += bytesOf(kind, name);
-    return true;
+  has(kind: SubscriptionKind, name: string): boolean {
+    return this.#names(kind).has(name);
   }
 
-  /** False if it was not there. */
-  delete(kind: SubscriptionKind, name: string): boolean {
-    if (!this[kind].delete(name)) return false;
+  /** Adds a name that is not there. */
+  add(kind: SubscriptionKind, name: string): void {
+    this.#names(kind).add(name);
+    this.bytes += bytesOf(kind, name);
+  }
+
+  /** Removes a name that is there. */
+  delete(kind: SubscriptionKind, name: string): void {
+    this.#names(kind).delete(name);
     this.bytes -= bytesOf(kind, name);
-    return true;
+  }
+
+  /** `this[kind]`, without the cost of a computed property. */
+  #names(kind: SubscriptionKind): Set<string> {
+    if (kind === "channels") return this.channels;
+    return kind === "patterns" ? this.patterns : this.shardChannels;
   }
 }
 

@@ -126,7 +126,7 @@ export class PubSub {
     kind: SubscriptionKind,
     name: string,
   ): number {
-    if (client.subscriptions?.[kind].has(name)) {
+    if (client.subscriptions?.has(kind, name)) {
       return client.subscriptions.count(kind);
     }
     this.#subscribersOf(kind, name).add(client);
@@ -157,7 +157,11 @@ export class PubSub {
     const ptr = this.#core.x.alloc(Math.max(1, name.length));
     if (ptr === 0) throw new OutOfMemory();
     this.#write(ptr, name);
-    const pattern = { ptr, length: name.length, subscribers: new Set([]) };
+    const pattern = {
+      ptr,
+      length: name.length,
+      subscribers: new Set<Subscriber>(),
+    };
     this.#patterns.set(name, pattern);
     return pattern;
   }
@@ -170,12 +174,17 @@ export class PubSub {
   ): number {
     const { subscriptions } = client;
     if (subscriptions === undefined) return 0;
+    if (!subscriptions.has(kind, name)) return subscriptions.count(kind);
+    this.#leave(client, kind, name);
     const { bytes } = subscriptions;
-    if (subscriptions.delete(kind, name)) this.#leave(client, kind, name);
+    if (subscriptions.size === 1) {
+      this.#retain(-bytes);
+      this.#forget(client);
+      return 0;
+    }
+    subscriptions.delete(kind, name);
     this.#retain(subscriptions.bytes - bytes);
-    const count = subscriptions.count(kind);
-    if (subscriptions.isEmpty) this.#forget(client);
-    return count;
+    return subscriptions.count(kind);
   }
 
   /** Ends all subscriptions of a client that goes or is reset. */
@@ -211,19 +220,21 @@ export class PubSub {
     if (--this.#clients === 0) this.#onChange();
   }
 
+  /** The last subscriber's set is dropped as it is: V8 would allocate an emptied one anew. */
   #leave(client: Subscriber, kind: SubscriptionKind, name: string): void {
     if (kind === "patterns") {
       const pattern = this.#patterns.get(name)!;
-      pattern.subscribers.delete(client);
-      if (pattern.subscribers.size > 0) return;
-      this.#patterns.delete(name);
-      this.#core.x.free(pattern.ptr);
+      if (pattern.subscribers.size > 1) pattern.subscribers.delete(client);
+      else {
+        this.#patterns.delete(name);
+        this.#core.x.free(pattern.ptr);
+      }
       return;
     }
     const byName = this.#subscribersByName(kind);
     const subscribers = byName.get(name)!;
-    subscribers.delete(client);
-    if (subscribers.size === 0) byName.delete(name);
+    if (subscribers.size > 1) subscribers.delete(client);
+    else byName.delete(name);
   }
 
   // --------------------------------------------------------------- messages
@@ -434,7 +445,8 @@ export class PubSub {
   }
 
   #write(ptr: number, text: string): void {
-    const bytes = this.#core.view(ptr, text.length);
-    for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
+    const { u8 } = this.#core;
+    const start = ptr >>> 0;
+    for (let i = 0; i < text.length; i++) u8[start + i] = text.charCodeAt(i);
   }
 }

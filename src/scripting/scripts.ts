@@ -18,6 +18,9 @@ const SCRIPT_BYTES = 400;
 /** Of the scripts that only EVAL has brought, so many are kept, as in Redis 7.4. */
 const PASSING_MAX = 500;
 
+/** Slots of the cache of recent texts; a power of two. */
+const RECENT_SLOTS = 256;
+
 /** See {@link ScriptCache}. */
 export interface CachedScript extends Runnable {
   readonly source: Uint8Array;
@@ -37,6 +40,9 @@ export class ScriptCache {
   readonly #buckets: Buckets = new Map();
   /** Those that may go when there are too many. */
   readonly #passing = new Set<CachedScript>();
+  /** A direct-mapped cache by the length of the text, which spares EVAL the digest. */
+  readonly #recent = new Array<CachedScript | undefined>(RECENT_SLOTS)
+    .fill(undefined);
   #uses = 0;
   #count = 0;
   #sourceBytes = 0;
@@ -87,13 +93,33 @@ export class ScriptCache {
    * The script of a text, compiled if it is new; if it is wrong, the error. One
    * that is to last stays, the others may have to make room.
    */
-  load(source: Uint8Array<ArrayBuffer>, isLasting: boolean): Runnable | string {
+  load(ptr: number, length: number, isLasting: boolean): Runnable | string {
+    const script = this.findRecent(ptr, length) ??
+      this.#findOrCompile(this.#core.bytes(ptr, length));
+    if (typeof script === "string") return script;
+    this.#recent[length & RECENT_SLOTS - 1] = script;
+    script.lastUse = ++this.#uses;
+    if (isLasting) this.#passing.delete(script);
+    return script;
+  }
+
+  /** The script of a text in the core, if it was the last of its length to be loaded. */
+  findRecent(ptr: number, length: number): CachedScript | undefined {
+    const script = this.#recent[length & RECENT_SLOTS - 1];
+    if (script?.source.length !== length) return undefined;
+    const { source } = script;
+    const { u8 } = this.#core;
+    const start = ptr >>> 0;
+    for (let i = 0; i < length; i++) {
+      if (source[i] !== u8[start + i]) return undefined;
+    }
+    return script;
+  }
+
+  #findOrCompile(source: Uint8Array<ArrayBuffer>): CachedScript | string {
     const name = digestOf(source);
     const known = this.find(this.#core.putText(name));
-    if (known !== undefined) {
-      if (isLasting) this.#passing.delete(known);
-      return known;
-    }
+    if (known !== undefined) return known;
     const header = scriptHeader(source);
     if ("error" in header) return `ERR ${header.error}`;
     const { flags, codeStart } = header;
@@ -104,14 +130,18 @@ export class ScriptCache {
     }
     const value = functionOf(compiled);
     const script: CachedScript = {
-      ...{ name, value, flags, isEval: true, microseconds: Infinity },
+      name,
+      value,
+      flags,
+      isEval: true,
+      microseconds: Infinity,
       recent: { keys: [], args: [] },
       translation: new Translation(text),
       words: wordsOf(name),
       source,
       lastUse: ++this.#uses,
     };
-    if (!isLasting) this.#passing.add(script);
+    this.#passing.add(script);
     const [word] = script.words;
     const bucket = this.#buckets.get(word);
     if (bucket === undefined) this.#buckets.set(word, [script]);
@@ -138,6 +168,8 @@ export class ScriptCache {
   }
 
   #remove(script: CachedScript): void {
+    const slot = script.source.length & RECENT_SLOTS - 1;
+    if (this.#recent[slot] === script) this.#recent[slot] = undefined;
     this.#passing.delete(script);
     const [word] = script.words;
     const others = this.#buckets.get(word)!.filter((each) => each !== script);

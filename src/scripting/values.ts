@@ -67,12 +67,11 @@ export function argumentArray(
   count: number,
   recent: string[],
 ): Table {
-  const { u8, u32 } = core;
+  const { u8 } = core;
   const items = new Array<string>(count);
-  let pair = (core.x.frameRoom(0) >>> 2) + 2 * first;
-  for (let i = 0; i < count; i++, pair += 2) {
-    const start = u32[pair];
-    const length = u32[pair + 1];
+  for (let i = 0; i < count; i++) {
+    const start = core.argPtr(first + i) >>> 0;
+    const length = core.argLength(first + i) >>> 0;
     if (i < recent.length && isTextAt(recent[i], u8, start, length)) {
       items[i] = recent[i];
       continue;

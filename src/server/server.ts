@@ -251,7 +251,7 @@ export class Server implements Services, ServerFigures {
     this.keySizes = new KeySizes(this);
     this.migration = new Migrations(this);
     const updateLane = () => this.updateLane();
-    this.touched = new TouchedKeys(core, updateLane);
+    this.touched = new TouchedKeys(core, () => this.lane.update());
     const retained = this.retained = new RetainedMemory(this);
     this.watches = new Watches(core, this.touched, this.outcomes, retained.add);
     this.blocking = new BlockedKeys(this);
@@ -266,8 +266,7 @@ export class Server implements Services, ServerFigures {
     });
     this.keyspace.onDrop = (isDone) => this.tracking.dropping(isDone);
     this.pubsub = new PubSub(core, () => {
-      this.notifications.update();
-      this.updateLane();
+      if (this.notifications.update()) this.updateLane();
     }, retained.add);
     this.notifications = new Notifications(this.keyspace, this.pubsub);
     this.pause = new Pause(() => {
@@ -376,11 +375,13 @@ export class Server implements Services, ServerFigures {
     );
   }
 
-  /** To be called when something changes that opens or closes the fast lane. */
+  /** To be called when something changes that opens or closes the fast lane, or another shortcut. */
   updateLane(): void {
     this.#updateExpiry();
     this.refusals.update();
     this.lane.update();
+    this.dispatcher.update();
+    this.executor.update();
   }
 
   #updateExpiry(): void {

@@ -1,7 +1,8 @@
 /**
  * The fast lane beside the handlers: two servers are sent the same generated commands,
  * and one of them never opens its lane. Replies, effects, counted changes and look-ups,
- * and in the end all data have to be the same. As many commands are called by scripts.
+ * and in the end all data have to be the same. As many commands are called by scripts,
+ * and queued in transactions.
  */
 
 import assert from "node:assert/strict";
@@ -363,12 +364,12 @@ class Side {
     readonly server: TestServer,
     readonly client: TestClient,
   ) {
-    const { call } = server.server.executor;
-    const become = call.become.bind(call);
-    call.become = (client, entry) => {
+    const { invoker } = server.server.executor;
+    const invoke = invoker.invoke.bind(invoker);
+    invoker.invoke = (call, entry, ...rest) => {
       const { fullName } = entry;
       this.#handled.set(fullName, (this.#handled.get(fullName) ?? 0) + 1);
-      become(client, entry);
+      invoke(call, entry, ...rest);
     };
   }
 
@@ -417,7 +418,7 @@ class Side {
 
 /** @param wrap makes what is sent of a command */
 async function compare(
-  wrap: (command: string) => string,
+  wrap: (command: string) => string | string[],
   settings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const random = new SeededRandom(testSeed());
@@ -427,7 +428,7 @@ async function compare(
     const commands = Array.from(
       { length: PIPELINE },
       () => commandOf(random),
-    ).flatMap(withoutBlocking).map(wrap);
+    ).flatMap(withoutBlocking).flatMap(wrap);
     const told = `seed ${random.seed}:\n${commands.join("\n")}`;
     assert.deepEqual(
       await open.run(commands),
@@ -455,6 +456,9 @@ Deno.test("kernels do as their handlers do", () =>
 // An access marked twice draws twice from the random numbers that SPOP goes by.
 Deno.test("kernels mark accesses as their handlers do", () =>
   compare((command) => command, { "maxmemory-policy": "allkeys-lfu" }));
+
+Deno.test("kernels do as their handlers do in transactions", () =>
+  compare((command) => ["WATCH s1", "MULTI", command, "INCR n", "EXEC"]));
 
 Deno.test("kernels do as their handlers do in scripts", () =>
   compare((command) => {

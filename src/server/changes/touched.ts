@@ -22,7 +22,8 @@ export interface TouchedListener {
 export class TouchedKeys {
   readonly #core: Core;
   readonly #onChange: () => void;
-  readonly #listeners = new Set<TouchedListener>();
+  /** Replaced when it changes: a listener may leave while all are told. */
+  #listeners: readonly TouchedListener[] = [];
   /** While set, nobody is told: a script that may fail is running. */
   isHeld = false;
   /** Listening began meanwhile, so not all of its changes have been logged. */
@@ -36,20 +37,23 @@ export class TouchedKeys {
 
   /** Whether anybody listens. */
   get isActive(): boolean {
-    return this.#listeners.size > 0;
+    return this.#listeners.length > 0;
   }
 
   add(listener: TouchedListener): void {
-    const wasActive = this.isActive;
-    this.#listeners.add(listener);
-    if (wasActive) return;
+    const others = this.#listeners;
+    if (others.includes(listener)) return;
+    this.#listeners = others.length === 0 ? [listener] : [...others, listener];
+    if (others.length > 0) return;
     this.#hasMissed = this.isHeld;
     this.#core.x.touchedListen(1);
     this.#onChange();
   }
 
   remove(listener: TouchedListener): void {
-    if (!this.#listeners.delete(listener) || this.isActive) return;
+    if (!this.#listeners.includes(listener)) return;
+    this.#listeners = this.#listeners.filter((one) => one !== listener);
+    if (this.isActive) return;
     this.#core.x.touchedListen(0);
     this.#core.x.touchedReset();
     this.#onChange();
@@ -73,7 +77,7 @@ export class TouchedKeys {
     }
     // Before anybody is told: listeners may stop listening, and change keys.
     core.x.touchedReset();
-    for (const listener of [...this.#listeners]) {
+    for (const listener of this.#listeners) {
       if (isLost) listener.everythingTouched();
       for (const { db, key } of changes) listener.touched(db, key);
     }
@@ -98,11 +102,11 @@ export class TouchedKeys {
 
   /** Tells that everything in a database is about to go. */
   databaseTouched(db: number): void {
-    for (const listener of [...this.#listeners]) listener.databaseTouched?.(db);
+    for (const listener of this.#listeners) listener.databaseTouched?.(db);
   }
 
   /** Tells that keys are another node's now. */
   keysLeft(hasLeft: (key: string) => boolean): void {
-    for (const listener of [...this.#listeners]) listener.keysLeft?.(hasLeft);
+    for (const listener of this.#listeners) listener.keysLeft?.(hasLeft);
   }
 }

@@ -83,6 +83,8 @@ export class Tracking implements TrackingControl, TouchedListener {
   readonly #clients = new Set<Client>();
   /** Clients that are, or were, told: their ids may be in the table. */
   readonly #known = new Set<Client>();
+  /** Whether any client is known; asked several times for each command. */
+  #isActive = false;
   /** Ids of the clients that have read a key, by key. */
   readonly #table = new Map<string, Set<number>>();
   readonly #audiences = new Map<string, Audience>();
@@ -104,7 +106,7 @@ export class Tracking implements TrackingControl, TouchedListener {
 
   /** Whether changes of keys may concern anybody. */
   get isActive(): boolean {
-    return this.#known.size > 0;
+    return this.#isActive;
   }
 
   get clientCount(): number {
@@ -145,6 +147,7 @@ export class Tracking implements TrackingControl, TouchedListener {
     this.#clients.add(client);
     if (this.#known.has(client)) return;
     this.#known.add(client);
+    this.#isActive = true;
     this.#parts.keys.add(this);
     this.#parts.onChange();
   }
@@ -166,6 +169,7 @@ export class Tracking implements TrackingControl, TouchedListener {
   remove(client: Client): void {
     this.disable(client);
     if (!this.#known.delete(client) || this.#known.size > 0) return;
+    this.#isActive = false;
     this.#clear();
     this.#parts.keys.remove(this);
     this.#parts.onChange();

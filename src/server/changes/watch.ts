@@ -10,11 +10,10 @@ import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { TouchedKeys, TouchedListener } from "./touched.ts";
 
-function nameOf(db: number, key: string): string {
-  return `${db}:${key}`;
-}
+/** The clients that watch a key, each with its own record of the key. */
+type Watchers = Map<Client, WatchedKey>;
 
-/** Memory of a watched key, which is kept with and without its database. */
+/** Memory of a watched key, about. */
 function bytesOf(key: string): number {
   return 2 * key.length + RETAINED_NAME_BYTES;
 }
@@ -25,8 +24,12 @@ export class Watches implements WatchControl, TouchedListener {
   readonly #keys: TouchedKeys;
   readonly #outcomes: Outcomes;
   readonly #retain: (bytes: number) => void;
-  /** Per key, each watching client with its own record of the key. */
-  readonly #watchers = new Map<string, Map<Client, WatchedKey>>();
+  /**
+   * The watchers by database and key. A map is dropped instead of losing its last entry,
+   * because V8 would allocate it anew, at several times the cost of a WATCH.
+   */
+  readonly #databases: (Map<string, Watchers> | undefined)[] = [];
+  #keyCount = 0;
 
   /** `retain` counts the memory of watched keys; negative when they are released. */
   constructor(
@@ -43,42 +46,51 @@ export class Watches implements WatchControl, TouchedListener {
 
   /** Keys watched by anybody. */
   get count(): number {
-    return this.#watchers.size;
+    return this.#keyCount;
   }
 
   watch(client: Client, db: number, keyPtr: number, keyLength: number): void {
     const { x } = this.#core;
     const key = this.#core.text(keyPtr, keyLength);
-    if (this.#watchers.get(nameOf(db, key))?.has(client)) return;
+    const watchers = this.#databases[db]?.get(key);
+    if (watchers?.has(client)) return;
     const entry = x.find(db, keyPtr, keyLength);
     const wasExpired = entry !== 0 && x.isExpired(entry) !== 0;
     const watched = { db, key, wasExpired };
     client.watched.push(watched);
     this.#count(client, bytesOf(key));
-    const name = nameOf(db, key);
-    const watchers = this.#watchers.get(name);
     if (watchers !== undefined) {
       watchers.set(client, watched);
       return;
     }
-    this.#watchers.set(
-      name,
-      new Map<Client, WatchedKey>().set(client, watched),
-    );
-    this.#keys.add(this);
+    const byKey = this.#databases[db] ??= new Map<string, Watchers>();
+    byKey.set(key, new Map<Client, WatchedKey>().set(client, watched));
+    if (++this.#keyCount === 1) this.#keys.add(this);
   }
 
   unwatchAll(client: Client): void {
     if (client.watched.length === 0) return;
-    for (const watched of client.watched) {
-      const name = nameOf(watched.db, watched.key);
-      const watchers = this.#watchers.get(name);
-      this.#count(client, -bytesOf(watched.key));
-      watchers?.delete(client);
-      if (watchers?.size === 0) this.#watchers.delete(name);
-    }
+    for (const watched of client.watched) this.#unwatch(client, watched);
     client.watched = [];
-    if (this.#watchers.size === 0) this.#keys.remove(this);
+    if (this.#keyCount === 0) this.#keys.remove(this);
+  }
+
+  #unwatch(client: Client, { db, key }: WatchedKey): void {
+    this.#count(client, -bytesOf(key));
+    const byKey = this.#databases[db]!;
+    const watchers = byKey.get(key)!;
+    if (watchers.size > 1) {
+      watchers.delete(client);
+      return;
+    }
+    this.#keyCount--;
+    if (byKey.size > 1) byKey.delete(key);
+    else this.#databases[db] = undefined;
+  }
+
+  /** The watchers of all keys, as a copy. */
+  #allWatchers(): Watchers[] {
+    return this.#databases.flatMap((byKey) => [...byKey?.values() ?? []]);
   }
 
   #count(client: Client, bytes: number): void {
@@ -87,11 +99,7 @@ export class Watches implements WatchControl, TouchedListener {
   }
 
   touched(db: number, key: string): void {
-    this.#mark(db, key);
-  }
-
-  #mark(db: number, key: string): void {
-    const watchers = this.#watchers.get(nameOf(db, key));
+    const watchers = this.#databases[db]?.get(key);
     if (watchers === undefined) return;
     for (const [client, watched] of watchers) {
       if (watched.wasExpired) {
@@ -108,13 +116,13 @@ export class Watches implements WatchControl, TouchedListener {
 
   /** Some changes went unrecorded: all watchers must assume the worst. */
   everythingTouched(): void {
-    for (const watchers of this.#watchers.values()) {
+    for (const watchers of this.#allWatchers()) {
       for (const client of watchers.keys()) client.isDirtyCas = true;
     }
   }
 
   keysLeft(hasLeft: (key: string) => boolean): void {
-    for (const watchers of [...this.#watchers.values()]) {
+    for (const watchers of this.#allWatchers()) {
       for (const [client, { key }] of watchers) {
         if (!hasLeft(key)) continue;
         client.isDirtyCas = true;
@@ -134,9 +142,8 @@ export class Watches implements WatchControl, TouchedListener {
 
   touchDatabase(db: number, replacedBy?: number): void {
     this.#outcomes.run(() => this.#keys.databaseTouched(db));
-    for (const watchers of this.#watchers.values()) {
+    for (const watchers of this.#databases[db]?.values() ?? []) {
       for (const [client, watched] of watchers) {
-        if (watched.db !== db) continue;
         // The meaning of this depends on the keys there are now.
         const change = this.#changeOf(watched, replacedBy);
         if (change === undefined) continue;

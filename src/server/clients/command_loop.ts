@@ -284,9 +284,8 @@ export class CommandLoop implements InputTaker {
   /** The next thing to be done for this client: a command's id, or a code. */
   #next(): number {
     const client = this.#client;
-    const x = this.#core.x;
-    x.laneMode(client.db, this.#parts.lane.modeFor(client, this.#turnBytes));
-    return this.#core.laneNext();
+    const mode = this.#parts.lane.modeFor(client, this.#turnBytes);
+    return this.#core.laneResume(client.db, mode);
   }
 
   /** Runs commands until the input is used up or something holds up. */

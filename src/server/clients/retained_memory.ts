@@ -128,10 +128,10 @@ export class RetainedMemory {
   }
 
   #argumentBytes(from: number, to: number): number {
-    const { x } = this.#parts.core;
+    const { core } = this.#parts;
     let bytes = 0;
     for (let index = from; index < to; index++) {
-      bytes += x.argLength(index) >>> 0;
+      bytes += core.argLength(index) >>> 0;
     }
     return bytes;
   }

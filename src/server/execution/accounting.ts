@@ -51,20 +51,35 @@ export class Accounting {
   #errorsSeen = 0;
   /** Bytes of the output before the reply, where somebody counts. */
   #replyStart = 0;
+  /** Somebody wants to know the sizes of replies. */
+  #countsBytes = true;
+  /** More is noted of commands than their calls, times, failures and large replies. */
+  #isDetailed = true;
+  /** Commands that are faster are neither slow nor of interest to the latency monitor. */
+  #notedMicrosecondsMin = 0;
 
   constructor(parts: AccountingParts, services: Services) {
     this.#parts = parts;
     this.#services = services;
   }
 
+  /** To be called when an option or a command has changed what is noted. */
+  update(): void {
+    const { cluster, commandSizes, hotKeys } = this.#parts;
+    const { config, latency } = this.#services;
+    this.#isDetailed = hotKeys.isOn || cluster?.usage.isOn === true;
+    this.#countsBytes = this.#isDetailed || commandSizes.replyMin !== Infinity;
+    const slow = config.values.slowlogLogSlowerThan;
+    const slowMin = slow < 0 ? Infinity : slow;
+    this.#notedMicrosecondsMin = latency.thresholdMs !== 0
+      ? -Infinity
+      : slowMin;
+  }
+
   /** A command begins: error replies from now on are its own. */
   begin(): void {
     this.#errorsSeen = this.#services.stats.errorReplies;
-    const { cluster, commandSizes, hotKeys } = this.#parts;
-    if (
-      commandSizes.replyMin !== Infinity || hotKeys.isLooking ||
-      cluster?.usage.isOn
-    ) this.#replyStart = this.outputBytes;
+    if (this.#countsBytes) this.#replyStart = this.outputBytes;
   }
 
   /** Bytes of the current output, of which the next reply is behind. */
@@ -84,26 +99,38 @@ export class Accounting {
     commandSizes.noteRequest(client, entry);
   }
 
-  /** Notes a client's own command, or one of a transaction, whose reply begins there. */
+  /** Notes a client's own command, or one of a transaction, which has replied so many bytes. */
   noteOwn(
     client: Client,
     entry: CommandEntry,
     microseconds: number,
-    replyStart: number,
+    replyBytes: number,
   ): void {
     this.note(client, entry, microseconds);
-    const { commandSizes, hotKeys } = this.#parts;
-    if (commandSizes.replyMin === Infinity && !hotKeys.isLooking) return;
-    const bytes = Math.max(0, this.outputBytes - replyStart);
-    if (bytes >= commandSizes.replyMin) {
-      commandSizes.noteReply(client, entry, bytes);
+    if (this.#isDetailed || replyBytes >= this.#parts.commandSizes.replyMin) {
+      this.#noteReply(client, entry, microseconds, Math.max(0, replyBytes));
     }
+  }
+
+  #noteReply(
+    client: Client,
+    entry: CommandEntry,
+    microseconds: number,
+    bytes: number,
+  ): void {
+    const { commandSizes, hotKeys } = this.#parts;
+    commandSizes.noteReply(client, entry, bytes);
     if (hotKeys.isLooking) hotKeys.note(client, entry, microseconds, bytes);
   }
 
-  /** Notes a client's own command, after `begin`. */
-  noteWhole(client: Client, entry: CommandEntry, microseconds: number): void {
-    this.noteOwn(client, entry, microseconds, this.#replyStart);
+  /** Notes a client's own command, after `begin`; its reply ends at `outputBytes`. */
+  noteWhole(
+    client: Client,
+    entry: CommandEntry,
+    microseconds: number,
+    outputBytes: number,
+  ): void {
+    this.noteOwn(client, entry, microseconds, outputBytes - this.#replyStart);
     const usage = this.#parts.cluster?.usage;
     if (usage?.isOn) usage.note(client, entry, microseconds, this.#replyStart);
   }
@@ -117,7 +144,7 @@ export class Accounting {
 
   /** Notes a command that has replied; its arguments are still there. */
   note(client: Client, entry: CommandEntry, microseconds: number): void {
-    const { stats, commandStats, latency, config, clock } = this.#services;
+    const { stats, commandStats } = this.#services;
     stats.commandsProcessed++;
     client.commandsProcessed++;
     commandStats.record(entry.id, 1, microseconds);
@@ -127,6 +154,18 @@ export class Accounting {
       // Not the fault of the command that ran this one, too.
       this.#errorsSeen = stats.errorReplies;
     }
+    if (microseconds >= this.#notedMicrosecondsMin) {
+      this.#noteTime(client, entry, microseconds, hasFailed);
+    }
+  }
+
+  #noteTime(
+    client: Client,
+    entry: CommandEntry,
+    microseconds: number,
+    hasFailed: boolean,
+  ): void {
+    const { latency, config, clock } = this.#services;
     if (latency.thresholdMs !== 0) {
       latency.note(
         (entry.flagBits & FAST) !== 0 ? "fast-command" : "command",

@@ -246,8 +246,10 @@ export class Apply implements LogRunner {
       const { client } = this;
       const mode = this.#isLive ? lane.modeForMaster : READS | WRITES;
       const isHeld = client.inMulti || this.#isForRedis;
-      x.laneMode(client.db, isHeld ? LOG : LOG | mode);
-      const next = this.#parts.core.laneNext();
+      const next = this.#parts.core.laneResume(
+        client.db,
+        isHeld ? LOG : LOG | mode,
+      );
       const taken = length - lane.left;
       const isCommand = next >= 0 || next === UNKNOWN_COMMAND && this.#isLive;
       if (next >= 0) this.#take(next, taken);

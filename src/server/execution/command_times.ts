@@ -26,9 +26,13 @@ const MAY_DO_MUCH: ReadonlySet<string> = new Set([
 ]);
 
 /** Commands without the flag `fast` whose work is bounded by their request and reply. */
-const ALSO_FAST: ReadonlySet<string> = new Set(
-  ["set", "setex", "psetex", "getrange", "substr"],
-);
+const ALSO_FAST: ReadonlySet<string> = new Set([
+  ...["set", "setex", "psetex", "getrange", "substr"],
+  ...["blpop", "brpop", "lmove", "blmove", "rpoplpush", "brpoplpush"],
+  ...["subscribe", "psubscribe", "ssubscribe"],
+  ...["unsubscribe", "punsubscribe", "sunsubscribe"],
+  ...["pubsub|numsub", "pubsub|shardnumsub", "pubsub|numpat"],
+]);
 
 /** A command that is always timed. */
 const UNBOUNDED = 0;
@@ -48,7 +52,17 @@ const SHORT_MICROSECONDS = 100;
 /** A longer reply may have taken longer than usual. */
 const USUAL_REPLY_BYTES_MAX = 16384;
 
-const FCALL = "fcall";
+/** The ways in which the first argument of a command names a script. */
+export type ScriptNaming = "text" | "digest" | "function";
+
+const NAMINGS: ReadonlyMap<string, ScriptNaming> = new Map([
+  ["eval", "text"],
+  ["eval_ro", "text"],
+  ["evalsha", "digest"],
+  ["evalsha_ro", "digest"],
+  ["fcall", "function"],
+  ["fcall_ro", "function"],
+]);
 
 /** Parts of the server that the times of commands follow from. */
 export interface CommandTimesParts {
@@ -56,7 +70,7 @@ export interface CommandTimesParts {
   readonly scripting: {
     readonly times: {
       /** Time that the script or function took, when it was timed last, which is called now. */
-      next(isFunction: boolean): number;
+      next(naming: ScriptNaming): number;
       /** The same of the script that has ended, unless it has done much. */
       readonly usual: number | undefined;
       note(microseconds: number): void;
@@ -76,7 +90,10 @@ export class CommandTimes {
   readonly #usual: Float64Array;
   /** `kindOf` the commands, by id. */
   readonly #kinds: Uint8Array;
+  readonly #namings: readonly (ScriptNaming | undefined)[];
   #count = 0;
+  /** No option needs the time of each short command. */
+  #isSampling = false;
 
   constructor(
     parts: CommandTimesParts,
@@ -88,6 +105,17 @@ export class CommandTimes {
     this.#services = services;
     this.#usual = new Float64Array(services.commandStats.figures.length);
     this.#kinds = Uint8Array.from(services.table.entries, kindOf);
+    this.#namings = services.table.entries.map(({ fullName }) =>
+      NAMINGS.get(fullName)
+    );
+  }
+
+  /** To be called when an option has changed. */
+  update(): void {
+    const { config, latency } = this.#services;
+    const threshold = config.values.slowlogLogSlowerThan;
+    this.#isSampling = latency.thresholdMs === 0 &&
+      (threshold < 0 || threshold >= LANE_SLOWLOG_MIN_MICROSECONDS);
   }
 
   /**
@@ -99,52 +127,54 @@ export class CommandTimes {
     const { turns, scripting } = this.#parts;
     if (turns.isTimed) return turns.commandStartMs();
     const isUntimed = this.#kinds[entry.id] === SCRIPT
-      ? scripting.times.next(entry.fullName === FCALL) < SHORT_MICROSECONDS &&
+      ? scripting.times.next(this.#namings[entry.id]!) < SHORT_MICROSECONDS &&
         this.#isNextUntimed()
       : this.#isFast(entry) && this.#maySample();
     return isUntimed ? undefined : turns.commandStartMs();
   }
 
-  /** Microseconds that a command has taken; `endMs` is undefined as its start was. */
-  took(
-    entry: CommandEntry,
-    startMs: number | undefined,
-    endMs: number | undefined,
-  ): number {
-    const { scripting, turns } = this.#parts;
-    const isScript = this.#kinds[entry.id] === SCRIPT;
-    if (startMs === undefined) {
-      return isScript
-        ? scripting.times.usual ?? turns.microseconds
-        : this.#estimate(entry);
-    }
-    const microseconds = (endMs! - startMs) * 1000;
-    if (isScript) scripting.times.note(microseconds);
-    else this.#note(entry, microseconds);
-    return microseconds;
+  /** Notes the time of a client's command that was timed. */
+  noteTimed(entry: CommandEntry, microseconds: number): void {
+    if (this.#kinds[entry.id] !== SCRIPT) this.#note(entry, microseconds);
+    else this.#parts.scripting.times.note(microseconds);
+  }
+
+  /** Microseconds that one is charged that was not timed; its reply ends at `outputBytes`. */
+  estimate(entry: CommandEntry, outputBytes: number): number {
+    const parts = this.#parts;
+    return this.#kinds[entry.id] === SCRIPT
+      ? parts.scripting.times.usual ?? parts.turns.microseconds
+      : this.#estimateFast(entry, outputBytes);
   }
 
   /** Microseconds that a fast command is charged that was not timed. */
-  #estimate({ id }: CommandEntry): number {
-    return this.#services.core.x.outputWritten() >>> 0 <= USUAL_REPLY_BYTES_MAX
+  #estimateFast({ id }: CommandEntry, outputBytes: number): number {
+    return outputBytes <= USUAL_REPLY_BYTES_MAX
       ? this.#usual[id]
       : this.#parts.turns.microseconds;
   }
 
-  /** `start` of a command that EXEC runs. */
-  startQueued(client: Client, entry: CommandEntry): number | undefined {
-    const { core, clock } = this.#services;
+  /** `start` of a command that EXEC runs, whose reply begins at `outputBytes`. */
+  startQueued(
+    client: Client,
+    entry: CommandEntry,
+    outputBytes: number,
+  ): number | undefined {
     // A master's commands come in no turn, and a turn's time includes long replies before.
     const isUntimed = !this.#parts.turns.isTimed && !client.isMaster &&
       client.multiBytes <= SHORT_TURN_BYTES_MAX && this.#isFast(entry) &&
-      core.x.outputWritten() >>> 0 <= USUAL_REPLY_BYTES_MAX &&
+      outputBytes <= USUAL_REPLY_BYTES_MAX &&
       this.#maySample();
-    return isUntimed ? undefined : clock.monotonicMs();
+    return isUntimed ? undefined : this.#services.clock.monotonicMs();
   }
 
   /** Microseconds that it has taken. */
-  tookQueued(entry: CommandEntry, startMs: number | undefined): number {
-    if (startMs === undefined) return this.#estimate(entry);
+  tookQueued(
+    entry: CommandEntry,
+    startMs: number | undefined,
+    outputBytes: number,
+  ): number {
+    if (startMs === undefined) return this.#estimateFast(entry, outputBytes);
     const microseconds = (this.#services.clock.monotonicMs() - startMs) * 1000;
     this.#note(entry, microseconds);
     return microseconds;
@@ -191,17 +221,13 @@ export class CommandTimes {
 
   /** Whether nothing needs the time of each short command. */
   #maySample(): boolean {
-    const { config, latency, lsm } = this.#services;
-    const threshold = config.values.slowlogLogSlowerThan;
-    return latency.thresholdMs === 0 &&
-      // Any command may have to wait for the disk.
-      lsm === undefined &&
-      (threshold < 0 || threshold >= LANE_SLOWLOG_MIN_MICROSECONDS);
+    // With the LSM engine, any command may have to wait for the disk.
+    return this.#isSampling && this.#services.lsm === undefined;
   }
 }
 
 function kindOf({ fullName, flagBits }: CommandEntry): number {
-  if (fullName === "evalsha" || fullName === FCALL) return SCRIPT;
+  if (NAMINGS.has(fullName)) return SCRIPT;
   if (fullName === "publish" || fullName === "spublish") return MESSAGE;
   const isFast = (flagBits & FAST) !== 0 || ALSO_FAST.has(fullName);
   return isFast && !MAY_DO_MUCH.has(fullName) ? BOUNDED : UNBOUNDED;

@@ -35,6 +35,7 @@ export interface DispatchParts extends RejectionParts {
   /** Keys on their way to another server, for which commands wait. */
   readonly migration: {
     readonly inTransit: {
+      readonly isEmpty: boolean;
       holdsUp(client: Client, entry: CommandEntry): boolean;
       add(client: Client): void;
     };
@@ -85,6 +86,8 @@ export class Dispatcher {
   readonly #entries: readonly CommandEntry[];
   /** By command id: 1 for commands that run at once within MULTI. */
   readonly #neverQueued: Uint8Array;
+  /** There is no pause, no transfer of keys and no client tracking. */
+  #isCalm = false;
 
   constructor(parts: DispatchParts, services: Services, table: CommandTable) {
     this.#parts = parts;
@@ -93,6 +96,13 @@ export class Dispatcher {
     this.#rejections = new Rejections(parts, services);
     this.#entries = table.entries;
     this.#neverQueued = marksOf(table.entries, NEVER_QUEUED);
+  }
+
+  /** To be called when a pause, a transfer of keys or client tracking begins or ends. */
+  update(): void {
+    const { migration, pause, tracking } = this.#parts;
+    this.#isCalm = pause.mode === undefined && migration.inTransit.isEmpty &&
+      !tracking.isActive;
   }
 
   /** Processes the command in the current frame. */
@@ -107,11 +117,31 @@ export class Dispatcher {
 
   /** Refuses, postpones, queues or runs a command. */
   #decide(client: Client, entry: CommandEntry): void {
+    const parts = this.#parts;
+    const { cluster, engine } = parts;
+    if (engine !== undefined) parts.churn();
+    const reason = parts.refusals.forClient(client, entry);
+    if (
+      reason !== undefined || cluster !== undefined || engine !== undefined ||
+      !this.#isCalm || client.isClosed
+    ) this.#decideFully(client, entry, reason);
+    else if (this.#isQueued(client, entry)) this.queue(client, entry);
+    else this.#executor.execute(client, entry);
+  }
+
+  #isQueued(client: Client, { id }: CommandEntry): boolean {
+    return client.inMulti && this.#neverQueued[id] === 0;
+  }
+
+  /** Decides on a command that is refused for `reason`, or that something may hold up. */
+  #decideFully(
+    client: Client,
+    entry: CommandEntry,
+    reason: string | undefined,
+  ): void {
     const { cluster, engine, forwarding, migration: { inTransit } } =
       this.#parts;
-    if (engine !== undefined) this.#parts.churn();
     const { refusals, memoryCheck, tracking } = this.#parts;
-    const reason = refusals.forClient(client, entry);
     if (client.isClosed) return;
     if (reason === ELSEWHERE && forwarding!.take(client, entry)) return;
     if (tracking.isActive) tracking.limitTable();
@@ -128,7 +158,7 @@ export class Dispatcher {
       memoryCheck.isStalled && (refusals.flagsOf(client, entry) & DENYOOM) !== 0
     ) {
       this.postpone(client, entry, engine!);
-    } else if (client.inMulti && this.#neverQueued[entry.id] === 0) {
+    } else if (this.#isQueued(client, entry)) {
       if (engine?.prefetch.isOn) engine.prefetch.beforeQueuing(client, entry);
       this.queue(client, entry);
     } else if (inTransit.holdsUp(client, entry)) {
@@ -272,7 +302,7 @@ export class Dispatcher {
    */
   apply(client: Client, id: number, isNoted: boolean): void {
     const entry = this.#entries[id];
-    if (client.inMulti && this.#neverQueued[id] === 0) {
+    if (this.#isQueued(client, entry)) {
       this.queue(client, entry);
     } else this.#executor.replay(client, entry, isNoted);
   }

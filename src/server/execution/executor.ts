@@ -27,7 +27,10 @@ const TOUCHES_ARBITRARY_KEYS = new Set(["randomkey", "scan"]);
 /** Parts of the server that the executor uses. */
 export interface ExecutorParts extends AccountingParts, InvokerParts {
   readonly turns: Turns;
-  readonly lane: { readonly lastCommandId: number };
+  readonly lane: {
+    readonly lastCommandId: number;
+    runQueued(client: Client, entry: CommandEntry): boolean;
+  };
   readonly refusals: Refusals;
   readonly tracking: Tracking;
   /** Whether a client's command has been left because its script takes long. */
@@ -72,6 +75,12 @@ export class CommandExecutor implements Executor {
     };
   }
 
+  /** To be called when something changes what is noted of commands. */
+  update(): void {
+    this.#accounting.update();
+    this.#times.update();
+  }
+
   /** Runs a client's own command, which is in the current frame. */
   execute(client: Client, entry: CommandEntry): void {
     const call = this.#setUp(client, entry);
@@ -113,16 +122,23 @@ export class CommandExecutor implements Executor {
     entry: CommandEntry,
     startMs: number | undefined,
   ): void {
-    const { clock } = this.#services;
     const { tracking, turns } = this.#parts;
-    const endMs = startMs === undefined ? undefined : clock.monotonicMs();
-    const microseconds = this.#times.took(entry, startMs, endMs);
+    const { outputBytes } = this.#accounting;
+    let endMs: number | undefined = undefined;
+    let microseconds: number;
+    if (startMs === undefined) {
+      microseconds = this.#times.estimate(entry, outputBytes);
+    } else {
+      endMs = this.#services.clock.monotonicMs();
+      microseconds = (endMs - startMs) * 1000;
+      this.#times.noteTimed(entry, microseconds);
+    }
     this.call.client = client;
     this.call.entry = entry;
     // A command that has postponed itself is yet to come.
     if (!client.isPaused) {
       if (!client.isBlocked) {
-        this.#accounting.noteWhole(client, entry, microseconds);
+        this.#accounting.noteWhole(client, entry, microseconds, outputBytes);
         advanceReplyMode(client);
       }
       this.#accounting.tellMonitors(client, entry);
@@ -203,7 +219,8 @@ export class CommandExecutor implements Executor {
     this.#invoke(call, entry, end);
     if (!client.isBlocked) {
       const microseconds = (services.clock.monotonicMs() - startMs) * 1000;
-      this.#accounting.noteWhole(client, entry, microseconds);
+      const { outputBytes } = this.#accounting;
+      this.#accounting.noteWhole(client, entry, microseconds, outputBytes);
       advanceReplyMode(client);
     }
     this.#parts.turns.closeEffects(client, true);
@@ -286,10 +303,13 @@ export class CommandExecutor implements Executor {
   #executeInExec(client: Client, entry: CommandEntry): void {
     const services = this.#services;
     const call = this.#setUp(client, entry);
-    const startMs = this.#times.startQueued(client, entry);
     const replyStart = this.#accounting.outputBytes;
+    const startMs = this.#times.startQueued(client, entry, replyStart);
     services.effects.beginTransaction();
-    this.#invoke(call, entry);
+    // Kernels know nothing of the rules for logs and masters.
+    if (call.isReplay || !this.#parts.lane.runQueued(client, entry)) {
+      this.#invoke(call, entry);
+    }
     if (this.#parts.scripting.isSuspended(client)) {
       this.#completeInExecLater(client, entry, startMs);
     } else this.#completeInExec(client, entry, startMs, replyStart);
@@ -315,10 +335,16 @@ export class CommandExecutor implements Executor {
     const { tracking } = this.#parts;
     effects.endTransaction();
     if (tracking.isActive) tracking.afterNested(client, entry);
-    const microseconds = this.#times.tookQueued(entry, startMs);
+    const { outputBytes } = this.#accounting;
+    const microseconds = this.#times.tookQueued(entry, startMs, outputBytes);
     this.call.client = client;
     this.call.entry = entry;
-    this.#accounting.noteOwn(client, entry, microseconds, replyStart);
+    this.#accounting.noteOwn(
+      client,
+      entry,
+      microseconds,
+      outputBytes - replyStart,
+    );
     this.#accounting.tellMonitors(client, entry);
   }
 }

@@ -59,6 +59,11 @@ export class HeapDemand {
     });
   }
 
+  /** Whether a command leaves something of its arguments in the heap. */
+  keepsArguments({ id }: CommandEntry): boolean {
+    return this.#kept[id] !== 0;
+  }
+
   /** Whether a command of `argc` arguments keeps none, and needs no look at the heap. */
   fitsAtOnce(client: Client, entry: CommandEntry, argc: number): boolean {
     return this.#kept[entry.id] === 0 && argc < MANY_ARGUMENTS &&
@@ -72,15 +77,15 @@ export class HeapDemand {
 
   /** An error text if there is no room for the command in the current frame, to be run or to be queued. */
   refusal(client: Client, entry: CommandEntry): string | undefined {
-    const { x } = this.#core;
-    const argc = x.frameCount();
+    const core = this.#core;
+    const argc = core.x.frameCount();
     if (this.fitsAtOnce(client, entry, argc)) return undefined;
     const isQueued = this.#isQueued(client, entry);
     const bytesAByte = this.#kept[entry.id];
     let bytes = (isQueued ? 1 : argc) * HEAP_BYTES_AN_ARGUMENT;
     if (bytesAByte !== 0) {
       for (let i = 1; i < argc; i++) {
-        bytes += (x.argLength(i) >>> 0) * bytesAByte;
+        bytes += (core.argLength(i) >>> 0) * bytesAByte;
       }
     }
     if (bytes < SHORT_BYTES && KEPT_FOR_A_WHILE.has(entry.fullName)) {

@@ -5,7 +5,7 @@
 
 import { LANE_SLOWLOG_MIN_MICROSECONDS } from "../../base/limits.ts";
 import type { Client } from "../../commands/client.ts";
-import type { CommandTable } from "../../commands/entries.ts";
+import type { CommandEntry, CommandTable } from "../../commands/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import {
   type Core,
@@ -58,6 +58,8 @@ export class Lane {
   readonly #core: Core;
   /** Command ids by kernel. */
   readonly #ids: Int32Array;
+  /** Kernels by command id; 0 for a command without one. */
+  readonly #kernels: Uint8Array;
   readonly #parts: LaneParts;
   #mode = 0;
   /** The mode for clients that a replica sends to its master. */
@@ -77,9 +79,12 @@ export class Lane {
     this.#core = core;
     this.#report = core.x.laneReport() >>> 2;
     this.#ids = new Int32Array(core.kernelsEnd).fill(-1);
+    this.#kernels = new Uint8Array(table.entries.length);
     for (const entry of table.entries) {
       const kernel = core.kernels.get(entry.fullName);
-      if (kernel !== undefined) this.#ids[kernel] = entry.id;
+      if (kernel === undefined) continue;
+      this.#ids[kernel] = entry.id;
+      this.#kernels[entry.id] = kernel;
     }
   }
 
@@ -118,6 +123,18 @@ export class Lane {
         client.tracking === undefined
       ? this.#scriptMode
       : 0;
+  }
+
+  /**
+   * Runs a command of a transaction, which is in the current frame, by its kernel; false
+   * if its handler must. As in a script, its changes are told of when all has run.
+   */
+  runQueued(client: Client, entry: CommandEntry): boolean {
+    const kernel = this.#kernels[entry.id];
+    const hasRun = kernel !== 0 &&
+      this.#core.laneRunQueued(kernel, client.db, this.modeForScript(client));
+    if (hasRun) client.knowsData ||= entry.tellsOfData;
+    return hasRun;
   }
 
   /** Id of the command that a kernel runs. */

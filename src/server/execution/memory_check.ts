@@ -73,9 +73,11 @@ export class MemoryCheck {
   get isAmple(): boolean {
     if (this.isOutOfMemory || this.isStalled) return false;
     const { config, keyspace } = this.#parts;
-    const limit = keyspace.capacity.checkedLimit(config.values.maxmemory);
-    return bytesOver(keyspace, limit) === 0 &&
-      (config.values.maxmemory === 0 || this.#isEvictionIdle(limit));
+    const { maxmemory } = config.values;
+    const used = keyspace.core.x.memoryUsed() + keyspace.outsideBytes;
+    if (used > keyspace.capacity.systemBytesMax) return false;
+    return maxmemory === 0 || used <= maxmemory &&
+        this.#isEvictionIdle(keyspace.capacity.checkedLimit(maxmemory));
   }
 
   /** Whether eviction has nothing to do or to report, with `used_memory` below `limit`. */

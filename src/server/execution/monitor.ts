@@ -7,6 +7,8 @@ import type { Core } from "../../core/mod.ts";
 
 /** Clients in MONITOR mode. */
 export class Monitors implements MonitorControl {
+  /** Whether there is any. */
+  isActive = false;
   readonly #clients = new Set<Client>();
   readonly #core: Core;
   readonly #onChange: () => void;
@@ -25,10 +27,6 @@ export class Monitors implements MonitorControl {
     this.#nowMicroseconds = nowMicroseconds;
   }
 
-  get isActive(): boolean {
-    return this.#clients.size > 0;
-  }
-
   get count(): number {
     return this.#clients.size;
   }
@@ -36,12 +34,15 @@ export class Monitors implements MonitorControl {
   add(client: Client): void {
     client.isMonitor = true;
     this.#clients.add(client);
+    this.isActive = true;
     this.#onChange();
   }
 
   remove(client: Client): void {
     client.isMonitor = false;
-    if (this.#clients.delete(client)) this.#onChange();
+    if (!this.#clients.delete(client)) return;
+    this.isActive = this.#clients.size > 0;
+    this.#onChange();
   }
 
   /** Tells the monitors of the command in the current frame. */

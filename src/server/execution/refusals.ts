@@ -103,6 +103,7 @@ export interface RefusalParts {
   readonly heapDemand: {
     /** Tells if V8's heap has no room for what the command keeps there. */
     refusal: Check;
+    keepsArguments(entry: CommandEntry): boolean;
     fitsAtOnce(client: Client, entry: CommandEntry, argc: number): boolean;
   };
   readonly memoryCheck: {
@@ -225,7 +226,8 @@ export class Refusals {
     return client.isAuthenticated && client.user.isUnrestricted &&
       !client.isListeningOnly && !isArityWrong(entry, argc) &&
       memoryCheck.isAmple && retained.queueRefusal(client) === undefined &&
-      heapDemand.fitsAtOnce(client, entry, argc);
+      (heapDemand.fitsAtOnce(client, entry, argc) ||
+        heapDemand.keepsArguments(entry));
   }
 
   /**
@@ -431,8 +433,14 @@ export class Refusals {
         },
       },
       {
-        name: "heap",
+        name: "heap for many arguments",
         sparesOrdinary: true,
+        concerns: (entry) => !parts.heapDemand.keepsArguments(entry),
+        client: (client, entry) => parts.heapDemand.refusal(client, entry),
+      },
+      {
+        name: "heap for arguments that are kept",
+        concerns: (entry) => parts.heapDemand.keepsArguments(entry),
         client: (client, entry) => parts.heapDemand.refusal(client, entry),
       },
       {

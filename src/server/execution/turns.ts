@@ -137,6 +137,11 @@ export class Turns {
 
   /** Hands over what a client has changed, and notes how far it is for WAIT. */
   closeEffects(client: Client, isTransaction = false): void {
+    const { effects } = this.#parts;
+    if (effects.isRecording) this.#closeRecorded(client, isTransaction);
+  }
+
+  #closeRecorded(client: Client, isTransaction: boolean): void {
     const { effects, replication } = this.#parts;
     const { offset } = effects;
     effects.close(isTransaction);

@@ -73,7 +73,9 @@ export class ScriptCaller implements ScriptHost {
   readonly #unsettled: Float64Array;
   /** 1 for the kernels of commands that write; known when a script begins. */
   #isWriting: Uint8Array | undefined = undefined;
-  #hasKernelCalls = false;
+  /** The kernels that the running script has called: the first `#calledCount`. */
+  readonly #called: Uint8Array;
+  #calledCount = 0;
   #kernelMicroseconds = 0.3;
 
   constructor(parts: ScriptCallerParts) {
@@ -81,6 +83,7 @@ export class ScriptCaller implements ScriptHost {
     this.#trial = new ScriptTrial(parts);
     this.core = parts.core;
     this.#kernelCalls = new Int32Array(parts.core.kernelsEnd);
+    this.#called = new Uint8Array(parts.core.kernelsEnd);
     this.#unsettled = new Float64Array(parts.core.kernelsEnd);
     this.output = parts.core.x.outputNew();
     if (this.output === 0) throw new Error("out of memory for scripts");
@@ -124,7 +127,7 @@ export class ScriptCaller implements ScriptHost {
   takeBack(): void {
     this.#isTrial = false;
     this.#kernelCalls.fill(0);
-    this.#hasKernelCalls = false;
+    this.#calledCount = 0;
     this.client.commandsProcessed = 0;
     this.#trial.takeBack();
     this.#parts.executor.noteErrorsTakenBack();
@@ -150,7 +153,7 @@ export class ScriptCaller implements ScriptHost {
     const { x } = this.core;
     x.scriptLeave(this.output, output, protocol);
     if (this.#parts.cluster !== undefined) x.laneOnlySlot(-1);
-    if (this.#hasKernelCalls) this.#keepCalls();
+    this.#keepCalls();
     // They count as commands of the one who runs the script.
     const { caller } = this.state;
     caller.commandsProcessed += this.client.commandsProcessed;
@@ -179,8 +182,9 @@ export class ScriptCaller implements ScriptHost {
   }
 
   ran(kernel: number): void {
-    this.#kernelCalls[kernel]++;
-    this.#hasKernelCalls = true;
+    if (this.#kernelCalls[kernel]++ === 0) {
+      this.#called[this.#calledCount++] = kernel;
+    }
     if (this.#isWriting![kernel] === 1) this.state.hasWritten = true;
   }
 
@@ -190,8 +194,8 @@ export class ScriptCaller implements ScriptHost {
 
   #keepCalls(): void {
     const calls = this.#kernelCalls;
-    this.#hasKernelCalls = false;
-    for (let kernel = 1; kernel < calls.length; kernel++) {
+    while (this.#calledCount > 0) {
+      const kernel = this.#called[--this.#calledCount];
       this.#unsettled[kernel] += calls[kernel];
       this.client.commandsProcessed += calls[kernel];
       calls[kernel] = 0;

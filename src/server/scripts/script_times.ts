@@ -4,13 +4,14 @@
  */
 
 import { meter, type Runnable } from "../../scripting/mod.ts";
+import type { ScriptNaming } from "../execution/command_times.ts";
 
 /** A script that takes more steps need not take as long as it usually does. */
 const SHORT_STEPS = 20_000;
 
 /** See the top of the file. All times are in microseconds. */
 export class ScriptTimes {
-  readonly #named: (isFunction: boolean) => Runnable | undefined;
+  readonly #named: (naming: ScriptNaming) => Runnable | undefined;
   /** The script that runs, or has run last. */
   #script: Runnable | undefined = undefined;
   #steps = 0;
@@ -18,8 +19,8 @@ export class ScriptTimes {
   #commandMicroseconds = 0;
   #isLong = false;
 
-  /** @param named gives what EVALSHA or FCALL in the current frame names */
-  constructor(named: (isFunction: boolean) => Runnable | undefined) {
+  /** @param named gives the script that the command in the current frame names */
+  constructor(named: (naming: ScriptNaming) => Runnable | undefined) {
     this.#named = named;
   }
 
@@ -39,11 +40,11 @@ export class ScriptTimes {
   }
 
   /**
-   * Time of the script that EVALSHA names, or of the function that FCALL names, when it
-   * was timed last; infinite if it was not.
+   * Time of the script that the command in the current frame names, when it was timed
+   * last; infinite if it was not.
    */
-  next(isFunction: boolean): number {
-    return this.#named(isFunction)?.microseconds ?? Infinity;
+  next(naming: ScriptNaming): number {
+    return this.#named(naming)?.microseconds ?? Infinity;
   }
 
   /** The same of the script that has ended; undefined if it has done more than small ones do. */

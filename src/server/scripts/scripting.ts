@@ -53,6 +53,7 @@ import {
   type TValue,
   untagged,
 } from "../../scripting/mod.ts";
+import type { ScriptNaming } from "../execution/command_times.ts";
 import type { HeapRoom } from "../execution/heap_room.ts";
 import type { MemoryCheck } from "../execution/memory_check.ts";
 import type { Monitors } from "../execution/monitor.ts";
@@ -112,7 +113,7 @@ export class Scripting implements ScriptControl {
   constructor(parts: ScriptingParts) {
     this.#parts = parts;
     const { core, config, log } = parts;
-    this.times = new ScriptTimes((isFunction) => this.#named(isFunction));
+    this.times = new ScriptTimes((naming) => this.#named(naming));
     this.#writer = new ArgumentWriter(core);
     this.#machineParts = {
       environment: {
@@ -163,8 +164,7 @@ export class Scripting implements ScriptControl {
 
   load(ptr: number, length: number, isLasting: boolean): Runnable | string {
     const { scripts } = this.#eval;
-    const source = this.#parts.core.bytes(ptr, length);
-    const script = scripts.load(source, isLasting);
+    const script = scripts.load(ptr, length, isLasting);
     this.#parts.stats.evictedScripts += scripts.makeRoom();
     return script;
   }
@@ -180,8 +180,8 @@ export class Scripting implements ScriptControl {
 
   #declaredFlags({ fullName }: CommandEntry): number | undefined {
     const { core } = this.#parts;
-    if (fullName.startsWith("fcall")) return this.#named(true)?.flags;
-    if (fullName.startsWith("evalsha")) return this.#named(false)?.flags;
+    if (fullName.startsWith("fcall")) return this.#named("function")?.flags;
+    if (fullName.startsWith("evalsha")) return this.#named("digest")?.flags;
     const header = scriptHeader(
       core.view(core.x.argPtr(1), core.x.argLength(1)),
     );
@@ -189,11 +189,14 @@ export class Scripting implements ScriptControl {
   }
 
   /** The script or function that the command in the current frame names, if there is one. */
-  #named(isFunction: boolean): Runnable | undefined {
+  #named(naming: ScriptNaming): Runnable | undefined {
     const { core } = this.#parts;
-    const ptr = core.x.argPtr(1);
-    const length = core.x.argLength(1) >>> 0;
-    if (isFunction) return this.libraries.findAt(core.u8, ptr >>> 0, length);
+    const ptr = core.argPtr(1) >>> 0;
+    const length = core.argLength(1) >>> 0;
+    if (naming === "text") return this.#scripts?.findRecent(ptr, length);
+    if (naming === "function") {
+      return this.libraries.findAt(core.u8, ptr, length);
+    }
     return length === DIGEST_DIGITS ? this.find(ptr) : undefined;
   }
 
