@@ -60,6 +60,7 @@ else
   esac
 fi
 put 644 "$root/deploy/systemd/aikv.service" usr/lib/systemd/system/aikv.service
+put 644 "$root/deploy/systemd/aikv@.service" usr/lib/systemd/system/aikv@.service
 put 644 "$root/deploy/debian/aikv.sysusers" usr/lib/sysusers.d/aikv.conf
 put 640 "$root/deploy/debian/aikv.conf" etc/aikv/aikv.conf
 put 644 "$root/LICENSE" usr/share/doc/aikv/copyright

@@ -90,3 +90,121 @@ tests:
             exp_annotations:
               summary: The cluster store is rejecting writes from b
               description: "Usually etcd is over its quota: compact it, defragment it and disarm its alarm."
+  - interval: 1m
+    input_series:
+      - series: redis_cluster_shard_nodes{instance="healthy"}
+        values: 3x20
+      - series: redis_cluster_shard_nodes_in_sync{instance="healthy"}
+        values: 3x20
+      - series: aikv_cluster_min_in_sync{instance="healthy"}
+        values: 1x20
+      - series: aikv_cluster_node_master{instance="healthy"}
+        values: 1x20
+      - series: aikv_cluster_node_in_sync{instance="healthy"}
+        values: 1x20
+      - series: redis_cluster_shard_nodes{instance="degraded"}
+        values: 3x20
+      - series: redis_cluster_shard_nodes_in_sync{instance="degraded"}
+        values: 2x20
+      - series: aikv_cluster_min_in_sync{instance="degraded"}
+        values: 1x20
+      - series: aikv_cluster_node_master{instance="degraded"}
+        values: 1x20
+      - series: aikv_cluster_node_in_sync{instance="degraded"}
+        values: 1x20
+      - series: redis_cluster_shard_nodes{instance="last"}
+        values: 2x20
+      - series: redis_cluster_shard_nodes_in_sync{instance="last"}
+        values: 1x20
+      - series: aikv_cluster_min_in_sync{instance="last"}
+        values: 1x20
+      - series: aikv_cluster_node_master{instance="last"}
+        values: 1x20
+      - series: aikv_cluster_node_in_sync{instance="last"}
+        values: 1x20
+      - series: redis_cluster_shard_nodes{instance="behind"}
+        values: 2x20
+      - series: redis_cluster_shard_nodes_in_sync{instance="behind"}
+        values: 1x20
+      - series: aikv_cluster_min_in_sync{instance="behind"}
+        values: 1x20
+      - series: aikv_cluster_node_master{instance="behind"}
+        values: 0x20
+      - series: aikv_cluster_node_in_sync{instance="behind"}
+        values: 0x20
+      - series: redis_cluster_shard_nodes{instance="alone"}
+        values: 1x20
+      - series: redis_cluster_shard_nodes_in_sync{instance="alone"}
+        values: 1x20
+      - series: aikv_cluster_min_in_sync{instance="alone"}
+        values: 1x20
+      - series: aikv_cluster_node_master{instance="alone"}
+        values: 1x20
+      - series: aikv_cluster_node_in_sync{instance="alone"}
+        values: 1x20
+      - series: redis_cluster_shard_nodes{instance="restarted"}
+        values: 2x20
+      - series: redis_cluster_shard_nodes_in_sync{instance="restarted"}
+        values: 2 1 1 2x17
+      - series: aikv_cluster_min_in_sync{instance="restarted"}
+        values: 1x20
+      - series: aikv_cluster_node_master{instance="restarted"}
+        values: 1x20
+      - series: aikv_cluster_node_in_sync{instance="restarted"}
+        values: 1x20
+      - series: aikv_cluster_format_error{instance="old"}
+        values: 1x400
+      - series: aikv_cluster_format_error{instance="new"}
+        values: 0x400
+      - series: aikv_cluster_formats_held_back{instance="old"}
+        values: 0x400
+      - series: aikv_cluster_formats_held_back{instance="new"}
+        values: 1x400
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: AikvShardDegraded
+      - eval_time: 11m
+        alertname: AikvShardDegraded
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: degraded }
+            exp_annotations:
+              summary: The shard of degraded has 1 nodes outside its in-sync set
+              description: They cannot take over. The master's log says why they were removed.
+          - exp_labels: { severity: warning, instance: last }
+            exp_annotations:
+              summary: The shard of last has 1 nodes outside its in-sync set
+              description: They cannot take over. The master's log says why they were removed.
+      - eval_time: 3m
+        alertname: AikvShardAtMinimum
+      - eval_time: 6m
+        alertname: AikvShardAtMinimum
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: last }
+            exp_annotations:
+              summary: The shard of last is down to 1 in-sync nodes
+              description: It cannot lose another one and keep serving. Start or replace the missing nodes.
+      - eval_time: 14m
+        alertname: AikvNodeNotInSync
+      - eval_time: 16m
+        alertname: AikvNodeNotInSync
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: behind }
+            exp_annotations:
+              summary: behind is running but not in its shard's in-sync set
+              description: It is still copying the data, or cannot replicate. See INFO replication and its log.
+      - eval_time: 1m
+        alertname: AikvClusterFormatUnreadable
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: old }
+            exp_annotations:
+              summary: old cannot read the cluster's state
+              description: A later release has written it. The node rejects commands until it is upgraded.
+      - eval_time: 5h
+        alertname: AikvClusterUpgradeUnfinished
+      - eval_time: 6h1m
+        alertname: AikvClusterUpgradeUnfinished
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: new }
+            exp_annotations:
+              summary: new is in a cluster with nodes of an older release
+              description: Newer formats stay unused until all nodes are upgraded. See CLUSTER MEMBERS.

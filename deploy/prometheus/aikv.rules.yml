@@ -111,3 +111,42 @@ groups:
         annotations:
           summary: "The cluster store is rejecting writes from {{ $labels.instance }}"
           description: "Usually etcd is over its quota: compact it, defragment it and disarm its alarm."
+      - alert: AikvShardDegraded
+        expr: >-
+          redis_cluster_shard_nodes - redis_cluster_shard_nodes_in_sync > 0
+          and aikv_cluster_node_master == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The shard of {{ $labels.instance }} has {{ $value }} nodes outside its in-sync set"
+          description: "They cannot take over. The master's log says why they were removed."
+      - alert: AikvShardAtMinimum
+        expr: >-
+          redis_cluster_shard_nodes_in_sync <= aikv_cluster_min_in_sync
+          and redis_cluster_shard_nodes_in_sync < redis_cluster_shard_nodes
+          and aikv_cluster_node_master == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The shard of {{ $labels.instance }} is down to {{ $value }} in-sync nodes"
+          description: "It cannot lose another one and keep serving. Start or replace the missing nodes."
+      - alert: AikvNodeNotInSync
+        expr: aikv_cluster_node_in_sync == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is running but not in its shard's in-sync set"
+          description: "It is still copying the data, or cannot replicate. See INFO replication and its log."
+      - alert: AikvClusterFormatUnreadable
+        expr: aikv_cluster_format_error == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the cluster's state"
+          description: "A later release has written it. The node rejects commands until it is upgraded."
+      - alert: AikvClusterUpgradeUnfinished
+        expr: aikv_cluster_formats_held_back == 1
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is in a cluster with nodes of an older release"
+          description: "Newer formats stay unused until all nodes are upgraded. See CLUSTER MEMBERS."

@@ -54,7 +54,9 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
   addTierMetrics(text, services);
   addReplicationMetrics(text, replication);
   if (lsm !== undefined) addLsmMetrics(text, lsm);
-  if (cluster !== undefined) addClusterMetrics(text, cluster);
+  if (cluster === undefined) return;
+  addClusterMetrics(text, cluster);
+  addMemberMetrics(text, cluster, services.config.values.clusterMinInSync);
 }
 
 function addLimitMetrics(
@@ -240,5 +242,39 @@ function addClusterMetrics(
       labels: labels({ direction }),
       value: underWay.filter((move) => move.direction === direction).length,
     })),
+  );
+}
+
+/** This node's place in its shard's in-sync set, and among the cluster's releases. */
+function addMemberMetrics(
+  text: MetricsText,
+  { view, health }: ClusterControl,
+  minInSync: number,
+): void {
+  const { formats, isMaster, me, myShard, nodes } = view;
+  text.gauge(
+    "aikv_cluster_node_master",
+    "1 if this node is the master of its shard.",
+    Number(isMaster),
+  );
+  text.gauge(
+    "aikv_cluster_node_in_sync",
+    "1 if this node is in its shard's in-sync set, and so can take over.",
+    Number(myShard.inSync.includes(me)),
+  );
+  text.gauge(
+    "aikv_cluster_min_in_sync",
+    "The value of cluster-min-in-sync.",
+    minInSync,
+  );
+  text.gauge(
+    "aikv_cluster_format_error",
+    "1 if the cluster's state has a newer format than this node reads.",
+    Number(health.formatProblem !== undefined),
+  );
+  text.gauge(
+    "aikv_cluster_formats_held_back",
+    "1 if another node does not read all the formats that this node does.",
+    Number(formats !== nodes.get(me)!.facts.formats),
   );
 }

@@ -32,6 +32,13 @@ export function addRedisMetrics(text: MetricsText, services: Services): void {
   addStreamMetrics(text, services);
 }
 
+/** Fields that hold text, even when it is empty or looks like a number. */
+const TEXT_FIELDS: ReadonlySet<string> = new Set([
+  "cluster_format_error",
+  "cluster_node_name",
+  "cluster_peers",
+]);
+
 /** `ok` and `err` are 1 and 0; undefined for other words. */
 function numberOf(value: string): number | undefined {
   if (value === "ok") return 1;
@@ -49,7 +56,7 @@ function addFields(text: MetricsText, fields: Fields): void {
       text.gauge(`redis_${GAUGES[field]}`, help, number);
     } else if (Object.hasOwn(COUNTERS, field)) {
       text.counter(`redis_${COUNTERS[field]}`, help, number);
-    } else if (field.startsWith("cluster_")) {
+    } else if (field.startsWith("cluster_") && !TEXT_FIELDS.has(field)) {
       text.gauge(`redis_${field}`, help, number);
     }
   }

@@ -79,6 +79,12 @@ programTest(
         assert.deepEqual(value, { kind: "simple", text: "PONG" });
       }
 
+      const units = `${root}/usr/lib/systemd/system`;
+      assert((await Deno.stat(`${units}/aikv@.service`)).isFile);
+      const wanted = `${root}/etc/systemd/system/multi-user.target.wants`;
+      await Deno.mkdir(wanted, { recursive: true });
+      await Deno.symlink(`${units}/aikv@.service`, `${wanted}/aikv@1.service`);
+
       // What an administrator has written stays.
       await Deno.writeTextFile(configuration, `${text}maxmemory 1gb\n`);
       await dpkg("--install", file);
@@ -87,6 +93,7 @@ programTest(
       assert.match(await Deno.readTextFile(configuration), /^maxmemory 1gb$/m);
       await dpkg("--purge", "aikv");
       await assert.rejects(Deno.stat(configuration), Deno.errors.NotFound);
+      await assert.rejects(Deno.lstat(`${wanted}/aikv@1.service`));
     }),
 );
 
