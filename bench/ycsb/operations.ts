@@ -1,6 +1,6 @@
 /** Measures the targets that are not rates: migration, failover, lag and capacity. */
 
-import { sleep } from "../_client.ts";
+import { sleep, withTimeout } from "../_client.ts";
 import type { Program } from "../_comparison.ts";
 import { lagUnderHalfLoad } from "../_lag.ts";
 import { VALUE_BYTES } from "../_loader.ts";
@@ -14,6 +14,7 @@ export const MIGRATED_SLOTS = 1000;
 const MIGRATION_RATE = 2000;
 /** A node that has just started is still compiling, and starting its heartbeat thread. */
 const SETTLE_MS = 1000;
+const WRITE_MS_MAX = 30_000;
 
 /** The time to move 1,000 slots with so many keys in all, under load. */
 export async function measureMigration(
@@ -48,8 +49,10 @@ async function failoverSeconds(
   const startMs = performance.now();
   Deno.kill(shard.master.pid, signal);
   try {
+    const accepts = (): Promise<boolean> =>
+      replica.call("SET", "after", 1).then(() => true, () => false);
     await until(
-      () => replica.call("SET", "after", 1).then(() => true, () => false),
+      () => withTimeout(accepts(), WRITE_MS_MAX, "a write"),
       `the replica did not take over after ${signal}`,
     );
     const seconds = (performance.now() - startMs) / 1000;

@@ -8,13 +8,13 @@ import { type PartName, PARTS } from "./results.ts";
 
 /** Each numeric option: its default, its least and greatest value, and its meaning. */
 const NUMBERS = {
-  "records": [500_000, 1, 1e9, "records of memory, lsm and cluster"],
+  "records": [600_000, 1, 1e9, "records of memory, lsm and cluster"],
   "clients": [50, 1, 500, "connections to each node"],
   "rounds": [3, 1, 1000, "rounds of each workload, and failovers of each kind"],
-  "seconds": [1, 0.01, 3600, "length of a round"],
-  "maxmemory-mib": [256, 64, 1e6, "memory of each server in lsm"],
+  "seconds": [0.7, 0.01, 3600, "length of a round"],
+  "maxmemory-mib": [256, 64, 1e6, "AiKv's maxmemory in lsm"],
   "migration-keys": [1_000_000, 1000, 1e9, "keys in the 1,000 slots that move"],
-  "lag-seconds": [8, 0.01, 3600, "length of each measurement of lag"],
+  "lag-seconds": [6, 0.01, 3600, "length of each measurement of lag"],
   "capacity-keys": [
     10_000_000,
     100_000,

@@ -14,6 +14,7 @@ import {
   PIPELINED_ROW,
   type Plan,
   type Results,
+  RUNTIME_MIB,
 } from "./results.ts";
 import { type Conformance, type Target, targetsOf } from "./targets.ts";
 import {
@@ -42,11 +43,16 @@ const HEADINGS: Record<ComparisonName, string> = {
 const SETUPS: Record<ComparisonName, (plan: Plan) => string> = {
   memory: () => "Persistence is off, and all other options are the defaults.",
   lsm: ({ records, maxmemoryMib = NaN }) =>
-    `Their values are ${
-      (records * RECORD_BYTES / 2 ** 20 / maxmemoryMib).toFixed(1)
-    }
-    times the ${count(maxmemoryMib)} MiB that each server is given: AiKv as
-    \`maxmemory\`, and Kvrocks half as block cache and half as write buffers. Both
+    `Their values take ${
+      count(records * RECORD_BYTES / 2 ** 20)
+    } MiB, and AiKv's
+    \`maxmemory\` is ${
+      count(maxmemoryMib)
+    } MiB. Its runtime can exceed that, so Kvrocks
+    gets ${
+      count(maxmemoryMib + RUNTIME_MIB)
+    } MiB, half as block cache and half as write
+    buffers. Both
     log every write before they reply, and neither waits for \`fsync\`. Kvrocks has
     one worker, as AiKv has one thread for commands. The files are in the page cache,
     so the device is not measured.`,
@@ -120,7 +126,8 @@ const METHOD = `## Method
   a stall counts once per client.
 - CPU time is the user and system time of all of a server's threads during all
   rounds, including the compactions that they leave behind. Short rounds can end
-  before a store's next flush or compaction; use \`--seconds\` for a steady state.
+  before a store's next flush or compaction, and one that starts late can slow the
+  other server's round; use \`--seconds\` for a steady state.
 - The generator is one thread with one \`epoll\` loop. Where its CPU time is near a
   server's, it limits the rate too, and the server's CPU time is the better guide.
 - Every reply is checked. A record must have all fields, each with its length and a
@@ -135,8 +142,8 @@ function runningSection(results: Results): string {
   );
   return `## Running the benchmark
 
-The task needs Linux 5.11 with glibc 2.35, and should have the machine to itself. It
-takes about seven minutes on two cores, and rewrites this page.
+The task needs Linux 5.11 with glibc 2.35, and should have the machine to itself. Its
+defaults are sized for about seven minutes on two cores. It rewrites this page.
 
 \`\`\`sh
 export AIKV_TEST_REDIS_8=/path/to/redis-server AIKV_TEST_VALKEY=/path/to/valkey-server

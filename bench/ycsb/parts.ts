@@ -22,6 +22,7 @@ import {
   NODE_COUNT,
   type PartName,
   type Plan,
+  RUNTIME_MIB,
 } from "./results.ts";
 
 /** Measures one part. */
@@ -58,12 +59,13 @@ async function compareOnDisk(
   plan: Plan,
   maxmemoryMib: number,
 ): Promise<Comparison> {
-  const bufferMib = maxmemoryMib / 2 /
+  const kvrocksMib = maxmemoryMib + RUNTIME_MIB;
+  const bufferMib = kvrocksMib / 2 /
     (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
   await using lsm = await startLsm(aikv.title, aikv.path, maxmemoryMib, [
     ...["--appendfsync", "no"],
   ]);
-  await using peer = await startKvrocks(kvrocks.path, maxmemoryMib, [
+  await using peer = await startKvrocks(kvrocks.path, kvrocksMib, [
     ...["--rocksdb.write_buffer_size", String(Math.ceil(bufferMib))],
     ...[
       "--rocksdb.max_write_buffer_number",

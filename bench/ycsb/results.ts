@@ -19,6 +19,8 @@ export type PartName = typeof PARTS[number];
 
 export const NODE_COUNT = 3;
 export const PIPELINE = 16;
+/** About how much the LSM engine exceeds a small `maxmemory`. Kvrocks gets as much more. */
+export const RUNTIME_MIB = 128;
 export const LOAD_ROW = "Load";
 export const PIPELINED_ROW = "A, pipelined";
 

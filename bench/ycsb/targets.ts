@@ -98,7 +98,8 @@ function clusterRate({ cluster }: Results): Target {
     method: `Workload A again. The projection is the rate at which the busiest
       node would use one whole core: the cluster's operations divided by that
       node's CPU time. It assumes clients on other cores, and a network that costs
-      a node as much as loopback does.`,
+      a node as much as loopback does. Nodes that share cores handle fewer requests
+      per wake-up, which raises their CPU time and lowers the projection.`,
   };
 }
 
@@ -199,8 +200,8 @@ function clusterSuite({ baseline, waiting }: Conformance): Target {
   return {
     goal: "All of Redis's cluster suite",
     findings: [{
-      text: `${count(passed)} tests pass and ${skipped} are skipped; ` +
-        `${changed} of the ${units.length} units are edited`,
+      text: `passed: ${count(passed)}; skipped: ${skipped}; ` +
+        `units run with an edit: ${changed} of ${units.length}`,
       basis: "recorded by the tests",
       isMet: passed > 0 && skipped === 0,
     }],

@@ -85,7 +85,7 @@ Deno.test("one skipped test of the cluster suite misses its target", () => {
   const waiting = { "cluster/01": [{ name: "a test", reason: "gossip" }] };
   assert.match(
     pageOf({}, { ...SUITE, waiting }),
-    /20 tests pass and 1 are skipped.*\*\*missed\*\*/,
+    /passed: 20; skipped: 1;.*\*\*missed\*\*/,
   );
 });
 
