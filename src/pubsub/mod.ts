@@ -10,6 +10,7 @@ import { fromBytes } from "../base/byte_string.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import { Envelope } from "./_envelope.ts";
+import { NameCache } from "./_name_cache.ts";
 import {
   type Subscriber,
   type SubscriptionKind,
@@ -37,9 +38,6 @@ interface Pattern {
   readonly subscribers: Set<Subscriber>;
 }
 
-/** A longer name of a channel is not kept for the next message. */
-const KEPT_NAME_BYTES_MAX = 64;
-
 const NOBODY: ReadonlySet<Subscriber> = new Set();
 
 /** The message that a shard channel has left; `count` are still there. */
@@ -56,6 +54,7 @@ export class PubSub {
   sendElsewhere: TakeMessage | undefined = undefined;
   readonly #core: Core;
   readonly #envelope: Envelope;
+  readonly #nameCache: NameCache;
   readonly #channels = new Map<string, Set<Subscriber>>();
   readonly #shardChannels = new Map<string, Set<Subscriber>>();
   readonly #patterns = new Map<string, Pattern>();
@@ -65,8 +64,6 @@ export class PubSub {
   #text = 0;
   #textBytes = 0;
   #clients = 0;
-  /** The channel of the last message. */
-  #lastName = "";
 
   /**
    * @param onChange is told when there begin or cease to be subscribers
@@ -81,6 +78,7 @@ export class PubSub {
     this.#core = core;
     this.#onChange = onChange;
     this.#envelope = new Envelope(core);
+    this.#nameCache = new NameCache(core);
   }
 
   // ---------------------------------------------------------------- figures
@@ -257,7 +255,7 @@ export class PubSub {
       );
     }
     const subscribers = this.#channels.get(
-      this.#nameAt(channelPtr, channelLength),
+      this.nameAt(channelPtr, channelLength),
     );
     if (subscribers === undefined && this.#patterns.size === 0) return 0;
     const selected = x.outputSelected();
@@ -310,19 +308,9 @@ export class PubSub {
     return receivers;
   }
 
-  /** A channel's name; the same string as the last time if it is equal, whose hash is known. */
-  #nameAt(ptr: number, length: number): string {
-    if (length >>> 0 > KEPT_NAME_BYTES_MAX) return this.#core.text(ptr, length);
-    const last = this.#lastName;
-    if (length === last.length) {
-      const { u8 } = this.#core;
-      const start = ptr >>> 0;
-      // Names differ most often at their ends.
-      let i = length - 1;
-      while (i >= 0 && u8[start + i] === last.charCodeAt(i)) i--;
-      if (i < 0) return last;
-    }
-    return this.#lastName = this.#core.text(ptr, length);
+  /** The name of a channel or pattern in the core's memory. */
+  nameAt(ptr: number, length: number): string {
+    return this.#nameCache.text(ptr, length);
   }
 
   /** How many would receive a message, counted once a subscription. */
@@ -347,7 +335,7 @@ export class PubSub {
   ): number {
     if (this.#shardChannels.size === 0) return 0;
     const { x } = this.#core;
-    const name = this.#nameAt(channelPtr, channelLength);
+    const name = this.nameAt(channelPtr, channelLength);
     const subscribers = this.#shardChannels.get(name) ?? NOBODY;
     if (this.hold !== undefined) {
       const message = this.#core.text(messagePtr, messageLength);

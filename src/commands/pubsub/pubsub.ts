@@ -141,7 +141,8 @@ function replyCounts(call: Call, kind: "channels" | "shardChannels"): void {
   const { reply, services } = call;
   reply.array((call.argc - 2) * 2);
   for (let i = 2; i < call.argc; i++) {
+    const name = services.pubsub.nameAt(call.argPtr(i), call.argLength(i));
     reply.bulk(call.argPtr(i), call.argLength(i));
-    reply.integer(services.pubsub.subscriberCount(kind, call.argText(i)));
+    reply.integer(services.pubsub.subscriberCount(kind, name));
   }
 }

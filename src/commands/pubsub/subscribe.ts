@@ -130,7 +130,7 @@ function begin(call: Call, kind: SubscriptionKind): void {
   const { pubsub } = call.services;
   const selected = selectOwnOutput(call);
   for (let i = 1; i < call.argc; i++) {
-    const count = pubsub.subscribe(call.client, kind, call.argText(i));
+    const count = pubsub.subscribe(call.client, kind, nameAt(call, i));
     call.reply.push(3);
     call.reply.text(BEGIN_WORDS[kind]);
     call.reply.bulk(call.argPtr(i), call.argLength(i));
@@ -143,7 +143,7 @@ function end(call: Call, kind: SubscriptionKind): void {
   const { client, services } = call;
   const selected = selectOwnOutput(call);
   const names = call.argc > 1 ? [] : [...client.subscriptions?.[kind] ?? []];
-  for (let i = 1; i < call.argc; i++) names.push(call.argText(i));
+  for (let i = 1; i < call.argc; i++) names.push(nameAt(call, i));
   for (const name of names) {
     const count = services.pubsub.unsubscribe(client, kind, name);
     call.reply.push(3);
@@ -158,6 +158,10 @@ function end(call: Call, kind: SubscriptionKind): void {
     call.reply.integer(client.subscriptions?.count(kind) ?? 0);
   }
   call.x.outputSelect(selected);
+}
+
+function nameAt(call: Call, index: number): string {
+  return call.services.pubsub.nameAt(call.argPtr(index), call.argLength(index));
 }
 
 /** Replies go to the client even if CLIENT REPLY is off; returns what was selected. */

@@ -35,6 +35,8 @@ export interface PubSubControl {
   ): boolean;
   /** Names of the channels that somebody is subscribed to. */
   names(kind: "channels" | "shardChannels"): Iterable<string>;
+  /** The name of a channel or pattern in the core's memory. */
+  nameAt(ptr: number, length: number): string;
   subscriberCount(kind: "channels" | "shardChannels", name: string): number;
   /** Clients that are subscribed to anything. */
   readonly clientCount: number;

@@ -3,6 +3,8 @@
  * that gave them, however many it gave.
  */
 
+import { Batch } from "./batch.ts";
+
 /** One with messages to be sent. */
 export interface Receiver {
   flushPushes(): void;
@@ -10,17 +12,15 @@ export interface Receiver {
 
 /** See the top of the file. */
 export class Outbox {
-  #waiting: Receiver[] = [];
+  readonly #waiting = new Batch<Receiver>(Infinity, () => this.#flush());
 
   /** To be called once until the receiver is flushed. */
   add(receiver: Receiver): void {
-    // Runs when the turn, the slice of the cron, or the timer is over.
-    if (this.#waiting.push(receiver) === 1) queueMicrotask(this.#flush);
+    this.#waiting.push(receiver);
   }
 
-  readonly #flush = (): void => {
-    const receivers = this.#waiting;
-    this.#waiting = [];
-    for (const receiver of receivers) receiver.flushPushes();
-  };
+  /** Runs when the round, the slice of the cron, or the timer is over. */
+  #flush(): void {
+    while (!this.#waiting.isEmpty) this.#waiting.shift().flushPushes();
+  }
 }

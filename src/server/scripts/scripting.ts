@@ -138,13 +138,9 @@ export class Scripting implements ScriptControl {
   }
 
   /** Made when first needed: most servers run no functions, many no scripts. */
-  get #eval(): { machine: ScriptMachine; scripts: ScriptCache } {
-    const machine = this.#machine ??= new ScriptMachine(this.#machineParts);
-    const scripts = this.#scripts ??= new ScriptCache(
-      this.#parts.core,
-      machine,
-    );
-    return { machine, scripts };
+  get #evalScripts(): ScriptCache {
+    this.#machine ??= new ScriptMachine(this.#machineParts);
+    return this.#scripts ??= new ScriptCache(this.#parts.core, this.#machine);
   }
 
   get #functions(): LibraryLoader {
@@ -163,7 +159,7 @@ export class Scripting implements ScriptControl {
   }
 
   load(ptr: number, length: number, isLasting: boolean): Runnable | string {
-    const { scripts } = this.#eval;
+    const scripts = this.#evalScripts;
     const script = scripts.load(ptr, length, isLasting);
     this.#parts.stats.evictedScripts += scripts.makeRoom();
     return script;

@@ -325,3 +325,18 @@ Deno.test("a subscriber whose user loses a channel or a shard channel is closed"
   assert.equal(await admin.send("ACL SETUSER u resetchannels"), OK);
   assert.deepEqual([a.isClosed, stays.isClosed], [true, false]);
 });
+
+Deno.test("channels whose names share a slot of the cache stay apart", async () => {
+  const server = await TestServer.start();
+  // These have the same polynomial hash.
+  const listener = await subscriber(server, "Aa");
+  const publisher = server.connect();
+  assert.equal(
+    await publisher.send("PUBLISH Aa 1", "PUBLISH BB 2", "PUBLISH Aa 3"),
+    ":1\r\n:0\r\n:1\r\n",
+  );
+  assert.equal(
+    await listener.receive(),
+    message(["message", "Aa", "1"]) + message(["message", "Aa", "3"]),
+  );
+});

@@ -84,3 +84,19 @@ Deno.test("SCRIPT SHOW gives the first line, and all bytes as they came", async 
     .split("\r\n");
   assert.equal(await client.send(`SCRIPT SHOW ${sha1}`), bulk(script));
 });
+
+Deno.test("EVAL tells texts of one length apart, and loads again one that was evicted", async () => {
+  const client = (await TestServer.start()).connect();
+  const evaluate = (script: string) => command("EVAL", script, "0");
+  assert.equal(
+    await client.sendRaw(
+      ["return 1", "return 2", "return 2", "return 1"].map(evaluate).join(""),
+    ),
+    ":1\r\n:2\r\n:2\r\n:1\r\n",
+  );
+  const others = Array.from({ length: 500 }, (_, i) => `return ${1000 + i}`);
+  await client.sendRaw(others.map(evaluate).join(""));
+  assert.equal(await client.send(`SCRIPT SHOW ${SHA1}`), NO_SCRIPT);
+  await client.sendRaw(evaluate("return 1"));
+  assert.equal(await client.send(`SCRIPT SHOW ${SHA1}`), bulk("return 1"));
+});
