@@ -196,6 +196,7 @@ export class ClusterNode implements ClusterControl {
       store,
       view: () => this.view,
       isObstructed: () => this.#shard.isObstructed,
+      isRegistered: () => this.#keeper.isRegistered,
       onFormatProblem: () => this.#noteFormatProblem(),
     });
     this.#documents = new DeltaStore(store, parts.clock);
@@ -366,8 +367,14 @@ export class ClusterNode implements ClusterControl {
         node !== me && !nodes.get(node)!.facts.staysReplica
       );
     };
-    const { heartbeats } = this.neighbours;
-    return new Departure({ shard: this.#shard, heirs, catchUp, heartbeats });
+    return new Departure({
+      shard: this.#shard,
+      heirs,
+      catchUp,
+      heartbeats: this.neighbours.heartbeats,
+      forwarding: this.forwarding,
+      clock: this.#parts.clock,
+    });
   }
 
   /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */

@@ -28,6 +28,7 @@ export interface NodeHealthParts {
   view(): ClusterView;
   /** Whether something lasting keeps this node's shard from electing a master. */
   isObstructed(): boolean;
+  isRegistered(): boolean;
   /** Called when {@linkcode NodeHealth.formatProblem} has changed. */
   onFormatProblem(): void;
 }
@@ -89,6 +90,10 @@ export class NodeHealth implements ClusterHealth {
       log.notice("This node can read the cluster's state again");
     } else log.warning(`${problem}. Until then, it rejects commands for data`);
     this.#parts.onFormatProblem();
+  }
+
+  get isRegistered(): boolean {
+    return this.#parts.isRegistered();
   }
 
   /** Another node of the shard is stalled, and is going to answer. */

@@ -14,6 +14,7 @@ import {
 } from "../topology/node_facts.ts";
 import {
   ALIVE_PREFIX,
+  aliveKey,
   CLUSTER_PREFIX,
   clusterKey,
   importsPrefix,
@@ -121,6 +122,11 @@ export class ViewKeeper {
     const { cluster } = this.#parts.identity.ids;
     const { shards } = this.#view.document;
     return this.#newerFormats.problemOf(cluster, shards.keys());
+  }
+
+  /** Whether the store, as last read, shows this node as running. */
+  get isRegistered(): boolean {
+    return this.mirror.get(aliveKey(this.#view.me)) !== undefined;
   }
 
   /** Follows the store; resolves when it has been read. */

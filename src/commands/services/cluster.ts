@@ -102,6 +102,8 @@ export interface ClusterHealth {
   readonly storeState: StoreState;
   /** This master refuses commands, or this replica has lost its master and cannot replace it. */
   readonly isShardDown: boolean;
+  /** The store, as last read, shows this node as running. Until it does, others take it for failed. */
+  readonly isRegistered: boolean;
   /** Why this release cannot read the cluster's state, if a later one has written it. */
   readonly formatProblem: string | undefined;
 }

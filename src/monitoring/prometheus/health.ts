@@ -21,5 +21,8 @@ export function unreadiness(
   if (cluster.health.isShardDown) return "this node's shard is down";
   // A rolling restart stops the master next, and only such a node can take over.
   if (!myShard.inSync.includes(me)) return "this node is not in sync";
+  if (!cluster.health.isRegistered) {
+    return "this node is not registered in the cluster store";
+  }
   return undefined;
 }

@@ -149,7 +149,7 @@ export class Dispatcher {
       this.postpone(client, entry, this.#parts.pause);
     } else if (reason !== undefined && reason !== ELSEWHERE) {
       this.#rejections.reject(client, entry, reason);
-    } else if (client.forwarded?.isBusy) {
+    } else if (reason === ELSEWHERE || client.forwarded?.isBusy) {
       this.postpone(client, entry, forwarding!);
     } else if (this.#mustWait(client, entry)) {
       if (!cluster?.outage) this.postpone(client, entry, this.#parts.pause);

@@ -84,6 +84,9 @@ export class Forwarding {
   readonly #tools = new ClusterTools();
   /** The plan for the command that `refusal` was asked about last. */
   #plan: Plan = { kind: "here" };
+  /** The connected clients that have had a command forwarded. */
+  readonly #clients = new Set<ClientCommands>();
+  #isDraining = false;
 
   constructor(parts: ForwardingParts, ownKeys: OwnKeys, links: Links) {
     this.#parts = parts;
@@ -96,6 +99,19 @@ export class Forwarding {
     const former = this.#map;
     this.#map = map;
     if (former !== undefined) this.#abandon(former, map);
+  }
+
+  /** Whether a forwarded command is unanswered. One that waits for keys may never be answered, and does not count. */
+  get isBusy(): boolean {
+    return [...this.#clients].some(({ isBusy, client: { blocked } }) =>
+      isBusy && (blocked === undefined || blocked === AT_WORK)
+    );
+  }
+
+  /** Holds back further commands for other nodes before a shutdown, or lets them go on. */
+  drain(isDraining: boolean): void {
+    this.#isDraining = isDraining;
+    if (!isDraining) { for (const state of this.#clients) state.goOn(); }
   }
 
   close(): void {
@@ -206,6 +222,7 @@ export class Forwarding {
       countError: (text) => stats.countError(text),
     }, client);
     client.forwarded = state;
+    this.#clients.add(state);
     return state;
   }
 
@@ -248,10 +265,11 @@ export class Forwarding {
 
   /**
    * Has others run the command in the current frame, for which `refusal` has just given
-   * ELSEWHERE. False if that has to wait for replies that are under way.
+   * ELSEWHERE. False if that has to wait for replies that are under way, or for a shutdown.
    */
   take(client: Client, entry: CommandEntry): boolean {
     const state = this.#stateOf(client);
+    if (this.#isDraining) return false;
     if (client.inMulti) {
       if (entry.fullName !== "exec") {
         this.#parts.dispatcher.queue(client, entry);
@@ -390,7 +408,7 @@ export class Forwarding {
     const state = client.forwarded as ClientCommands;
     state.hold();
     // They may have come meanwhile.
-    state.goOn();
+    if (!this.#isDraining) state.goOn();
   }
 
   /** A reply of this node's follows those that are under way, and the client's next commands that. */
@@ -399,7 +417,10 @@ export class Forwarding {
   }
 
   remove(client: Client): void {
-    (client.forwarded as ClientCommands | undefined)?.close();
+    const state = client.forwarded as ClientCommands | undefined;
+    if (state === undefined) return;
+    this.#clients.delete(state);
+    state.close();
   }
 }
 

@@ -23,7 +23,14 @@ Deno.test("a server is ready unless clients should be sent elsewhere", () => {
   const cases: readonly [Record<string, unknown>, string | undefined][] = [
     [{}, undefined],
     [{ replication: { master: { state: "connected" } } }, undefined],
-    [{ cluster: { view: viewWith(["b", "a"]), health: {} } }, undefined],
+    [
+      { cluster: { view: viewWith(["a"]), health: { isRegistered: true } } },
+      undefined,
+    ],
+    [
+      { cluster: { view: viewWith(["a"]), health: { isRegistered: false } } },
+      "this node is not registered in the cluster store",
+    ],
     [
       { cluster: { view: viewWith(["b"]), health: {} } },
       "this node is not in sync",
