@@ -9,7 +9,7 @@
 #   docker run --rm --publish 127.0.0.1:6379:6379 \
 #     aikv aikv-cluster start --nodes 4 --requirepass secret
 #
-# docs/operating/install.md says more, and on what it was tried.
+# docs/operating/containers.md says more, and on what it was tried.
 
 FROM denoland/deno:debian-2.9.6 AS build
 WORKDIR /app

@@ -15,18 +15,20 @@ programTest(
     ).output();
     assert(success, new TextDecoder().decode(stderr));
     const { services } = JSON.parse(new TextDecoder().decode(stdout));
-    assert.deepEqual(Object.keys(services).toSorted(), [
-      "aikv",
-      "cluster",
-      "replica",
+    const outline = (name: string) => {
+      const { profiles, ports, volumes } = services[name];
+      return [profiles, ports[0].published, volumes[0].source];
+    };
+    // These are released, with the volumes that hold their users' data.
+    assert.deepEqual(["aikv", "replica", "cluster"].map(outline), [
+      [undefined, "6379", "data"],
+      [["replica"], "6380", "replica"],
+      [["cluster"], "7000", "cluster"],
     ]);
-    for (
-      const { ports } of Object.values<{ ports: { host_ip: string }[] }>(
-        services,
-      )
-    ) {
-      // There is no password.
-      assert.deepEqual(ports.map((port) => port.host_ip), ["127.0.0.1"]);
-    }
+    const ports = Object.values<{ ports?: Record<string, string>[] }>(services)
+      .flatMap(({ ports }) => ports ?? []);
+    // There is no password.
+    assert.deepEqual(ports.filter((port) => port.host_ip !== "127.0.0.1"), []);
+    assert.equal(new Set(ports.map((port) => port.published)).size, 9);
   },
 );
