@@ -1,5 +1,6 @@
 # The names are those of Valkey's own chart, so that its values files fit; what is
-# different is said here. docs/operating/install.md tells how to begin.
+# different is said here. A value that is not in this file is an error.
+# docs/operating/kubernetes.md tells how to begin.
 
 global:
   # Registry instead of image.registry.
@@ -50,7 +51,7 @@ securityContext:
 priorityClassName: ""
 runtimeClassName: ""
 
-# Where clients write: the master, if there are replicas.
+# Where clients write: the master if there are replicas, any node in a cluster.
 service:
   type: ClusterIP
   port: 6379
@@ -70,8 +71,9 @@ service:
 #       - from: [{ podSelector: {} }]
 networkPolicy: {}
 
-# Requests and limits of the server. It needs room beside its data:
-# maxmemory in valkeyConfig should be two thirds of the limit.
+# Requests and limits of the server. It needs 250 MB beside its data, so maxmemory
+# in valkeyConfig must be at least that much below the memory limit: 256mb for
+# 512Mi, 1750mb for 2Gi. Above 3 GiB of data, leave another 1 GB.
 resources: {}
 initResources: {}
 
@@ -91,7 +93,7 @@ livenessProbe:
   timeoutSeconds: 5
   failureThreshold: 6
   customProbe: {}
-# Clients come when the data are loaded.
+# Clients come when the data are loaded, and to a replica when it has synced.
 readinessProbe:
   enabled: true
   initialDelaySeconds: 0
@@ -145,7 +147,7 @@ auth:
   aclConfig: ""
 
 # Pods that follow the first one, which is the master. They do not take over when it
-# is gone, but Kubernetes starts it again.
+# is gone, but Kubernetes starts it again. For failover, use `cluster` instead.
 replica:
   enabled: false
   # Besides the master.
@@ -155,6 +157,14 @@ replica:
   disklessSync: true
   minReplicasToWrite: 0
   minReplicasMaxLag: 10
+  # The volume of each pod, the master's too. What is empty is taken from dataStorage,
+  # and a size turns volumes on even if dataStorage.enabled is off.
+  persistence:
+    size: ""
+    storageClass: ""
+    accessModes: []
+  # whenDeleted and whenScaled, instead of dataStorage.keepPvc.
+  persistentVolumeClaimRetentionPolicy: {}
   # Reads from any pod.
   service:
     enabled: true
@@ -166,6 +176,53 @@ replica:
     appProtocol: ""
     loadBalancerClass: ""
     loadBalancerSourceRanges: []
+
+# Shards with automatic failover. Each shard is a StatefulSet, and needs dataStorage.
+# An installed release cannot be switched to or from a cluster.
+cluster:
+  enabled: false
+  # With 1, any keys can be used together: the usual highly available set-up.
+  shards: 3
+  # Per shard, besides the master.
+  replicas: 1
+  # Whether the pods of a shard must run on different machines (required), or only
+  # should (preferred). The same applies to the members of the bundled etcd.
+  antiAffinity: required
+  # The node label that tells machines apart; topology.kubernetes.io/zone for zones.
+  topologyKey: kubernetes.io/hostname
+  # Cluster-aware clients and replicas use port 6379 plus this; 0 for no such port.
+  directPortOffset: 5000
+  # With which nodes authenticate each other, at least 16 characters. If empty, one is
+  # generated at the first installation and stays.
+  secret: ""
+  # Instead: an existing secret with the key cluster-secret.
+  existingSecret: ""
+  # Seconds for which a pod that is being deleted keeps serving, after it has handed
+  # its shard to a replica, so that Services and clients learn of both.
+  drainSeconds: 10
+  # The jobs that form the cluster, rebalance it, and drain it before it shrinks.
+  job:
+    # image.tag if empty.
+    imageTag: ""
+    # How long one attempt waits for the nodes.
+    waitSeconds: 600
+    backoffLimit: 3
+    resources: {}
+  etcd:
+    # An existing etcd, as the option cluster-store names it:
+    # etcd://etcd-0.etcd,etcd-1.etcd,etcd-2.etcd/shop. If this and existingSecret are
+    # empty, the chart runs an etcd of three members with the values below.
+    url: ""
+    # Instead, for a URL with a password: an existing secret with the key cluster-store.
+    existingSecret: ""
+    image:
+      # Built from deploy/docker/etcd, and in the same registry as the server's image.
+      repository: aikv-etcd
+      tag: "3.4"
+    storage:
+      size: 4Gi
+      className: ""
+    resources: {}
 
 tls:
   enabled: false
@@ -181,7 +238,7 @@ tolerations: []
 affinity: {}
 topologySpreadConstraints: []
 
-# Only if there are replicas.
+# Only if there are replicas. In a cluster it applies to each shard.
 podDisruptionBudget:
   enabled: true
   minAvailable: null
@@ -214,6 +271,7 @@ metrics:
     enabled: false
     port: metrics
     extraLabels: {}
+    additionalLabels: {}
     annotations: {}
     interval: 30s
     scrapeTimeout: ""

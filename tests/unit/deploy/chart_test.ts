@@ -1,65 +1,18 @@
 /** The Helm chart: rendered by Helm, checked against the types of Kubernetes. */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
-import type { ObjectMeta } from "kubernetes-types/meta/v1.d.ts";
-import { parseAllDocuments } from "yaml";
 import { AIKV_VERSION } from "../../../src/base/version.ts";
 import { startServer } from "../../_support/mod.ts";
+import { CHART, command, find, render, type Resource, ROOT } from "./_chart.ts";
 import { programTest } from "./_programs.ts";
-
-const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-const CHART = `${ROOT}deploy/helm/aikv`;
 
 /** The modules of kubernetes-types that declare the kinds. */
 const MODULES: Readonly<Record<string, string>> = {
   v1: "core/v1",
   "apps/v1": "apps/v1",
+  "batch/v1": "batch/v1",
   "networking.k8s.io/v1": "networking/v1",
   "policy/v1": "policy/v1",
 };
-
-/** A part of what Helm renders that the tests look into. */
-interface Resource {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: ObjectMeta;
-  // deno-lint-ignore no-explicit-any
-  readonly [key: string]: any;
-}
-
-async function command(program: string, args: string[]): Promise<string> {
-  const { success, stdout, stderr } = await new Deno.Command(program, {
-    args,
-    cwd: ROOT,
-    env: { NO_COLOR: "1" },
-  }).output();
-  const decoder = new TextDecoder();
-  assert(success, decoder.decode(stderr) + decoder.decode(stdout));
-  return decoder.decode(stdout);
-}
-
-/** Renders the chart with these values as release `shop`. */
-async function render(
-  values: unknown,
-  options: string[] = [],
-): Promise<Resource[]> {
-  const file = await Deno.makeTempFile({ suffix: ".json" });
-  try {
-    await Deno.writeTextFile(file, JSON.stringify(values));
-    const args = ["template", "shop", CHART, "--values", file, ...options];
-    return parseAllDocuments(await command("helm", args))
-      .map((document) => document.toJS())
-      .filter((resource) => resource !== null);
-  } finally {
-    await Deno.remove(file);
-  }
-}
-
-function find(resources: readonly Resource[], kind: string): Resource {
-  const found = resources.find((resource) => resource.kind === kind);
-  assert(found, `no ${kind}`);
-  return found;
-}
 
 const EVERYTHING = {
   commonLabels: { team: "shop" },
@@ -81,7 +34,9 @@ const EVERYTHING = {
 };
 
 programTest(["helm"], "Helm finds nothing wrong with the chart", async () => {
-  await command("helm", ["lint", "--strict", CHART]);
+  for (const values of ["cluster.enabled=false", "cluster.enabled=true"]) {
+    await command("helm", ["lint", "--strict", CHART, "--set", values]);
+  }
 });
 
 programTest(
@@ -93,6 +48,12 @@ programTest(
       EVERYTHING,
       { auth: { enabled: false }, dataStorage: { enabled: false } },
       { dataStorage: { persistentVolumeClaimName: "mine" } },
+      { ...EVERYTHING, replica: {}, cluster: { enabled: true } },
+      {
+        auth: { enabled: false },
+        networkPolicy: { egress: [{ ports: [{ port: 53 }] }] },
+        cluster: { enabled: true, shards: 1, antiAffinity: "preferred" },
+      },
     ];
     const resources = (await Promise.all(variants.map((one) => render(one))))
       .flat()
@@ -163,22 +124,52 @@ function resourceList(groupVersion: string, kinds: readonly string[]) {
   return { kind: "APIResourceList", groupVersion, resources };
 }
 
-/** A Kubernetes that has the secret of an earlier installation, and nothing else. */
-function serveSecret(secret: Resource): Deno.HttpServer<Deno.NetAddr> {
-  const apps = { groupVersion: "apps/v1", version: "v1" };
+/** The kinds outside the core group that the chart makes. */
+const KINDS: Readonly<Record<string, string>> = {
+  apps: "StatefulSet",
+  batch: "Job",
+  policy: "PodDisruptionBudget",
+  "networking.k8s.io": "NetworkPolicy",
+};
+
+/** Options that make Helm render an upgrade against a Kubernetes at this address. */
+function upgradeAt({ addr }: Deno.HttpServer<Deno.NetAddr>): string[] {
+  return [
+    "--is-upgrade",
+    "--dry-run=server",
+    "--disable-openapi-validation",
+    "--kube-apiserver",
+    `http://127.0.0.1:${addr.port}`,
+  ];
+}
+
+/** A Kubernetes that has these secrets and ConfigMaps of an earlier installation, and nothing else. */
+function serve(...installed: Resource[]): Deno.HttpServer<Deno.NetAddr> {
+  const groups = Object.keys(KINDS).map((name) => {
+    const version = { groupVersion: `${name}/v1`, version: "v1" };
+    return { name, versions: [version], preferredVersion: version };
+  });
   const answers: Readonly<Record<string, unknown>> = {
     "/version": { major: "1", minor: "31", gitVersion: "v1.31.0" },
     "/api": { kind: "APIVersions", versions: ["v1"] },
     "/apis": {
       kind: "APIGroupList",
       apiVersion: "v1",
-      groups: [{ name: "apps", versions: [apps], preferredVersion: apps }],
+      groups,
     },
     "/api/v1": resourceList("v1", [
       ...["Secret", "ConfigMap", "Service", "ServiceAccount"],
     ]),
-    "/apis/apps/v1": resourceList("apps/v1", ["StatefulSet"]),
-    "/api/v1/namespaces/default/secrets/shop-aikv": secret,
+    ...Object.fromEntries([
+      ...Object.entries(KINDS).map(([group, kind]) => [
+        `/apis/${group}/v1`,
+        resourceList(`${group}/v1`, [kind]),
+      ]),
+      ...installed.map((one) => [
+        `/api/v1/namespaces/default/${one.kind.toLowerCase()}s/${one.metadata.name}`,
+        one,
+      ]),
+    ]),
   };
   return Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
@@ -198,14 +189,8 @@ programTest(
     const first = find(await render({}), "Secret");
     assert.match(atob(first.data.default), /^\w{32}$/);
     assert.notDeepEqual(find(await render({}), "Secret").data, first.data);
-    await using server = serveSecret(first);
-    const options = [
-      "--is-upgrade",
-      "--dry-run=server",
-      "--disable-openapi-validation",
-      "--kube-apiserver",
-      `http://127.0.0.1:${server.addr.port}`,
-    ];
+    await using server = serve(first);
+    const options = upgradeAt(server);
     const later = find(await render({}, options), "Secret");
     assert.deepEqual(later.data, first.data);
     const chosen = find(
@@ -213,6 +198,23 @@ programTest(
       "Secret",
     );
     assert.equal(atob(chosen.data.default), "mine");
+  },
+);
+
+programTest(
+  ["helm"],
+  "a release keeps its cluster secret, and cannot turn into a cluster or out of one",
+  async () => {
+    const cluster = { cluster: { enabled: true } };
+    const first = await render(cluster);
+    const secret = find(first, "Secret", "shop-aikv-cluster");
+    await using server = serve(secret, find(first, "ConfigMap", "shop-aikv"));
+    const later = await render(cluster, upgradeAt(server));
+    assert.deepEqual(find(later, "Secret", "shop-aikv-cluster"), secret);
+    const refusal = /cluster\.enabled cannot change/;
+    await assert.rejects(render({}, upgradeAt(server)), refusal);
+    await using single = serve(find(await render({}), "ConfigMap"));
+    await assert.rejects(render(cluster, upgradeAt(single)), refusal);
   },
 );
 

@@ -1,3 +1,4 @@
+{{- $isCluster := include "aikv.isCluster" . -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -18,10 +19,22 @@ data:
     tls-ca-cert-file /tls/{{ .Values.tls.caPublicKey }}
     tls-auth-clients {{ ternary "yes" "no" .Values.tls.requireClientCertificate }}
     tls-replication yes
+    {{- if $isCluster }}
+    tls-cluster yes
+    {{- end }}
     {{- else }}
     port 6379
     {{- end }}
-    {{- if .Values.metrics.enabled }}
+    {{- if $isCluster }}
+    cluster-enabled yes
+    cluster-forward yes
+    # A pod stays in the shard of its StatefulSet, which the anti-affinity relies on.
+    cluster-allow-replica-migration no
+    {{- with .Values.cluster.directPortOffset }}
+    cluster-direct-port-offset {{ . }}
+    {{- end }}
+    {{- end }}
+    {{- if or .Values.metrics.enabled $isCluster }}
     metrics-port 9121
     metrics-bind 0.0.0.0
     {{- end }}
@@ -39,6 +52,13 @@ data:
     umask 0077
     exec > /run/aikv/aikv.conf
     cat /config/aikv.conf
+    {{- if $isCluster }}
+    add_option() {
+      printf '%s "%s"\n' "$1" "$(printf %s "$2" | sed 's/[\\"]/\\&/g')"
+    }
+    add_option cluster-secret "$CLUSTER_SECRET"
+    add_option cluster-store "$CLUSTER_STORE"
+    {{- end }}
     {{- if .Values.auth.enabled }}
     add_user() {
       hash=$(printf %s "$(cat "/passwords/$2")" | sha256sum)
@@ -48,16 +68,34 @@ data:
     add_user {{ $user | squote }} {{ include "aikv.passwordKey" (list $user $settings) | squote }} {{ required (printf "auth.aclUsers.%s needs permissions" $user) $settings.permissions | squote }}
     {{- end }}
     {{- end }}
-    {{- if .Values.replica.enabled }}
-    {{- if .Values.auth.enabled }}
+    {{- if and .Values.auth.enabled (or .Values.replica.enabled $isCluster) }}
     {{- $name := .Values.replica.replicationUser }}
     {{- $user := get (include "aikv.users" . | fromYaml) $name | required "replica.replicationUser must be one of auth.aclUsers" }}
     echo 'masteruser "{{ $name }}"'
     # The quotes of the file know these two escapes.
     printf 'masterauth "%s"\n' "$(sed 's/[\\"]/\\&/g' {{ printf "/passwords/%s" (include "aikv.passwordKey" (list $name $user)) | squote }})"
     {{- end }}
+    {{- if .Values.replica.enabled }}
     case $HOSTNAME in
       *-0) ;;
-      *) echo 'replicaof {{ include "aikv.fullname" . }}-0.{{ include "aikv.fullname" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }} 6379' ;;
+      *) echo 'replicaof {{ include "aikv.fullname" . }}-0.{{ include "aikv.domain" . }} 6379' ;;
     esac
     {{- end }}
+  {{- if $isCluster }}
+  # Runs before a pod gets SIGTERM. A master hands its shard over while it can still
+  # redirect clients, and then keeps serving until they have had time to leave.
+  drain.sh: |
+    cli() { timeout 5 {{ include "aikv.cli" . }} "$@"; }
+    is_master() { cli role | grep -qx master; }
+    # A node that has been removed from the cluster can only give its clients errors.
+    if cli cluster info | grep -q '^cluster_slots_assigned:0'; then exit; fi
+    # The second field begins with host:port@bus-port, and the third has the flags.
+    cli cluster replicas "$(cli cluster myid)" |
+      awk '$3 == "slave" { sub(/:[0-9]+@.*/, "", $2); print $2 }' |
+      while read -r replica; do
+        is_master || break
+        cli -h "$replica" cluster failover </dev/null
+        for _ in 1 2 3 4 5; do is_master && sleep 1; done
+      done
+    sleep {{ .Values.cluster.drainSeconds }}
+  {{- end }}

@@ -27,7 +27,7 @@ metadata:
   name: {{ include "aikv.fullname" $ }}
   labels:
     {{- include "aikv.labels" $ | nindent 4 }}
-    {{- with .extraLabels }}
+    {{- with merge (dict) (.extraLabels | default dict) (.additionalLabels | default dict) }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
   {{- with .annotations }}

@@ -1,9 +1,13 @@
 {{- with .Values.podDisruptionBudget }}
-{{- if and .enabled $.Values.replica.enabled }}
+{{- if and .enabled (or $.Values.replica.enabled (gt (include "aikv.shardSize" $ | int) 1)) }}
+{{- $budget := . }}
+{{- range $shard := until (include "aikv.shardCount" $ | int) }}
+{{- with $budget }}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "aikv.fullname" $ }}
+  name: {{ include "aikv.shardName" (list $ $shard) }}
   labels:
     {{- include "aikv.labels" $ | nindent 4 }}
 spec:
@@ -17,7 +21,9 @@ spec:
   {{- end }}
   selector:
     matchLabels:
-      {{- include "aikv.selectorLabels" $ | nindent 6 }}
+      {{- include "aikv.shardLabels" (list $ $shard) | nindent 6 }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.networkPolicy }}
@@ -49,10 +55,18 @@ spec:
   {{- with .ingress }}
   ingress:
     {{- toYaml . | nindent 4 }}
+    {{- if include "aikv.isCluster" $ }}
+    - from:
+        {{- include "aikv.peers" (list $ "" "-setup") | trim | nindent 8 }}
+    {{- end }}
   {{- end }}
   {{- with .egress }}
   egress:
     {{- toYaml . | nindent 4 }}
+    {{- if include "aikv.isCluster" $ }}
+    - to:
+        {{- include "aikv.peers" (list $ "" "-etcd") | trim | nindent 8 }}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- if .Values.serviceAccount.create }}

@@ -1,13 +1,15 @@
 {{- $name := include "aikv.fullname" . }}
-{{- $storage := .Values.dataStorage }}
+{{- $isCluster := include "aikv.isCluster" . }}
+{{- $storage := include "aikv.storage" . | fromYaml }}
 {{- $claim := $storage.persistentVolumeClaimName }}
-{{- if and $claim .Values.replica.enabled }}
-{{- fail "dataStorage.persistentVolumeClaimName is one volume, and replicas need one each" }}
-{{- end }}
+{{- /* A cluster has a StatefulSet per shard, and anything else has one. */}}
+{{- range $shard := until (include "aikv.shardCount" . | int) }}
+{{- with $ }}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ include "aikv.shardName" (list . $shard) }}
   labels:
     {{- include "aikv.labels" . | nindent 4 }}
   {{- with .Values.workloadAnnotations }}
@@ -16,14 +18,23 @@ metadata:
   {{- end }}
 spec:
   serviceName: {{ $name }}-headless
-  replicas: {{ ternary (add1 .Values.replica.replicas) 1 .Values.replica.enabled }}
+  replicas: {{ include "aikv.shardSize" . }}
+  {{- if $isCluster }}
+  # No node is ready before the cluster is formed, and that needs all of them.
+  podManagementPolicy: Parallel
+  # Lets clients find a new pod before an upgrade deletes the next one.
+  minReadySeconds: 5
+  {{- end }}
   selector:
     matchLabels:
-      {{- include "aikv.selectorLabels" . | nindent 6 }}
+      {{- include "aikv.shardLabels" (list . $shard) | nindent 6 }}
   template:
     metadata:
       labels:
         {{- include "aikv.labels" . | nindent 8 }}
+        {{- if $isCluster }}
+        aikv/shard: {{ $shard | quote }}
+        {{- end }}
         {{- with .Values.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -35,35 +46,14 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "aikv.serviceAccountName" . }}
-      automountServiceAccountToken: {{ .Values.serviceAccount.automount }}
-      enableServiceLinks: false
+      {{- include "aikv.podSettings" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      {{- with concat .Values.global.imagePullSecrets .Values.imagePullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . }}
-        {{- end }}
-      {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
-      {{- with .Values.runtimeClassName }}
-      runtimeClassName: {{ . }}
-      {{- end }}
-      securityContext:
-        {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.affinity }}
+      {{- if $isCluster }}
       affinity:
-        {{- toYaml . | nindent 8 }}
+        {{- include "aikv.antiAffinity" (list . .Values.affinity (include "aikv.shardLabels" (list . $shard))) | nindent 8 }}
+      {{- else if .Values.affinity }}
+      affinity:
+        {{- toYaml .Values.affinity | nindent 8 }}
       {{- end }}
       {{- with .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
@@ -74,6 +64,23 @@ spec:
           image: {{ include "aikv.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [sh, /config/configure.sh]
+          {{- if $isCluster }}
+          env:
+            - name: CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: {{ .Values.cluster.existingSecret | default (printf "%s-cluster" $name) }}
+                  key: cluster-secret
+            - name: CLUSTER_STORE
+              {{- with .Values.cluster.etcd.existingSecret }}
+              valueFrom:
+                secretKeyRef:
+                  name: {{ . }}
+                  key: cluster-store
+              {{- else }}
+              value: {{ include "aikv.storeUrl" . | quote }}
+              {{- end }}
+          {{- end }}
           securityContext:
             {{- toYaml .Values.securityContext | nindent 12 }}
           {{- with .Values.initResources }}
@@ -98,25 +105,58 @@ spec:
         - name: aikv
           image: {{ include "aikv.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- if $isCluster }}
+          args:
+            - /run/aikv/aikv.conf
+            - --cluster-announce-hostname
+            - $(POD_NAME).{{ include "aikv.domain" . }}
+            - --cluster-announce-ip
+            {{- if .Values.tls.enabled }}
+            # A certificate can name the pods, but not their changing addresses.
+            - $(POD_NAME).{{ include "aikv.domain" . }}
+            {{- else }}
+            # Other nodes learn a new address from the store, sooner than from DNS.
+            - $(POD_IP)
+            {{- end }}
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, /config/drain.sh]
+          {{- else }}
           args: [/run/aikv/aikv.conf]
+          {{- end }}
           securityContext:
             {{- toYaml .Values.securityContext | nindent 12 }}
           ports:
             - name: tcp
               containerPort: 6379
-            {{- if .Values.metrics.enabled }}
+            {{- if $isCluster }}
+            - name: bus
+              containerPort: 16379
+            {{- with .Values.cluster.directPortOffset }}
+            - name: direct
+              containerPort: {{ add 6379 . }}
+            {{- end }}
+            {{- end }}
+            {{- if or .Values.metrics.enabled $isCluster }}
             - name: metrics
               containerPort: 9121
             {{- end }}
-          {{- if or .Values.auth.enabled .Values.env }}
+          {{- if or .Values.auth.enabled .Values.env $isCluster }}
           env:
+            {{- if $isCluster }}
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+            {{- end }}
             {{- if .Values.auth.enabled }}
             # For redis-cli, in probes and by hand.
-            - name: REDISCLI_AUTH
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "aikv.passwordSecret" . }}
-                  key: {{ include "aikv.defaultPasswordKey" . }}
+            {{- include "aikv.passwordVariable" . | nindent 12 }}
             {{- end }}
             {{- range $key, $value := .Values.env }}
             - name: {{ $key }}
@@ -124,8 +164,12 @@ spec:
             {{- end }}
           {{- end }}
           {{- $cli := include "aikv.cli" . }}
-          {{- $isAlive := printf "%s ping" $cli }}
-          {{- $isReady := printf "%s ping | grep -q PONG" $cli }}
+          {{- $isAlive := dict "exec" (dict "command" (list "sh" "-c" (printf "%s ping" $cli))) }}
+          {{- $isReady := dict "exec" (dict "command" (list "sh" "-c" (include "aikv.readinessTest" .))) }}
+          {{- if $isCluster }}
+          {{- $isAlive = dict "httpGet" (dict "path" "/livez" "port" "metrics") }}
+          {{- $isReady = dict "httpGet" (dict "path" "/readyz" "port" "metrics") }}
+          {{- end }}
           {{- if .Values.startupProbe.enabled }}
           startupProbe:
             {{- include "aikv.probe" (dict "probe" .Values.startupProbe "test" $isAlive) | nindent 12 }}
@@ -152,6 +196,11 @@ spec:
               mountPath: /run/aikv
             - name: tmp
               mountPath: /tmp
+            {{- if $isCluster }}
+            - name: config
+              mountPath: /config
+              readOnly: true
+            {{- end }}
             {{- if .Values.tls.enabled }}
             - name: tls
               mountPath: /tls
@@ -196,8 +245,7 @@ spec:
         {{- end }}
   {{- if and $storage.enabled (not $claim) }}
   persistentVolumeClaimRetentionPolicy:
-    whenDeleted: {{ ternary "Retain" "Delete" $storage.keepPvc }}
-    whenScaled: Retain
+    {{- toYaml $storage.retention | nindent 4 }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -219,3 +267,5 @@ spec:
           requests:
             storage: {{ $storage.requestedSize }}
   {{- end }}
+{{- end }}
+{{- end }}

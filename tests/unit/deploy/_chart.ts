@@ -1,0 +1,64 @@
+/** Renders the Helm chart. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import type { ObjectMeta } from "kubernetes-types/meta/v1.d.ts";
+import { parseAllDocuments } from "yaml";
+
+export const ROOT: string = fileURLToPath(
+  new URL("../../../", import.meta.url),
+);
+export const CHART = `${ROOT}deploy/helm/aikv`;
+
+/** A part of what Helm renders that the tests look into. */
+export interface Resource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: ObjectMeta;
+  // deno-lint-ignore no-explicit-any
+  readonly [key: string]: any;
+}
+
+export async function command(
+  program: string,
+  args: string[],
+): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command(program, {
+    args,
+    cwd: ROOT,
+    env: { NO_COLOR: "1" },
+  }).output();
+  const decoder = new TextDecoder();
+  assert(success, decoder.decode(stderr) + decoder.decode(stdout));
+  return decoder.decode(stdout);
+}
+
+/** Renders the chart with these values as release `shop`. */
+export async function render(
+  values: unknown,
+  options: string[] = [],
+): Promise<Resource[]> {
+  const file = await Deno.makeTempFile({ suffix: ".json" });
+  try {
+    await Deno.writeTextFile(file, JSON.stringify(values));
+    const args = ["template", "shop", CHART, "--values", file, ...options];
+    return parseAllDocuments(await command("helm", args))
+      .map((document) => document.toJS())
+      .filter((resource) => resource !== null);
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+/** The resource of a kind and name; without a name, the first of the kind. */
+export function find(
+  resources: readonly Resource[],
+  kind: string,
+  name?: string,
+): Resource {
+  const found = resources.find((resource) =>
+    resource.kind === kind &&
+    (name ?? resource.metadata.name) === resource.metadata.name
+  );
+  assert(found, `no ${kind} ${name ?? ""}`);
+  return found;
+}

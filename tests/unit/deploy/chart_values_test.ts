@@ -1,0 +1,131 @@
+/** What the Helm chart makes of its values, and which it refuses. */
+import assert from "node:assert/strict";
+import released from "../../compatibility/golden/acacf855/helm_values.json" with {
+  type: "json",
+};
+import { find, render } from "./_chart.ts";
+import { programTest } from "./_programs.ts";
+
+const cluster = (values: object = {}) => ({
+  cluster: { enabled: true, ...values },
+});
+
+programTest(
+  ["helm"],
+  "unknown and contradictory values are errors",
+  async () => {
+    const cases: readonly [object, RegExp][] = [
+      [{ replicas: 3 }, /replicas/],
+      [{ cluster: { enable: true } }, /enable\b/],
+      [{ replica: { sentinel: { enabled: true } } }, /sentinel/],
+      [{ auth: { aclUsers: { a: { permission: "+get" } } } }, /permission\b/],
+      [cluster({ shards: 0 }), /shards/],
+      [cluster({ secret: "short" }), /secret/],
+      [cluster({ etcd: { url: "http://etcd" } }), /url/],
+      [cluster({ etcd: { url: "etcd://a", existingSecret: "b" } }), /either/],
+      [cluster({ drainSeconds: 110 }), /terminationGracePeriodSeconds/],
+      [{ ...cluster(), replica: { enabled: true } }, /set cluster\.replicas/],
+      [{ ...cluster(), dataStorage: { enabled: false } }, /keeps its identity/],
+    ];
+    for (const [values, message] of cases) {
+      await assert.rejects(render(values), message);
+    }
+  },
+);
+
+programTest(["helm"], "the values of acacf855 keep working", async () => {
+  const own = { auth: { ...released.auth, password: "secret" } };
+  const replica = { ...released.replica, enabled: true };
+  const expected = await render({ ...own, replica: { enabled: true } });
+  assert.deepEqual(await render({ ...released, ...own, replica }), expected);
+  // `helm upgrade --reuse-values` leaves out the defaults that are newer.
+  const newer = {
+    persistence: null,
+    persistentVolumeClaimRetentionPolicy: null,
+  };
+  assert.deepEqual(
+    await render({ ...own, cluster: null, replica: { ...replica, ...newer } }),
+    expected,
+  );
+  // Kubernetes refuses an upgrade that changes these.
+  const { metadata, spec } = find(expected, "StatefulSet");
+  assert.deepEqual(
+    [metadata.name, spec.serviceName, spec.podManagementPolicy],
+    ["shop-aikv", "shop-aikv-headless", undefined],
+  );
+  assert.deepEqual(spec.selector.matchLabels, {
+    "app.kubernetes.io/name": "aikv",
+    "app.kubernetes.io/instance": "shop",
+  });
+});
+
+programTest(
+  ["helm"],
+  "replica.persistence sets the volumes, as in Valkey's chart",
+  async () => {
+    const { spec } = find(
+      await render({
+        dataStorage: { enabled: false },
+        replica: {
+          enabled: true,
+          persistence: {
+            size: "100Gi",
+            storageClass: "fast",
+            accessModes: ["ReadWriteOncePod"],
+          },
+          persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" },
+        },
+      }),
+      "StatefulSet",
+    );
+    assert.deepEqual(spec.volumeClaimTemplates[0].spec, {
+      accessModes: ["ReadWriteOncePod"],
+      storageClassName: "fast",
+      resources: { requests: { storage: "100Gi" } },
+    });
+    assert.deepEqual(spec.persistentVolumeClaimRetentionPolicy, {
+      whenDeleted: "Retain",
+      whenScaled: "Delete",
+    });
+    assert.doesNotMatch(JSON.stringify(spec.template.spec.volumes), /"data"/);
+  },
+);
+
+programTest(
+  ["helm"],
+  "each shard has its own anti-affinity and budget, beside the user's",
+  async () => {
+    const mine = { topologyKey: "rack" };
+    const key = "requiredDuringSchedulingIgnoredDuringExecution";
+    const resources = await render({
+      ...cluster({ shards: 30, replicas: 2, topologyKey: "zone" }),
+      affinity: { podAntiAffinity: { [key]: [mine] } },
+    });
+    for (const name of ["shop-aikv-0", "shop-aikv-29"]) {
+      const { selector, template, replicas } =
+        find(resources, "StatefulSet", name).spec;
+      assert.equal(replicas, 3);
+      assert.deepEqual(template.spec.affinity.podAntiAffinity, {
+        [key]: [mine, { topologyKey: "zone", labelSelector: selector }],
+      });
+      const budget = find(resources, "PodDisruptionBudget", name).spec;
+      assert.deepEqual(budget, { maxUnavailable: 1, selector });
+    }
+  },
+);
+
+programTest(
+  ["helm"],
+  "a long name leaves room for the suffixes of a cluster",
+  async () => {
+    const resources = await render({
+      ...cluster({ shards: 101 }),
+      fullnameOverride: "x".repeat(80),
+      nameOverride: "y".repeat(80),
+    });
+    for (const { kind, metadata: { name } } of resources) {
+      assert(name!.length <= (kind === "StatefulSet" ? 52 : 63), name);
+    }
+    assert.doesNotMatch(JSON.stringify(resources), /name":"y[^"]{63}/);
+  },
+);
