@@ -20,6 +20,7 @@ function ip(...args: readonly string[]): void {
 
 /** A machine. */
 export interface NetworkMachine {
+  readonly index: number;
   readonly address: string;
   /** Words before a command that make it run there. */
   readonly command: readonly string[];
@@ -30,38 +31,36 @@ export class Namespaces implements Disposable {
   readonly machines: readonly NetworkMachine[];
   readonly #names: string[] = [];
   readonly #hub: string;
+  #machineCount = 0;
 
   constructor(count: number) {
-    const prefix = `aikv-${Deno.pid}`;
-    this.#hub = `${prefix}-hub`;
+    this.#hub = `aikv-${Deno.pid}-hub`;
     this.#add(this.#hub);
     ip("-n", this.#hub, "link", "add", "hub", "type", "bridge");
     ip("-n", this.#hub, "link", "set", "hub", "up");
-    this.machines = Array.from({ length: count }, (_, index) => {
-      const name = `${prefix}-${index}`;
-      this.#add(name);
-      const port = `port${index}`;
-      const own = ["-n", name];
-      const hub = ["-n", this.#hub];
-      ip(
-        ...hub,
-        "link",
-        "add",
-        port,
-        "type",
-        "veth",
-        "peer",
-        "net0",
-        "netns",
-        name,
-      );
-      ip(...hub, "link", "set", port, "master", "hub", "up");
-      const address = `10.177.0.${index + 1}`;
-      ip(...own, "address", "add", `${address}/24`, "dev", "net0");
-      ip(...own, "link", "set", "net0", "up");
-      ip(...own, "link", "set", "lo", "up");
-      return { address, command: ["ip", "netns", "exec", name] };
-    });
+    this.machines = Array.from(
+      { length: count },
+      (_, index) => this.plugIn(`10.177.0.${index + 1}`),
+    );
+  }
+
+  /** Adds a machine with an address in 10.177.0.0/24. */
+  plugIn(address: string): NetworkMachine {
+    const index = this.#machineCount++;
+    const name = `aikv-${Deno.pid}-${index}`;
+    this.#add(name);
+    const port = `port${index}`;
+    const own = ["-n", name];
+    const hub = ["-n", this.#hub];
+    // It follows from the address, so that ARP caches stay right when that is used again.
+    const octet = Number(address.split(".")[3]).toString(16);
+    const peer = ["net0", "address", `02:00:0a:b1:00:${octet}`, "netns", name];
+    ip(...hub, "link", "add", port, "type", "veth", "peer", ...peer);
+    ip(...hub, "link", "set", port, "master", "hub", "up");
+    ip(...own, "address", "add", `${address}/24`, "dev", "net0");
+    ip(...own, "link", "set", "net0", "up");
+    ip(...own, "link", "set", "lo", "up");
+    return { index, address, command: ["ip", "netns", "exec", name] };
   }
 
   /** Why there can be none; undefined if there can. */

@@ -1,0 +1,65 @@
+/** A release of the chart with a cluster, as the tests of it deploy and check it. */
+
+import { strict as assert } from "node:assert";
+import { render, type Resource } from "../../unit/deploy/_chart.ts";
+import type { Kubernetes } from "./_kubernetes.ts";
+import {
+  assertShape,
+  EARLIER_RELEASE,
+  EARLIER_TAG,
+  IS_LONG,
+  PATIENCE,
+} from "./_scenario.ts";
+
+export const PASSWORD = 'a "b" \\ c';
+
+/** Values of the chart. */
+export interface Values {
+  readonly cluster:
+    & { shards: number; replicas: number }
+    & Record<string, unknown>;
+  readonly [name: string]: unknown;
+}
+
+/** Values for the earlier image. `acacf855` has no direct ports, and cannot run the jobs. */
+export function earlier(values: Values): Values {
+  const ports = EARLIER_RELEASE === undefined ? {} : { directPortOffset: 0 };
+  const cluster = { ...values.cluster, ...ports };
+  return { ...values, cluster, image: { tag: EARLIER_TAG } };
+}
+
+let revision = 0;
+
+/** Renders the next revision. `helm template` cannot look up generated secrets, so they are set. */
+export function renderCluster(values: Values): Promise<Resource[]> {
+  return render({
+    image: { tag: "current" },
+    auth: { password: PASSWORD },
+    valkeyConfig: `appendonly yes\n${PATIENCE}`,
+    // It stands in for the revision, which is always 1 in `helm template`.
+    workloadAnnotations: { revision: `${++revision}` },
+    ...values,
+    cluster: {
+      enabled: true,
+      secret: 'sixteen "characters" \\ or more',
+      job: { imageTag: "current" },
+      ...IS_LONG ? {} : { drainSeconds: 2 },
+      ...values.cluster,
+    },
+  });
+}
+
+/** Deploys the values, and checks the shape of the cluster and that no server has crashed. */
+export async function deploy(
+  kubernetes: Kubernetes,
+  values: Values,
+  cli?: readonly string[],
+): Promise<void> {
+  await kubernetes.deploy(await renderCluster(values));
+  const { shards, replicas } = values.cluster;
+  const { container } = kubernetes.pods.get("shop-aikv-0-0")!;
+  await assertShape(container!, shards, replicas, cli);
+  for (const { name, restartCount } of kubernetes.pods.values()) {
+    if (!name.includes("etcd")) assert.equal(restartCount, 0, name);
+  }
+}

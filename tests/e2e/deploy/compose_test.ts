@@ -1,0 +1,94 @@
+/**
+ * The cluster of `docker-compose.yml`, run from the rendered file under load. `_scenario.ts`
+ * names the variables that make the test longer and start it from an earlier release.
+ */
+
+import { Compose, NODES, type Project, renderProject } from "./_compose.ts";
+import { Load } from "./_load.ts";
+import {
+  assertShape,
+  deploymentTest,
+  EARLIER_RELEASE,
+  EARLIER_TAG,
+  IS_LONG,
+  PATIENCE,
+} from "./_scenario.ts";
+
+const FOURTH_SHARD = ["deploy/docker/fourth-shard.yml"];
+
+const PASSWORD = "open sesame";
+
+async function render(files: readonly string[] = []): Promise<Project> {
+  const project = await renderProject(files, { AIKV_PASSWORD: PASSWORD });
+  project.configs.node.content += PATIENCE;
+  return project;
+}
+
+/** The project with the earlier image on its nodes. `acacf855` has no direct ports. */
+function earlier(project: Project): Project {
+  const { services, configs: { node } } = project;
+  for (const name of NODES) {
+    services[name] = { ...services[name], image: `aikv:${EARLIER_TAG}` };
+  }
+  if (EARLIER_RELEASE !== undefined) {
+    node.content = node.content.replace(/^cluster-direct-port.*\n/m, "");
+  }
+  return project;
+}
+
+deploymentTest(
+  "docker-compose",
+  "Compose's cluster forms, is upgraded, survives lost containers and grows",
+  async (engine) => {
+    const cli = ["env", `REDISCLI_AUTH=${PASSWORD}`, "redis-cli"];
+    const compose = new Compose(engine, earlier(await render()));
+    await compose.up();
+    await assertShape(compose.container("node1"), 3, 1, cli);
+    const load = new Load(engine, {
+      host: "nodes",
+      port: 6379,
+      password: PASSWORD,
+    });
+
+    compose.project = await render();
+    await load.isUpgradedUnder(async () => {
+      for (const name of NODES) {
+        await compose.stop(name);
+        await compose.up([name]);
+      }
+    });
+
+    const losses = IS_LONG
+      ? [...NODES, "etcd1", "etcd2", "etcd3"].map((name) => [name])
+      : [];
+    for (const names of [...losses, ["node2", "etcd1"]]) {
+      await load.survives(`losing ${names}`, () => compose.lose(...names));
+      await compose.up(names);
+    }
+
+    compose.project = await render(FOURTH_SHARD);
+    await load.isUndisturbedBy("adding a shard", () => compose.up());
+    await assertShape(compose.container("node8"), 4, 1, cli);
+
+    if (IS_LONG) {
+      await load.survives("losing two volumes", async () => {
+        await compose.lose("node1", "etcd2");
+        for (const name of ["node1", "etcd2"]) {
+          await Deno.remove(engine.volume(name), { recursive: true });
+        }
+        await compose.up(["etcd2", "setup"]);
+      });
+      await load.survives("losing etcd3", () => compose.lose("etcd3", "node1"));
+      await compose.up();
+      await assertShape(compose.container("node8"), 4, 1, cli);
+      await load.survives("down and up", async () => {
+        const names = Object.keys(compose.project.services);
+        for (const name of names.filter((name) => name !== "setup")) {
+          await compose.stop(name);
+        }
+        await compose.up(names.toReversed());
+      });
+    }
+    await load.verify();
+  },
+);
