@@ -128,3 +128,17 @@ Deno.test("the dashboard and the alerts use only metrics that there are", async 
   assert.ok(used.size > 30);
   assert.deepEqual([...used].filter((name) => !names.has(name)), []);
 });
+
+Deno.test("a node reports its place in the in-sync set, and no text as a number", async () => {
+  const text = await nodeMetricsText();
+  for (
+    const line of [
+      "aikv_cluster_node_master 1",
+      "aikv_cluster_node_in_sync 1",
+      "aikv_cluster_min_in_sync 1",
+      "aikv_cluster_format_error 0",
+      "aikv_cluster_formats_held_back 0",
+    ]
+  ) assert.ok(text.includes(`\n${line}\n`), line);
+  assert.doesNotMatch(text, /redis_cluster_(node_name|peers|format_error)/);
+});

@@ -11,6 +11,7 @@ export function unreadiness(
   if ((persistence.writeRefusal() ?? appendOnly.writeRefusal()) !== undefined) {
     return "writes are refused after a disk error";
   }
+  if (cluster?.health.formatProblem) return cluster.health.formatProblem;
   const { master } = replication;
   if (master !== undefined && master.state !== "connected") {
     return "the link to the master is down";

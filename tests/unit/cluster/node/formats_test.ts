@@ -10,6 +10,7 @@ import {
   parseFormats,
   writableFormats,
 } from "../../../../src/cluster/topology/formats.ts";
+import { unreadiness } from "../../../../src/monitoring/prometheus/health.ts";
 import { Actor } from "../../../_support/simulation/time.ts";
 import fc from "../../../_support/fast_check.ts";
 import {
@@ -222,6 +223,22 @@ Deno.test("forwarding nodes and replicas refuse commands, too", async () => {
     for (const node of [first, second, replica]) {
       await assertRefuses(world, node, /configuration has format 3/);
     }
+  });
+});
+
+Deno.test("a master that meets a newer format hands over to a replica that reads it", async () => {
+  await simulate(async (world) => {
+    const [master] = await startCluster(world, 1);
+    const [replica] = await addReplicas(world, master, 1);
+    await master.call("SET", "a", "kept");
+    // The replica plays the next release, to which the format is no problem.
+    replica.server!.cluster!.health.noteEntries = () => {};
+    put(world, "store-format", "2");
+    await untilLeads(world, replica);
+    assert.equal(await replica.call("GET", "a"), "kept");
+    assert.equal(await replica.call("SET", "a", "next"), "OK");
+    await assertRefuses(world, master, /store has format 2/);
+    assert.match(String(unreadiness(master.server!)), /store has format 2/);
   });
 });
 

@@ -91,6 +91,18 @@ Deno.test("a corrupt snapshot stops that start, and stays the one to be loaded",
     assert.equal(await server.digest(), digest);
   }));
 
+Deno.test("a disk without room for the AOF stops that start, and the next one succeeds", () =>
+  simulate(async (world) => {
+    const { bytes, digest } = await makeBackup(world);
+    const server = await world.start("server", DURABLE);
+    restore(server, bytes);
+    server.files.roomBytes = 100;
+    await assert.rejects(server.start(), /append-only file .* No space left/);
+    server.files.roomBytes = Infinity;
+    await server.start();
+    assert.equal(await server.digest(), digest);
+  }));
+
 Deno.test("AOF files without a manifest are kept and reported, and not appended to", () =>
   simulate(async (world) => {
     const server = await world.start("server", DURABLE);
