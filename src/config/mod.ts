@@ -47,3 +47,4 @@ export { SlotStatistic } from "./slot_statistics.ts";
 export { quoteArgument, splitArguments } from "./split_arguments.ts";
 export { startUp } from "./startup.ts";
 export type { Startup } from "./startup.ts";
+export { parsePeers, type PeerAddress } from "./peers.ts";

@@ -24,7 +24,7 @@ export function parsePeers(list: string): PeerAddress[] | undefined {
   return peers;
 }
 
-/** What is wrong with a value of the option. */
+/** Returns the error for an invalid value of the option. */
 export function checkPeers(list: string): string | null {
   return parsePeers(list) === undefined
     ? "must be cluster bus addresses separated by commas, such as n2:16379,10.0.0.3:16379,[fd00::4]:16379"

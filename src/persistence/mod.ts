@@ -87,3 +87,5 @@ export {
   UnfitKey,
 } from "./snapshots/unfit_keys.ts";
 export { SwapFile } from "./lsm/mod.ts";
+export { CURRENT } from "./lsm/mod.ts";
+export { isEmptyRdb } from "./rdb/is_empty.ts";

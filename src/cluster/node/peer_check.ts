@@ -6,8 +6,7 @@
 
 import { ConnectError } from "../../base/connect_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
-import type { Config } from "../../config/mod.ts";
-import { parsePeers, type PeerAddress } from "../../config/peers.ts";
+import { type Config, parsePeers, type PeerAddress } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import { type Identity, NewerPeer } from "../bus/greeting.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";

@@ -35,3 +35,4 @@ export { type FoundKeys, type KeyFilter, StoredKeys } from "./stored_keys.ts";
 export type { TableWorker } from "./table_worker.ts";
 export type { Victim, VictimPolicy } from "./victims.ts";
 export { SwapFile } from "./swap_file.ts";
+export { CURRENT } from "./names.ts";

@@ -8,8 +8,7 @@ import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { ConfigValues } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
-import { CURRENT } from "../lsm/names.ts";
-import { isEmptyRdb } from "../rdb/is_empty.ts";
+import { CURRENT, isEmptyRdb } from "../mod.ts";
 
 /** Parts of the server that say where data may be. */
 export interface UnreadDataParts {

@@ -99,7 +99,9 @@ Deno.test("two instances form a shard, and stopping the master hands over", asyn
     const ports = [findFreePort(), findFreePort()];
     await using master = await startInstance(root, ports[0]);
     await using replica = await startInstance(root, ports[1]);
-    for (const node of [master, replica]) await node.says("loading:0", "INFO");
+    for (const node of [master, replica]) {
+      await node.says("\nloading:0", "INFO");
+    }
     await master.says("OK", "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
     await replica.says("OK", "CLUSTER", "MEET", "127.0.0.1", `${ports[0]}`);
     const id = await master.call("CLUSTER", "MYID");

@@ -44,7 +44,7 @@ Deno.test("a damaged file of a node, or one of Redis, is left alone", () => {
     "{": /is corrupt/,
     '{"format":1,"node":"x","cluster":"y"}': /is corrupt/,
     [`{"format":2,"node":"${nodeId(1)}","cluster":"${nodeId(1)}"}`]:
-      /is corrupt/,
+      /has format 2, which a later release/,
     [`${nodeId(1)} 127.0.0.1:7000@17000 myself,master - 0 0 1 connected\n`]:
       /is a Redis Cluster configuration file/,
   };
