@@ -115,8 +115,7 @@ export const PERSISTENCE_OPTIONS = [
     "sanitize-dump-payload",
     "no",
     ["no", "yes", "clients"],
-    "When to validate RDB files and `RESTORE` payloads fully.",
-    { noop: "AiKv always validates them fully." },
+    "Which validations of RDB files and `RESTORE` payloads `INFO` counts in `dump_payload_sanitizations`: none, all, or those of clients' payloads. AiKv always validates them fully.",
   ),
   bool(
     "appendonly",

@@ -99,6 +99,10 @@ export function followConfiguration(parts: ConfiguredParts): void {
   follow("rdbcompression", () => {
     x.rdbCompress(config.values.rdbcompression ? 1 : 0);
   });
+  follow("sanitize-dump-payload", () => {
+    const countsAll = config.values.sanitizeDumpPayload === "yes";
+    parts.stats.sanitizations.configure(countsAll, x.rdbVerified());
+  });
   follow("latency-tracking", () => {
     parts.commandStats.isTracking = config.values.latencyTracking;
   });

@@ -197,7 +197,11 @@ function restoreHandler(call: Call): void {
   const ttl = call.needInteger(2);
   if (ttl === undefined) return;
   if (ttl < 0n) return reply.error("ERR Invalid TTL value, must be >= 0");
+  const verified = call.x.rdbVerified();
   const decoded = decodeOrReply(call);
+  if (countsAsClientPayload(call)) {
+    call.services.stats.sanitizations.add(call.x.rdbVerified() - verified);
+  }
   if (decoded === undefined) return;
   if (!isStorable(call, decoded)) {
     call.x.restoreDrop();
@@ -225,6 +229,12 @@ function restoreHandler(call: Call): void {
   // The payload may be of a newer server than those that listen.
   call.translate();
   reply.ok();
+}
+
+/** Whether `sanitize-dump-payload clients` is set and applies to the caller. */
+function countsAsClientPayload({ client, isReplay, services }: Call): boolean {
+  return services.config.values.sanitizeDumpPayload === "clients" &&
+    !isReplay && !client.user.skipsSanitizing;
 }
 
 /** Contents of a payload: a document, or what the core keeps for `restoreStore`. */

@@ -43,7 +43,9 @@ export function statsLines(services: Services): string[] {
     `tracking_total_prefixes:${services.tracking.prefixCount}`,
     `unexpected_error_replies:${stats.unexpectedErrors}`,
     `total_error_replies:${stats.errorReplies}`,
-    `dump_payload_sanitizations:${services.core.x.rdbVerified()}`,
+    `dump_payload_sanitizations:${
+      services.stats.sanitizations.count(services.core.x.rdbVerified())
+    }`,
     `total_reads_processed:${stats.readsProcessed}`,
     `total_writes_processed:${stats.writesProcessed}`,
     // Threads read and write for all clients, or there are none.

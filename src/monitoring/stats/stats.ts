@@ -1,6 +1,7 @@
 /** Counters behind INFO: of the server, and of each command. */
 
 import { Histogram } from "./histogram.ts";
+import { Sanitizations } from "./sanitizations.ts";
 
 const SAMPLES = 16;
 
@@ -96,6 +97,7 @@ export class ServerStats {
   readonly defrag = { percent: 0, sinceMs: 0, totalMs: 0 };
   /** The core's counts of keys that had changed tier at the last CONFIG RESETSTAT. */
   tierMovesAtReset = { promotions: 0, demotions: 0 };
+  readonly sanitizations = new Sanitizations();
   outputLimitDisconnections = 0;
   queryLimitDisconnections = 0;
   /** Denials of access control. */
@@ -265,6 +267,7 @@ export class ServerStats {
     this.expireCycleMs = 0;
     this.expireTimeCapReached = 0;
     this.defrag.totalMs = 0;
+    this.sanitizations.reset();
     this.outputLimitDisconnections = 0;
     this.queryLimitDisconnections = 0;
     this.cronRuns = 0;

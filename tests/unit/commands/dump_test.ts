@@ -228,7 +228,7 @@ Deno.test("a file with a stream that is not as long as it says is loaded, and th
   );
 });
 
-Deno.test("INFO counts the payloads that were verified, until the figures are reset", async () => {
+Deno.test("INFO counts the validations that sanitize-dump-payload asks for, until the figures are reset", async () => {
   const { client } = await started();
   await client.send("HSET h a 1");
   const payload = await dump(client, "h");
@@ -236,11 +236,21 @@ Deno.test("INFO counts the payloads that were verified, until the figures are re
     /dump_payload_sanitizations:(\d+)/.exec(
       await client.send("INFO stats"),
     )![1];
-  assert.equal(await verified(), "0");
-  await restore(client, "r", payload);
-  assert.equal(await verified(), "1");
+  const counts: string[] = [];
+  for (const mode of ["no", "yes", "no", "clients", "yes"]) {
+    await client.send(`CONFIG SET sanitize-dump-payload ${mode}`);
+    await restore(client, `r${counts.length}`, payload);
+    counts.push(await verified());
+  }
+  assert.deepEqual(counts, ["0", "1", "1", "2", "3"]);
   await client.send("CONFIG RESETSTAT");
   assert.equal(await verified(), "0");
+  await restore(client, "again", payload);
+  assert.equal(await verified(), "1");
+  await client.send("CONFIG SET sanitize-dump-payload clients");
+  await client.send("ACL SETUSER default skip-sanitize-payload");
+  await restore(client, "skipped", payload);
+  assert.equal(await verified(), "1");
 });
 
 Deno.test("RESTORE propagates when the key expires, and DEL where it has already", async () => {
