@@ -34,6 +34,10 @@ import { Wire } from "./wire.ts";
 
 /** Looks for signs of life in the time in which a link without any is given up. */
 const CHECKS = 4;
+/** A handshake gets so long at least: on a busy machine, retries only add to the load. */
+export const HANDSHAKE_MS_MIN = 5000;
+/** A timer may fire early by this share of its interval. */
+const EARLY_SHARE = 1 / 20;
 
 /** Dependencies of {@linkcode Links}. */
 export interface LinksParts extends GreetingParts {
@@ -280,7 +284,7 @@ export class Links {
   ): Promise<Link> {
     try {
       const stream = await this.#connect(node);
-      const timeoutMs = this.#parts.timeoutMs();
+      const timeoutMs = Math.max(this.#parts.timeoutMs(), HANDSHAKE_MS_MIN);
       const link = await this.#greet(
         stream,
         this.#parts.isAskingOnly ? "question" : purpose,
@@ -417,12 +421,19 @@ export class Links {
 
   // --------------------------------------------------------------------- time
 
+  /**
+   * Timer coalescing: all nodes look at multiples of the interval on the wall clock, so
+   * each wakes once for the pings of all others, and not once for each.
+   */
   #schedule(): void {
     const intervalMs = this.#intervalMs;
+    const untilNextMs = intervalMs - this.#parts.clock.nowMs() % intervalMs;
+    // A timer that was early is not followed by another at once.
+    const isEarly = untilNextMs < intervalMs * EARLY_SHARE;
     this.#timer = setTimeout(() => {
       this.#schedule();
       this.#check(intervalMs);
-    }, intervalMs);
+    }, untilNextMs + (isEarly ? intervalMs : 0));
   }
 
   get #intervalMs(): number {

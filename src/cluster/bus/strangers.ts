@@ -10,8 +10,8 @@ import {
 } from "./greeting.ts";
 import { Wire } from "./wire.ts";
 
-/** Peers on a busy machine may take so long to say who they are. */
-const PATIENCE_MS_MIN = 5000;
+/** Peers on a busy machine may take so long to say who they are: as long as CLUSTER MEET waits. */
+const PATIENCE_MS_MIN = 15_000;
 /** At most one line of the log so often about peers that are not let in. */
 const LOG_MS = 10_000;
 

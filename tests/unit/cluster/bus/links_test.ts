@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
+import { HANDSHAKE_MS_MIN } from "../../../../src/cluster/bus/links.ts";
 import { Channel } from "../../../../src/cluster/bus/channel.ts";
 import { simulate, type World } from "../../../_support/simulation/mod.ts";
 import { BUS_PORT, Node, TIMEOUT_MS } from "./_nodes.ts";
@@ -166,7 +167,10 @@ Deno.test("a node that is asked who it is, and does not answer, is not taken for
     const [one, other] = await makeNodes(world, 2);
     other.actor.stop();
     one.links.keep([other.name]);
-    await world.run(2 * TIMEOUT_MS);
+    // A busy machine gets longer for the handshake than a short timeout would allow.
+    await world.run(HANDSHAKE_MS_MIN - 100);
+    assert.equal(one.links.problemWith(other.name), undefined);
+    await world.run(200);
     assert.equal(
       one.links.problemWith(other.name),
       "handshake timed out",
@@ -278,7 +282,8 @@ async function talk(world: World, node: Node, text: string): Promise<string> {
     }
     isClosed = true;
   });
-  const isOver = await world.time.runUntil(() => isClosed, 6 * TIMEOUT_MS);
+  // A silent one has as long as CLUSTER MEET waits: 15 seconds.
+  const isOver = await world.time.runUntil(() => isClosed, 16_000);
   assert.ok(isOver, "the stranger was not closed");
   return heard;
 }
@@ -328,5 +333,20 @@ Deno.test("many strangers do not keep a node out", async () => {
     new Channel<Note>(one.links, "notes").send(other.name, { number: 1 });
     await world.run(10);
     assert.deepEqual(heard, ["0:1"]);
+  });
+});
+
+Deno.test("idle nodes ping each other in bursts, whenever they were started", async () => {
+  await simulate(async (world) => {
+    const nodes: Node[] = [];
+    for (let index = 0; index < 5; index++) {
+      nodes.push(new Node(world, index));
+      await world.run(47);
+    }
+    for (const { links } of nodes) links.keep(nodes.map(({ name }) => name));
+    await world.run(2 * TIMEOUT_MS);
+    const looksMs = nodes.map(({ links }) => links.heardMs(nodes[0].name));
+    assert(Math.min(...looksMs) > 0);
+    assert(Math.max(...looksMs) - Math.min(...looksMs) < 5, `${looksMs}`);
   });
 });

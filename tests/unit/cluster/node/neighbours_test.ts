@@ -149,3 +149,19 @@ Deno.test("nodes that do not meet in a folder need a secret, and a port for each
     );
   });
 });
+
+Deno.test("a node that meets another may stall during the handshake", async () => {
+  await simulate(async (world) => {
+    const one = await startNode(world, "one");
+    const other = await startNode(world, "other");
+    const client = await one.connect();
+    other.stop();
+    client.post("CLUSTER", "MEET", other.host, 6379);
+    await world.run(100);
+    one.stop();
+    other.goOn();
+    await world.run(8000);
+    one.goOn();
+    assert.equal(await client.reply(), "OK");
+  });
+});
