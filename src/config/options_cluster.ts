@@ -113,9 +113,9 @@ export const CLUSTER_OPTIONS = [
   ),
   number(
     "cluster-busy-timeout",
-    15_000n,
-    [0n, 3_600_000n],
-    "Milliseconds for which the other nodes of the shard wait while a command blocks this node, before they treat it as failed. With 0, they wait no longer than for a dead node.",
+    -1n,
+    [-1n, 3_600_000n],
+    "Milliseconds for which the other nodes of the shard wait while a command blocks this node, before they treat it as failed. With -1, the value of `cluster-node-timeout` applies. With 0, they wait no longer than for a dead node.",
     { since: "aikv" },
   ),
   number(

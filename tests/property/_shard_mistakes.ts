@@ -266,8 +266,8 @@ export const MISTAKES: readonly Mistake[] = [
       ],
       [
         CANDIDACY,
-        "state.hasListened(heardMs, store.failoverMs); // R16",
-        "state.hasListened(heardMs, store.failoverMs) || heardMs === this.#startedMs;",
+        "this.#parts.following.isSilentSince(heardMs); // R16",
+        "this.#parts.following.isSilentSince(heardMs) || heardMs === this.#startedMs;",
       ],
     ],
   },

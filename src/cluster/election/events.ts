@@ -85,6 +85,8 @@ export type ShardEvent =
   | { readonly kind: "disconnected"; readonly link: string }
   /** The connection to a node's process has ended: a hint, which may be wrong. */
   | { readonly kind: "unreachable"; readonly node: string }
+  /** An operator has closed the stream of a replica; the backlog has this size. */
+  | { readonly kind: "stream-killed"; readonly backlogBytes: number }
   /**
    * A node is alive, but its executing thread is stalled. That is no promise: it only
    * defers suspicion, for `limitMs` at most.

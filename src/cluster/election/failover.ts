@@ -98,8 +98,15 @@ export class Candidacy {
     if (isNew && delayMs > 0) {
       state.act({ kind: "note", note: { kind: "backs-off", delayMs } });
     }
-    const waitMs = this.#preferredCount(record) * store.pauseMs + delayMs;
-    return state.isPast(this.#readySinceMs + waitMs);
+    // Time that was allowed for overload counts towards the backoff.
+    const silentMs = state.held.acceptedEpoch < record.epoch
+      ? this.#readySinceMs
+      : this.#parts.following.heardMs + store.failoverMs;
+    const dueMs = Math.max(
+      this.#readySinceMs,
+      Math.min(this.#readySinceMs, silentMs) + delayMs,
+    );
+    return state.isPast(dueMs + this.#preferredCount(record) * store.pauseMs);
   }
 
   /** Elections back off only where nothing but silence speaks against the leader. */
@@ -118,11 +125,11 @@ export class Candidacy {
     if (this.hasEnded(record) || aheadOfEpoch === record.epoch) return true; // R20
     // The silence was a former leader's: one that has just been elected gets its own T.
     const isUntried = state.held.acceptedEpoch < record.epoch &&
-      !state.isPast(this.#opposed.sinceMs + store.failoverMs);
-    if (isUntried) return false;
+      !state.isOverdue(this.#opposed.sinceMs, store.failoverMs);
+    if (isUntried || this.#parts.following.isExcused) return false;
     // A closed connection is not explained by a pause of this process.
     return (isDoubted && state.isPast(heardMs + store.failoverMs)) ||
-      state.hasListened(heardMs, store.failoverMs); // R16
+      this.#parts.following.isSilentSince(heardMs); // R16
   }
 
   #isUseful(record: ShardRecord, isWanted: boolean): boolean {

@@ -10,6 +10,9 @@ import type { Accept, Decline, Heartbeat, LeaderName } from "./messages.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
+/** A replica asks for at most so many times T for its overload: writes wait meanwhile. */
+const ANNOUNCED_MAX = 4;
+
 /** See the top of the file. */
 export class Following {
   readonly #state: MemberState;
@@ -28,7 +31,11 @@ export class Following {
   #cameMs: number;
   /** The latest acknowledgement to this leader. */
   #acked = { offset: -1, sentMs: -Infinity };
+  /** The allowance for overload in the latest acknowledgement, which may be lost, and in the one before. */
+  #announcedMs: readonly [number, number] = [0, 0];
   #isDoubted = false;
+  /** When a leader that has been busy for half of its limit will be T beyond it. */
+  #hungMs: number | undefined = undefined;
   /** When a leader was last heard. */
   heardMs: number;
   /**
@@ -62,7 +69,7 @@ export class Following {
 
   /** Whether all is as usual: nobody has to be asked about the leader. */
   get isSettled(): boolean {
-    return this.#hasLeader && !this.#isDoubted &&
+    return this.#hasLeader && !this.#isDoubted && !this.#isHung &&
       !this.#state.hasListened(this.heardMs, 2 * this.#store.pauseMs);
   }
 
@@ -71,10 +78,34 @@ export class Following {
     return this.#isDoubted;
   }
 
+  /** Whether the leader has been silent for T since a time, and overload does not explain it. */
+  isSilentSince(sinceMs: number): boolean {
+    const { failoverMs } = this.#store;
+    // A new attempt to follow gets its own time.
+    if (sinceMs === this.heardMs && this.#isHung) return true;
+    return this.#state.hasListened(sinceMs, failoverMs) &&
+      this.#state.isOverdue(this.#cameMs, failoverMs);
+  }
+
+  /** Whether the leader may still wait for this replica, as it was asked to (R14b). */
+  get isExcused(): boolean {
+    const overloadMs = Math.max(...this.#announcedMs);
+    return overloadMs > 0 &&
+      !this.#state.isPast(this.#cameMs + this.#store.failoverMs + overloadMs);
+  }
+
   /** The leader counts as heard, but no longer than `limitMs` without a heartbeat of its own. */
   noteBusy(limitMs: number): void {
     if (this.#state.hasListened(this.#cameMs, limitMs)) return;
     this.heardMs = this.#state.nowMs;
+    if (this.heardMs < this.#cameMs + limitMs / 2) return;
+    this.#hungMs = Math.max(this.#cameMs + limitMs, this.heardMs) +
+      this.#store.failoverMs;
+  }
+
+  /** Whether the leader has used up its limit. Pauses of this process do not excuse that. */
+  get #isHung(): boolean {
+    return this.#hungMs !== undefined && this.#state.isPast(this.#hungMs);
   }
 
   /** The connection to the leader's process has ended: that may mean anything. */
@@ -84,18 +115,19 @@ export class Following {
 
   /** Follows a leader, if it does not do so already. */
   pursue(leader: LeaderName): void {
-    const { failoverMs, pauseMs } = this.#store;
+    const { pauseMs } = this.#store;
     if (leader.epoch < this.#leastEpoch) return;
     if (leader.epoch <= this.#leader.epoch) {
       const sinceMs = Math.max(this.#askedMs, this.heardMs);
       const isDue = this.#hasLeader
         // A snapshot is worth waiting for.
         ? this.#phase === "following" &&
-          this.#state.hasListened(sinceMs, failoverMs)
+          this.isSilentSince(sinceMs)
         : this.#state.isPast(this.#askedMs + pauseMs);
       if (!isDue) return;
     }
     this.stop();
+    if (leader.epoch > this.#leader.epoch) this.#hungMs = undefined;
     const { held, nowMs, run } = this.#state;
     this.#phase = "asking";
     this.#leader = leader;
@@ -222,8 +254,15 @@ export class Following {
     const { nowMs, held } = this.#state;
     this.heardMs = nowMs;
     this.#isDoubted = false;
+    this.#hungMs = undefined;
     this.#sentMs = message.sentMs;
     this.#cameMs = nowMs;
+    const { failoverMs } = this.#store;
+    const overloadMs = this.#state.pauses.overloadMs(failoverMs, nowMs);
+    this.#announcedMs = [
+      Math.round(Math.min(overloadMs, ANNOUNCED_MAX * failoverMs)),
+      this.#announcedMs[0],
+    ];
     if (this.#phase !== "following") return;
     held.commit(message.committedOffset);
     this.acknowledge();
@@ -247,6 +286,7 @@ export class Following {
       run,
       offset,
       sentMs,
+      overloadMs: this.#announcedMs[0] || undefined,
     });
   }
 }

@@ -77,6 +77,8 @@ export class LeaderRole {
     if (this.#leadership.isMute) return;
     if (this.#leadership.isOutdated(from, message)) return;
     if (this.#isOutside(from)) return this.#dismiss(from, link);
+    // The replica asks again.
+    if (this.#changes.removesBeforeResync(from, message)) return;
     const kind = this.#leadership.answerTo(message);
     if (kind === "ahead") {
       return this.#state.send(from, { kind, link, epoch: this.epoch });
@@ -117,6 +119,11 @@ export class LeaderRole {
   /** A node counts as silent unless it is heard from now on. */
   doubt(node: string): void {
     this.#changes.doubt(node);
+  }
+
+  /** An operator has closed the stream of some replica. */
+  noteKilledStream(backlogBytes: number): void {
+    this.#changes.noteKilledStream(backlogBytes);
   }
 
   /** A node is alive, but stalled. */

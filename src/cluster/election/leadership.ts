@@ -22,6 +22,10 @@ export interface AcknowledgedCopy extends ListedCopy {
   sentMs: number;
   /** When it last got further, or had everything. */
   progressMs: number;
+  /** It has no stream, so a write would not reach it. */
+  isDetached?: boolean;
+  /** It asks to be waited for so much longer, as its machine is overloaded. */
+  overloadMs?: number;
 }
 
 /** Attempt by which a node follows. */
@@ -126,6 +130,8 @@ export class Leadership {
       one.progressMs = nowMs;
     }
     one.run = run;
+    one.isDetached = ack.isDetached;
+    if (ack.sentMs >= one.sentMs) one.overloadMs = ack.overloadMs;
     one.sentMs = Math.max(ack.sentMs, one.sentMs); // R11
   }
 

@@ -15,6 +15,7 @@ import { strict as assert } from "node:assert";
 import type { ShardAction, ShardEvent, ShardSettings } from "./events.ts";
 import { type FoundCopy, HeldCopy } from "./held_copy.ts";
 import { LeaderRole } from "./leader_role.ts";
+import type { LocalPauses } from "./local_pauses.ts";
 import type { HeardLeader, Here, ShardMessage } from "./messages.ts";
 import { Outage } from "./outage.ts";
 import {
@@ -39,6 +40,8 @@ export interface ShardMemberParts {
   readonly found: FoundCopy | undefined;
   /** The record as an earlier process of the node knew it. */
   readonly memory?: RecordMemory;
+  /** The pauses of the process, which outlast its membership of a shard. */
+  readonly pauses?: LocalPauses;
 }
 
 /** See the top of the file. */
@@ -55,11 +58,11 @@ export class ShardMember {
   #isDraining = false;
 
   constructor(
-    { settings, run, newCopy, found, memory }: ShardMemberParts,
+    { settings, run, newCopy, found, memory, pauses }: ShardMemberParts,
     nowMs: number,
   ) {
     const held = new HeldCopy(found, newCopy(), settings.isDurable);
-    const state = new MemberState(settings, run, held, nowMs);
+    const state = new MemberState(settings, run, held, nowMs, pauses);
     const store = new StoreDialogue(state, memory);
     const check = new RecordCheck(state, store);
     const here = () => this.#here("");
@@ -165,6 +168,8 @@ export class ShardMember {
       case "unreachable":
         following.doubt(event.node);
         return this.#leader?.doubt(event.node);
+      case "stream-killed":
+        return this.#leader?.noteKilledStream(event.backlogBytes);
       case "busy":
         this.#replica.noteBusy(event.node, event.limitMs);
         return this.#leader?.noteBusy(event.node, event.limitMs);

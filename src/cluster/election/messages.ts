@@ -64,6 +64,13 @@ export interface Acknowledgement {
   readonly offset: number;
   /** Of the heartbeat that it answers. */
   readonly sentMs: number;
+  /** Present while the replica waits for the leader to accept its partial resync. */
+  readonly isDetached?: true;
+  /**
+   * Present if the replica's machine is overloaded. Both sides wait so much longer for
+   * each other, so a member is still removed before it campaigns (R14b).
+   */
+  readonly overloadMs?: number;
 }
 
 /** A node that hears no leader, or doubts the record, asks the others. */

@@ -5,6 +5,7 @@
 
 import type { RemovalReason } from "./events.ts";
 import type { AcknowledgedCopy, Leadership } from "./leadership.ts";
+import type { Follow } from "./messages.ts";
 import {
   isListed,
   type ListedCopy,
@@ -18,6 +19,9 @@ import type { StoreDialogue } from "./store_dialogue.ts";
 
 /** A member that promises, but gets no further for so many times T, is as good as silent. */
 const STANDSTILL = 4;
+
+/** A killed replica waits so many times T for its removal; after that it continues. */
+const KILL_TIMEOUTS = 8;
 
 /** A planned change of leader, for which nothing more is written (R21). */
 interface Handover {
@@ -40,6 +44,8 @@ export class RecordChanges {
   readonly #doubtedMs = new Map<string, number>();
   /** When a member was last excused for being busy, by node. */
   readonly #busyMs = new Map<string, number>();
+  /** The size of the backlog at the latest CLIENT KILL of a replica, and until when that counts. */
+  #killed = { backlogBytes: Infinity, untilMs: -Infinity };
   /** A copy that has so much will soon have everything. */
   #nearOffset: number;
   #nextNearOffset: number;
@@ -69,6 +75,27 @@ export class RecordChanges {
   /** A node is silent unless it is heard from now on. */
   doubt(node: string): void {
     this.#doubtedMs.set(node, this.#state.nowMs);
+  }
+
+  /** An operator has closed the stream of some replica. */
+  noteKilledStream(backlogBytes: number): void {
+    const untilMs = this.#state.nowMs + KILL_TIMEOUTS * this.#store.failoverMs;
+    this.#killed = { backlogBytes, untilMs };
+  }
+
+  /**
+   * Whether a member that asks for its stream again is to be removed first (R14b). After
+   * CLIENT KILL, no more than the backlog is kept for it, unless the set needs it (R14a).
+   */
+  removesBeforeResync(node: string, { copy, position }: Follow): boolean {
+    const { held, nowMs, settings } = this.#state;
+    const leadership = this.#leadership;
+    const { backlogBytes, untilMs } = this.#killed;
+    const isRemoved = nowMs < untilMs && leadership.isMember(copy) &&
+      leadership.record.inSync.length > settings.minInSync &&
+      held.offset - position.offset > backlogBytes;
+    if (isRemoved) this.doubt(node);
+    return isRemoved;
   }
 
   /** A busy member counts as heard, but no longer than `limitMs` without progress. */
@@ -192,6 +219,14 @@ export class RecordChanges {
     return isStuck ? "stuck" : undefined;
   }
 
+  /** Whether a silent member has used up the allowance for overload that it announced. */
+  #isOverdue(copy: string): boolean {
+    const one = this.#leadership.acknowledged.get(copy);
+    if (!one?.overloadMs) return true;
+    const timeoutMs = this.#store.failoverMs / 2 + one.overloadMs;
+    return this.#state.isPast(one.sentMs + timeoutMs);
+  }
+
   #joined(inSync: readonly ListedCopy[]): readonly ListedCopy[] | undefined {
     const leadership = this.#leadership;
     const { held, nowMs } = this.#state;
@@ -217,7 +252,7 @@ export class RecordChanges {
     const { settings: { others } } = this.#state;
     const canJoin = (one: AcknowledgedCopy) =>
       !isListed(inSync, one.copy) && others.includes(one.node) &&
-      this.#silenceOf(one) === undefined;
+      !one.isDetached && this.#silenceOf(one) === undefined;
     const present = joining && acknowledged.get(joining);
     if (
       present && canJoin(present) &&
@@ -239,6 +274,7 @@ export class RecordChanges {
         ? this.#silenceOf(one)
         : "left";
       if (reason === undefined) continue;
+      if (reason === "silent" && !this.#isOverdue(copy)) continue;
       this.#state.act({
         kind: "note",
         note: { kind: "removes", node, reason },

@@ -12,7 +12,7 @@ export class MemberState extends Decisions<ShardAction> {
   /** Number of this process, no other's. */
   readonly run: string;
   readonly held: HeldCopy;
-  readonly pauses = new LocalPauses();
+  readonly pauses: LocalPauses;
   /** A command is under way whose effects are still to come (R23). */
   hasRunningCommand = false;
 
@@ -21,16 +21,24 @@ export class MemberState extends Decisions<ShardAction> {
     run: string,
     held: HeldCopy,
     nowMs: number,
+    pauses = new LocalPauses(),
   ) {
     super(nowMs);
     this.settings = settings;
     this.run = run;
     this.held = held;
+    this.pauses = pauses;
   }
 
   /** Whether this process has listened for so long since a time; its own pauses do not count. */
   hasListened(sinceMs: number, durationMs: number): boolean {
     return this.isPast(sinceMs + durationMs + this.pauses.pausedMs(sinceMs));
+  }
+
+  /** Whether a node's last sign is older than T plus the allowance for overload. */
+  isOverdue(signMs: number, failoverMs: number): boolean {
+    const overloadMs = this.pauses.overloadMs(failoverMs, this.nowMs);
+    return this.isPast(signMs + failoverMs + overloadMs);
   }
 
   send(to: string, message: ShardMessage): void {

@@ -45,6 +45,7 @@ import {
 } from "../forwarding/node/stand_ins.ts";
 import { forwardingMap } from "./forwarding_map.ts";
 import { CopyOffsets } from "./copy_offsets.ts";
+import { DeletedSlots } from "./deleted_slots.ts";
 import { DeltaStore } from "./delta_store.ts";
 import { Departure, type LateReplicas } from "./departure.ts";
 import type { Identity } from "./identity.ts";
@@ -93,6 +94,7 @@ interface OwnParts extends UnfinishedParts {
   };
   readonly replication: NodeShardParts["replication"] & {
     readonly stream: { readonly offset: number };
+    readonly replicas: readonly { readonly state: string }[];
     readonly committed: NodeShardParts["replies"];
     readonly master?: NodeHealthParts["replication"]["master"];
   };
@@ -157,6 +159,8 @@ export class ClusterNode implements ClusterControl {
   readonly #journal: SlotJournal;
   readonly #strayKeys: StrayKeys;
   readonly #voluntaryMoves: VoluntaryMoves;
+  readonly #deleted: DeletedSlots;
+  #departure: Departure | undefined = undefined;
   #replies: ReadyReplies;
   #hasData = false;
   /** Answers for the commands of the transaction that is being executed. */
@@ -175,6 +179,7 @@ export class ClusterNode implements ClusterControl {
   ) {
     this.#parts = parts;
     this.#identity = identity;
+    this.#deleted = new DeletedSlots(parts);
     this.neighbours = new Neighbours({
       ...parts,
       identity,
@@ -243,7 +248,7 @@ export class ClusterNode implements ClusterControl {
     });
     this.#offsets = new CopyOffsets({
       links: this.links,
-      own: () => parts.replication.stream.offset,
+      own: () => this.#shownOffset,
       others: () =>
         [...this.view.nodes.keys()].filter((node) => node !== this.view.me),
     });
@@ -361,15 +366,13 @@ export class ClusterNode implements ClusterControl {
 
   /** How the node ends, given what every master does with its replicas. */
   departure(catchUp: LateReplicas): LateReplicas {
-    const heirs = () => {
-      const { me, myShard, nodes } = this.view;
-      return myShard.inSync.filter((node) =>
-        node !== me && !nodes.get(node)!.facts.staysReplica
-      );
-    };
-    return new Departure({
+    return this.#departure = new Departure({
       shard: this.#shard,
-      heirs,
+      view: () => this.view,
+      onlineCount: () =>
+        this.#parts.replication.replicas.filter(({ state }) =>
+          state === "online"
+        ).length,
       catchUp,
       heartbeats: this.neighbours.heartbeats,
       forwarding: this.forwarding,
@@ -424,6 +427,8 @@ export class ClusterNode implements ClusterControl {
     const { blocking, log, pubsub, touched, whenSettled } = this.#parts;
     this.routing.view = view;
     this.health.noteEntries(this.#keeper.formatProblem);
+    this.#deleted.follow(view, before);
+    this.#departure?.follow();
     this.#shard.follow();
     this.#journal.follow();
     this.moves.follow(view);
@@ -474,11 +479,17 @@ export class ClusterNode implements ClusterControl {
 
   // ---------------------------------------------------------------- replies
 
+  /** During a full sync it is 0, as in Redis, so that clients are not sent here to read. */
+  get #shownOffset(): number {
+    const { master, stream } = this.#parts.replication;
+    return master?.state === "sync" ? 0 : stream.offset;
+  }
+
   #newReplies(view: ClusterView): ReadyReplies {
-    const { replication } = this.#parts;
     return new ReadyReplies(view, {
       offsetOf: (node) =>
-        node === view.me ? replication.stream.offset : this.#offsets.of(node),
+        node === view.me ? this.#shownOffset : this.#offsets.of(node),
+      listedShards: () => this.#deleted.listedShards(view),
       links: () => this.neighbours.facts(),
       linkOverflows: () => this.neighbours.overflowCount,
       activeMigrations: () =>
@@ -506,6 +517,10 @@ export class ClusterNode implements ClusterControl {
 
   cutLinks(node: string, direction: "to" | "from"): void {
     this.links.cut(node, direction);
+  }
+
+  noteKilledReplica(): void {
+    this.#shard.noteKilledReplica();
   }
 
   approachOf(client: Client): Approach {

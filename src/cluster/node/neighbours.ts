@@ -19,6 +19,7 @@ import type { Identity } from "./identity.ts";
 import { answerStrangers, identify, lookUp } from "./meeting.ts";
 import { PeerCheck } from "./peer_check.ts";
 import { Publishing, type PublishingParts } from "./publishing.ts";
+import { ReachReports } from "./reach_reports.ts";
 
 /** A node is given at least so long to show a sign of life. */
 const TIMEOUT_MS_MIN = 1000;
@@ -46,6 +47,7 @@ export class Neighbours {
   readonly peerCheck: PeerCheck;
   readonly #port: ClusterPort;
   readonly #publishing: Publishing;
+  readonly #reports: ReachReports;
   /** Name by which the others know this node. */
   #me: string;
   /**
@@ -70,6 +72,7 @@ export class Neighbours {
         Math.max(config.values.clusterNodeTimeout, TIMEOUT_MS_MIN),
       onChange: (node) => {
         if (this.links.isLinked(node)) this.heartbeats.noteLinked(node);
+        this.#reports.noteChange(node);
         parts.onChange(node);
       },
     };
@@ -81,6 +84,7 @@ export class Neighbours {
       ...parts,
       identify: (address) => identify(port, address),
     });
+    this.#reports = new ReachReports(this.links, parts.log.cluster);
     this.#publishing = new Publishing({ ...parts, links: this.links });
   }
 
@@ -106,6 +110,7 @@ export class Neighbours {
   close(): Promise<void> {
     this.heartbeats.close();
     this.peerCheck.close();
+    this.#reports.close();
     return this.#port.close();
   }
 
@@ -124,6 +129,7 @@ export class Neighbours {
     this.#me = me;
     this.links.keep(nodes.keys());
     this.#publishing.follow(view);
+    this.#reports.follow(view);
     const peers = new Map<string, NodeAddress>();
     for (const { id } of [myShard.master, ...myShard.replicas]) {
       const address = addresses.get(id);

@@ -10,6 +10,7 @@ import {
   type Store,
   StoreError,
 } from "../metadata_store/store.ts";
+import { busyLimitMs } from "../bus/node/busy_nodes.ts";
 import type { ClusterView } from "../topology/view.ts";
 import type {
   ClusterHealth,
@@ -106,10 +107,9 @@ export class NodeHealth implements ClusterHealth {
     const isAnyBusy = this.#parts.clock.monotonicMs() < this.#busyUntilMs;
     const canRemove = this.storeState === "available" && !this.#isAtMinimum;
     if (!isAnyBusy && !canRemove) return 0;
-    const { clusterBusyTimeout, clusterFailoverTimeout } =
-      this.#parts.config.values;
-    const removalMs = REMOVAL_TIMEOUTS * clusterFailoverTimeout;
-    return Math.max(REMOVAL_MS_MAX, clusterBusyTimeout + removalMs);
+    const { values } = this.#parts.config;
+    const removalMs = REMOVAL_TIMEOUTS * values.clusterFailoverTimeout;
+    return Math.max(REMOVAL_MS_MAX, busyLimitMs(values) + removalMs);
   }
 
   get #isAtMinimum(): boolean {

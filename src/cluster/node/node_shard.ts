@@ -8,6 +8,7 @@ import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
 import type { Executable, ShardSettings } from "../election/events.ts";
 import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
+import { LocalPauses } from "../election/local_pauses.ts";
 import type { ShardMessage } from "../election/messages.ts";
 import {
   foundingState,
@@ -48,7 +49,10 @@ export interface NodeShardParts extends ServiceHoldParts {
     readonly directed: ShardReplication & { empty(): Promise<void> };
   };
   readonly effects: { readonly isInTransaction: boolean };
-  readonly scripting: { depose(): void };
+  readonly scripting: {
+    readonly libraries: { readonly count: number };
+    depose(): void;
+  };
   /** Why the disk takes no writes, if so. */
   readonly refusals: { readonly diskText: string | undefined };
   readonly store: Store;
@@ -103,6 +107,7 @@ export class NodeShard {
   readonly #parts: NodeShardParts;
   readonly #file: ShardFile;
   readonly #hold: ServiceHold;
+  readonly #pauses = new LocalPauses();
   #place: Place | undefined = undefined;
   #saved: SavedCopy | undefined = undefined;
   #memory: RecordMemory | undefined = undefined;
@@ -216,6 +221,12 @@ export class NodeShard {
     // A later process of the leader's node says nothing about the leader (R1).
     if (leader?.node === node && processOf(leader.run) !== run) return;
     this.#place?.runner.tell({ kind: "busy", node, limitMs });
+  }
+
+  /** CLIENT KILL has closed the connection of a replica. */
+  noteKilledReplica(): void {
+    const backlogBytes = this.#parts.config.values.replBacklogSize;
+    this.#place?.runner.tell({ kind: "stream-killed", backlogBytes });
   }
 
   /** The connection to a node has ended. */
@@ -333,6 +344,7 @@ export class NodeShard {
       newId: () => randomId(parts.random),
       found,
       memory,
+      pauses: this.#pauses,
       remember: (memory) => {
         this.#memory = memory;
         this.#write();
@@ -429,7 +441,7 @@ export class NodeShard {
     const { replication } = this.#parts;
     const { directed: { offset }, stream } = replication;
     // No data are no others' either.
-    const isEmpty = offset === 0 && !this.#hasKeys();
+    const isEmpty = offset === 0 && !this.#hasData();
     if (
       notes === undefined || !(isEmpty || isPartOf(notes, stream.id, offset))
     ) {
@@ -459,11 +471,16 @@ export class NodeShard {
   /** Data from elsewhere, which are like no others. */
   #foreignCopy(): FoundCopy | undefined {
     const { directed } = this.#parts.replication;
-    const hasData = this.#hasKeys();
+    const hasData = this.#hasData();
     if (hasData !== directed.offset > 0) directed.restart(hasData ? 1 : 0);
     if (!hasData) return undefined;
     const saved = { copy: "", acceptedEpoch: 0, epochs: [] };
     return { saved, offset: directed.offset, isWhole: false };
+  }
+
+  /** Function libraries are replicated too, and outlast FLUSHALL and CLUSTER RESET. */
+  #hasData(): boolean {
+    return this.#hasKeys() || this.#parts.scripting.libraries.count > 0;
   }
 
   #hasKeys(): boolean {

@@ -16,6 +16,7 @@ import type {
   ShardSettings,
 } from "../election/events.ts";
 import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
+import type { LocalPauses } from "../election/local_pauses.ts";
 import { ShardMember } from "../election/member.ts";
 import type { ShardMessage } from "../election/messages.ts";
 import {
@@ -50,6 +51,8 @@ export interface ShardRunnerParts {
   /** The record as an earlier process knew it, and how to keep that for the next. */
   readonly memory?: RecordMemory;
   remember?(memory: RecordMemory): void;
+  /** The pauses of the process, which outlast its membership of a shard. */
+  readonly pauses?: LocalPauses;
   readonly replication: ShardReplication;
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
@@ -88,6 +91,8 @@ export interface ShardReplication {
   set onGrown(onGrown: () => void);
   /** The stream stays from the returned offset on. */
   set keepFrom(offset: () => number);
+  /** Frees the part of the stream that exceeds the backlog and is no longer needed. */
+  trim(): void;
   rest(address: MasterAddress): void;
   follow(address: MasterAddress, direction: Direction): void;
   restart(offset: number): void;
@@ -120,6 +125,10 @@ export class ShardRunner {
   #hasGrown = false;
   /** Data are being replaced: offsets mean nothing meanwhile. */
   #isLoading = false;
+  /** The leader has yet to accept the partial resync that this replica asks for. */
+  #isDetached = false;
+  /** The latest acknowledgement that has said so. */
+  #detachedAck: { to: string; message: ShardMessage } | undefined = undefined;
   #executes: Executable | undefined = undefined;
   #leaseEndMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -129,13 +138,13 @@ export class ShardRunner {
   committedOffset = 0;
 
   constructor(parts: ShardRunnerParts) {
-    const { replication, settings, run, found, memory } = parts;
+    const { replication, settings, run, found, memory, pauses } = parts;
     this.#knowsRecord = memory !== undefined;
     this.#parts = parts;
     this.#recordKey = shardKey(parts.shard);
     this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
     this.#member = new ShardMember(
-      { settings, run, newCopy: () => parts.newId(), found, memory },
+      { settings, run, newCopy: () => parts.newId(), found, memory, pauses },
       parts.clock.monotonicMs(),
     );
     replication.rest(NOBODY);
@@ -218,6 +227,7 @@ export class ShardRunner {
     if (next.kind === "message" && next.message.kind === "ack") {
       return undefined;
     }
+    if (next.kind === "message" && next.message.kind === "follow") this.#trim();
     const { offset } = this.#parts.replication;
     const isRunning = this.#parts.hasRunningCommand?.() === true;
     const isWriter = this.#executes !== undefined || this.#hasRunningCommand;
@@ -227,6 +237,14 @@ export class ShardRunner {
     if (!isWriter || isRunning === this.#hasRunningCommand) return undefined;
     this.#hasRunningCommand = isRunning;
     return { kind: "command", isRunning };
+  }
+
+  /** The answer to a replica does not count on a stream that the next write would free. */
+  #trim(): void {
+    const { replication } = this.#parts;
+    const { startOffset } = replication;
+    replication.trim();
+    if (replication.startOffset !== startOffset) this.#hasGrown = true;
   }
 
   /** All that has been added to the log, as one event. */
@@ -264,10 +282,10 @@ export class ShardRunner {
   // ------------------------------------------------------------------ actions
 
   #act(action: ShardAction): void {
-    const { replication, send, save, onLeft } = this.#parts;
+    const { replication, save, onLeft } = this.#parts;
     switch (action.kind) {
       case "send":
-        return send(action.to, action.message);
+        return this.#send(action.to, action.message);
       case "read":
         return this.#read();
       case "swap":
@@ -314,6 +332,20 @@ export class ShardRunner {
     }
   }
 
+  #send(to: string, message: ShardMessage): void {
+    const isMarked = this.#isDetached && message.kind === "ack";
+    if (isMarked) this.#detachedAck = { to, message };
+    this.#parts.send(to, isMarked ? { ...message, isDetached: true } : message);
+  }
+
+  /** Repeats the latest acknowledgement, so that joining does not wait for a heartbeat. */
+  #noteConnected(): void {
+    const ack = this.#detachedAck;
+    this.#isDetached = false;
+    this.#detachedAck = undefined;
+    if (ack !== undefined) this.#send(ack.to, ack.message);
+  }
+
   #serve(executes: Executable | undefined): void {
     if (executes === this.#executes) return;
     this.#executes = executes;
@@ -335,11 +367,14 @@ export class ShardRunner {
       replication.offset === this.#member.offset;
     if (copy === undefined && !isAsTold) return this.#disown();
     this.#isLoading = copy !== undefined;
+    this.#isDetached = copy === undefined;
+    this.#detachedAck = undefined;
     this.#story.noteFollowing();
     replication.follow(addressOf(leader), {
       historyId: this.#historyOf(epoch),
       copy,
       onLoaded: (offset) => this.tell({ kind: "loaded", link, offset }),
+      onConnected: () => this.#noteConnected(),
       onEnd: () => this.tell({ kind: "disconnected", link }),
     });
   }

@@ -14,7 +14,7 @@ import {
 } from "./replies.ts";
 import { encodeReply, type ReplyValue } from "./resp.ts";
 import { type InfoFigures, infoLines, nodesText } from "./texts.ts";
-import type { ClusterView } from "./view.ts";
+import type { ClusterView, ShardView } from "./view.ts";
 
 /** Names of the replies, as those of CLUSTER's subcommands. */
 export type ReadyReply =
@@ -27,6 +27,8 @@ export type ReadyReply =
 
 /** Facts besides the view, which replies may tell a little late. */
 export interface PassingFigures extends CopyFigures, InfoFigures {
+  /** The shards with the slots that clients are sent there for, if those differ from the view's. */
+  listedShards?(): readonly ShardView[];
   links(): readonly LinkFacts[];
   /** Whether there is a link to a node; when that changes, so do these replies. */
   isLinked(node: string): boolean;
@@ -87,14 +89,18 @@ export class ReadyReplies {
     return infoLines(this.#view, this.#figures);
   }
 
+  get #listed(): Pick<ClusterView, "shards"> {
+    return { shards: this.#figures.listedShards?.() ?? this.#view.shards };
+  }
+
   #make(name: ReadyReply, approach: Approach): ReplyValue {
     const view = this.#view;
     const figures = this.#figures;
     switch (name) {
       case "slots":
-        return slotsReply(view, approach, figures);
+        return slotsReply(this.#listed, approach, figures);
       case "shards":
-        return shardsReply(view, approach, figures);
+        return shardsReply(this.#listed, approach, figures);
       case "nodes":
         return { text: nodesText(view, approach, figures) };
       case "info":

@@ -27,7 +27,7 @@ export interface LinkFacts {
 
 /** CLUSTER SLOTS: rows of slots, each with its master and the replicas that can be read from. */
 export function slotsReply(
-  { shards }: ClusterView,
+  { shards }: Pick<ClusterView, "shards">,
   approach: Approach,
   { offsetOf }: CopyFigures,
 ): ReplyValue {
@@ -63,7 +63,7 @@ function endpointReply(
 
 /** CLUSTER SHARDS. */
 export function shardsReply(
-  { shards }: ClusterView,
+  { shards }: Pick<ClusterView, "shards">,
   approach: Approach,
   figures: CopyFigures,
 ): ReplyValue {

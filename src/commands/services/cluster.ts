@@ -131,6 +131,8 @@ export interface ClusterControl<Call> {
   readonly linkBytes: number;
   /** Breaks the links to another node, or those from it, for a moment. */
   cutLinks(node: string, direction: "to" | "from"): void;
+  /** CLIENT KILL closes the connection of a replica: no more than the backlog is kept for it. */
+  noteKilledReplica(): void;
   /** How a client is told of addresses. */
   approachOf(client: Client): Approach;
   /** A whole reply for a client, in its protocol version. */

@@ -50,6 +50,11 @@ export class DirectedReplication {
     this.#stream.keepFrom = offset;
   }
 
+  /** Frees the part of the stream that exceeds the backlog and is no longer needed. */
+  trim(): void {
+    this.#stream.backlog?.trim();
+  }
+
   /** Called when the stream has more. */
   set onGrown(onGrown: () => void) {
     this.#stream.onLonger = onGrown;

@@ -18,6 +18,8 @@ export interface Direction {
   readonly copy: DirectedCopy | undefined;
   /** All data are there, which are of this offset. */
   onLoaded(offset: number): void;
+  /** The master has begun to send its stream. */
+  onConnected?(): void;
   /** The link has ended by itself. */
   onEnd(): void;
 }

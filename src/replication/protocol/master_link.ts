@@ -341,6 +341,7 @@ export class MasterLink {
     copy.begin(stream, id);
     this.#failedChannels = 0;
     this.#enter("connected");
+    direction?.onConnected?.();
     // A master that has sent a snapshot may wait for that before it goes on.
     this.acknowledge();
     await this.#follow(source, attempt);

@@ -21,6 +21,13 @@ export interface BusyNodesParts {
   readonly onBusy: (busy: BusyNode) => void;
 }
 
+/** How long this node asks the others to wait while it is busy, in milliseconds. */
+export function busyLimitMs(
+  { clusterBusyTimeout, clusterNodeTimeout }: Config["values"],
+): number {
+  return clusterBusyTimeout < 0 ? clusterNodeTimeout : clusterBusyTimeout;
+}
+
 /** Passes each heartbeat on, and logs the stalls that outlast the failover timeout. */
 export function hearBusyNodes(
   links: Links,

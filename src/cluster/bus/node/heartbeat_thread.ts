@@ -10,6 +10,7 @@ import { type HeartbeatPlan, MUTE, PROBE } from "../heartbeat_sender.ts";
 import type { Config } from "../../../config/mod.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
 import { TlsFileError } from "../../../server/clients/tls_files.ts";
+import { busyLimitMs } from "./busy_nodes.ts";
 import type {
   ClusterPort,
   ClusterPortSettings,
@@ -143,7 +144,7 @@ export class HeartbeatThread {
   /** Undefined if the secret or a certificate cannot be read: then no link can be made at all. */
   #plan(): HeartbeatPlan | undefined {
     const { config: { values }, port, settings } = this.#parts;
-    const limitMs = values.clusterBusyTimeout;
+    const limitMs = busyLimitMs(values);
     const peers = limitMs === 0 ? [] : [...this.#peers];
     if (peers.length === 0 && this.#line === undefined) return undefined;
     try {

@@ -19,7 +19,7 @@ export function startNode(
 ): Promise<SimulatedServer> {
   return world.start(
     name,
-    `cluster-enabled yes\ncluster-node-timeout 5000\n${settings}`,
+    `cluster-enabled yes\ncluster-node-timeout 5000\ncluster-busy-timeout 15000\n${settings}`,
   );
 }
 

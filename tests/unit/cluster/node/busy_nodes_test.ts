@@ -154,6 +154,14 @@ Deno.test("a hung master is replaced after cluster-busy-timeout, and answers not
     await untilInSync(world, replica, 2);
   }));
 
+Deno.test("with a cluster-busy-timeout of -1, a hung master is replaced after cluster-node-timeout", () =>
+  withShard(1, "cluster-busy-timeout -1", async (world, master, replica) => {
+    await master.call("CONFIG", "SET", "cluster-node-timeout", 2000);
+    await world.run(10);
+    master.stall();
+    assertBetween(await timeUntil(world, () => leads(replica)), 2000, 2800);
+  }));
+
 for (const [limitMs, leastMs] of [[3000, 3000], [0, 100]]) {
   Deno.test(`a hung replica is removed after a cluster-busy-timeout of ${limitMs}`, () =>
     withShard(1, "", async (world, master, replica) => {
@@ -295,4 +303,49 @@ Deno.test("elections back off while replaced masters turn out to be alive, but n
     assert.equal(await failOver(FAULTS["is killed"]), 500);
     await world.run(120_000);
     assert.equal(await failOver(FAULTS["is stopped"]), 500);
+  }));
+
+/** Lets nodes run for moments only, as an overloaded machine does. */
+async function overload(
+  world: World,
+  ...nodes: SimulatedServer[]
+): Promise<void> {
+  for (let count = 0; count < 10; count++) {
+    for (const node of nodes) node.stop();
+    await world.run(400);
+    for (const node of nodes) node.goOn();
+    await world.run(100);
+  }
+}
+
+for (const [index, role] of ["master", "replica"].entries()) {
+  Deno.test(`on an overloaded machine, a ${role} that gets no CPU for over a second keeps its place`, () =>
+    withShard(1, "", (world, ...nodes) =>
+      assertUndisturbed(world, async () => {
+        await overload(world, ...nodes);
+        nodes[index].stop();
+        await world.run(1500);
+        nodes[index].goOn();
+      })));
+}
+
+for (const [calmMs, mostMs] of [[0, 4200], [10_000, 600]]) {
+  Deno.test(`${calmMs} ms after an overload, a master without power is replaced within ${mostMs} ms`, () =>
+    withShard(1, "", async (world, master, replica) => {
+      await overload(world, master, replica);
+      await world.run(calmMs);
+      master.cutPower();
+      assertBetween(await timeUntil(world, () => leads(replica)), 0, mostMs);
+    }));
+}
+
+Deno.test("a replica that gets little CPU replaces a hung master soon after its limit", () =>
+  withShard(1, "cluster-busy-timeout 3000", async (world, master, replica) => {
+    const startMs = world.time.nowMs;
+    master.stall();
+    for (let count = 0; count < 100 && !leads(replica); count++) {
+      await stall(world, replica, 150);
+      await world.run(5);
+    }
+    assertBetween(world.time.nowMs - startMs, 3000, 4200);
   }));

@@ -118,6 +118,23 @@ Deno.test("a master that ends in good order hands over first", async () => {
   });
 });
 
+Deno.test("a master that ends waits for a connected replica to join the in-sync set again", async () => {
+  await simulate(async (world) => {
+    const [master] = await startCluster(world, 1);
+    const [replica] = await addReplicas(world, master, 1);
+    await master.call("SET", "a", 1);
+    await world.run(1500);
+    replica.stop();
+    await untilInSync(world, master, 1);
+    (await master.connect()).post("SHUTDOWN", "NOSAVE");
+    await world.run(500);
+    replica.goOn();
+    await world.until("it has ended", () => !master.isAlive, 1000);
+    await untilLeads(world, replica);
+    assert.equal(await replica.call("INCR", "a"), 2);
+  });
+});
+
 Deno.test("a shard that ended in good order goes on with all of it, also after epochs without a write", async () => {
   await simulate(async (world) => {
     const nodes = await startCluster(world, 2, "appendonly yes");
@@ -193,8 +210,11 @@ Deno.test("a replica is not offered to clients while it loads its master's data"
     const isLoading = async (node: SimulatedServer) =>
       JSON.stringify(await node.call("CLUSTER", "SHARDS"))
         .includes('"health","loading"');
+    // The offset of the data that it drops must not count.
+    await master.call("SET", "a", 1);
+    await world.until("it is offered", () => isOffered(master));
     await master.call("CONFIG", "SET", "repl-backlog-size", "16kb");
-    await replica.call("CONFIG", "SET", "key-load-delay", 4000);
+    await replica.call("CONFIG", "SET", "key-load-delay", 40_000);
     await replica.call(
       ...["CONFIG", "SET", "loading-process-events-interval-bytes", 1024],
     );
@@ -303,6 +323,19 @@ Deno.test("a shard that has lost its leader and its record is put together again
     await untilLeads(world, one);
     assert.equal(await one.call("INCR", "a"), 2);
     await untilInSync(world, two, 2);
+  });
+});
+
+Deno.test("replicas get the libraries that their master has kept through a reset", async () => {
+  await simulate(async (world) => {
+    const [master] = await startCluster(world, 1);
+    await master.call("FUNCTION", "LOAD", LIBRARY);
+    await master.call("CLUSTER", "RESET", "HARD");
+    await master.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
+    const [replica] = await addReplicas(world, master, 1);
+    master.kill();
+    await untilLeads(world, replica);
+    assert.equal(await replica.call("FCALL", "f", 0), 7);
   });
 });
 
