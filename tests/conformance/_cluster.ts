@@ -67,8 +67,6 @@ proc spawn_instance {type base_port count args} {
     # So many servers may all stand still for longer than AiKv waits by default until it
     # elects another leader. Redis has no such option.
     foreach_redis_id id {catch {R $id config set cluster-failover-timeout ${failoverMs}}}
-    # The suite makes a master unreachable by DEBUG SLEEP, and expects it to be replaced.
-    foreach_redis_id id {catch {R $id config set cluster-busy-timeout 0}}
 }
 
 # The suite takes a port for free if no server has it. Nodes have a second one, which a

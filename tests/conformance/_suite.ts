@@ -13,6 +13,7 @@ import {
 } from "./_instances.ts";
 import type { PortRange } from "./_ports.ts";
 import { clientFor, withChosenThreads } from "./_threads.ts";
+import { parseUnadapted, UNADAPTED, UNADAPTED_TIMEOUTS } from "./_unadapted.ts";
 import {
   changedWords,
   leaveOutBlocks,
@@ -97,6 +98,7 @@ export class Suite {
    * end or its time limit. Never throws for a failure.
    */
   async runUnit(name: string): Promise<UnitResult> {
+    if (name === UNADAPTED) return await this.#runUnadapted();
     const { scratch, waiting, unitTimeoutMs } = this.options;
     const { unit, directive: own } = unitVariant(name);
     const directive = withChosenReactor(
@@ -122,13 +124,39 @@ export class Suite {
       ? await this.#command(unit, directive, skipFile)
       : await this.#instanceCommand(program, unit, directive, skipFile);
     const startMs = performance.now();
-    const { output, timedOut } = await this.#execute(command);
+    const { output, timedOut } = await this.#execute(
+      command,
+      scratch,
+      unitTimeoutMs,
+    );
     const outcome = parseSuiteOutput(output);
     const aborted = timedOut
       ? `no end after ${unitTimeoutMs} ms; last: ${lastLine(output)}`
       : outcome.aborted;
     const durationMs = Math.round(performance.now() - startMs);
     return { unit: name, ...outcome, aborted, durationMs };
+  }
+
+  /** Runs the cluster suite in a tree of its own, in which no file is changed. */
+  async #runUnadapted(): Promise<UnitResult> {
+    const { scratch, source, waiting, unitTimeoutMs, keepsFiles } =
+      this.options;
+    const tree = join(scratch, UNADAPTED);
+    const program = "runtest-cluster";
+    await copyTree(join(source, "tests"), join(tree, "tests"));
+    await Deno.mkdir(join(tree, "tests/cluster/tmp"), { recursive: true });
+    await Deno.copyFile(join(scratch, program), join(tree, program));
+    await Deno.symlink(join(scratch, "src"), join(tree, "src"));
+    const limitMs = UNADAPTED_TIMEOUTS * unitTimeoutMs;
+    const command = [`./${program}`, ...keepsFiles ? ["--dont-clean"] : []];
+    const startMs = performance.now();
+    const { output, timedOut } = await this.#execute(command, tree, limitMs);
+    const outcome = parseUnadapted(output, waiting);
+    const aborted = timedOut
+      ? `no end after ${limitMs} ms; last: ${lastLine(output)}`
+      : outcome.aborted;
+    const durationMs = Math.round(performance.now() - startMs);
+    return { unit: UNADAPTED, ...outcome, aborted, durationMs };
   }
 
   /** Writes a file of the scratch tree anew, from the suite's own. */
@@ -175,12 +203,14 @@ export class Suite {
 
   async #execute(
     [program, ...args]: readonly string[],
+    cwd: string,
+    limitMs: number,
   ): Promise<{ output: string; timedOut: boolean }> {
-    const { scratch, unitTimeoutMs, onLine } = this.options;
+    const { scratch, onLine } = this.options;
     const child = new Deno.Command(program, {
-      cwd: scratch,
+      cwd,
       args,
-      env: homeIn(scratch),
+      env: homeIn(cwd),
       // A process group of its own, so that the limit below ends every server.
       detached: true,
       stdin: "null",
@@ -191,7 +221,7 @@ export class Suite {
     const timer = setTimeout(() => {
       timedOut = true;
       killGroup(child.pid);
-    }, unitTimeoutMs);
+    }, limitMs);
     const onSignal = () => {
       killGroup(child.pid);
       Deno.removeSync(scratch, { recursive: true });

@@ -10,6 +10,7 @@ import {
   unusedWaiting,
 } from "./_report.ts";
 import { SMALL_LISTPACKS, unitVariant } from "./_suite.ts";
+import { parseUnadapted } from "./_unadapted.ts";
 import { leaveOutBlocks, renewWords, waitingIn } from "./_waiting.ts";
 
 const OUTPUT = `Starting test server at port 21168
@@ -265,6 +266,41 @@ Deno.test({
     const script = `if {[catch {${SMALL_LISTPACKS}} e]} {puts $e} {puts fine}`;
     assert.deepEqual(await runTcl(script), ["fine"]);
   },
+});
+
+const UNADAPTED_OUTPUT = `Starting redis #0 at port 30000
+\x1b[0;33;49mTesting unit: 01-x.tcl\x1b[0m
+10:00:00> first: with a colon: \x1b[0;32;49mOK\x1b[0m
+10:00:01> prints: 
+lines
+OK
+10:00:02> waits: FAILED: as expected
+(Jumping to next unit after error)
+FAILED: caught an error in the test 
+Testing unit: 02-y.tcl
+10:00:03> waits: FAILED: caught an error in the test ERR too bad
+`;
+
+Deno.test("in the unadapted run only the waiting tests of a unit may fail", () => {
+  const waiting = { "cluster/01-x": [{ name: "waits", reason: "a rule" }] };
+  const parse = (end: string) =>
+    parseUnadapted(UNADAPTED_OUTPUT + end, waiting);
+  const { passed, skipped, failed, aborted } = parse(
+    "WARNING 3 test(s) failed.\n",
+  );
+  assert.deepEqual(passed, [
+    "cluster/01-x: first: with a colon",
+    "cluster/01-x: prints",
+  ]);
+  assert.deepEqual(skipped, ["cluster/01-x: waits"]);
+  assert.deepEqual(failed.map(({ name }) => name), ["cluster/02-y: waits"]);
+  assert.equal(aborted, undefined);
+  assert.match(parse("WARNING 40 test(s) failed.\n").aborted!, /crashed/);
+  assert.equal(
+    parse(">>>>>>>> Problems starting\n").aborted,
+    "Problems starting",
+  );
+  assert.match(parse("").aborted!, /without a summary/);
 });
 
 const SENTINEL_UNIT = `

@@ -36,7 +36,8 @@ const WORK = join(ROOT, ".work/conformance");
 
 const USAGE = `deno task conformance [options] [unit …]
   sentinel stands for all units that need Sentinel, such as sentinel/05-manual,
-  cluster for those of clusters, such as cluster/02-failover
+  cluster for those of clusters, such as cluster/02-failover;
+  cluster-unadapted is ./runtest-cluster as it is, on ports from 30000 and 40000
   --server PATH       the server under test (bin/aikv-server)
   --source DIR        unpacked sources of redis, or valkey (fetched when not given)
   --update            raise baseline.json to the counts reached
@@ -45,7 +46,8 @@ const USAGE = `deno task conformance [options] [unit …]
   --part K/N          without units: of the long ones every N-th, from the K-th on
   --baseport N        first port for the suite's servers (21200)
   --portcount N       how many ports it may use (200)
-  --unit-timeout S    limit for a unit, in seconds (600)
+  --unit-timeout S    limit for a unit, in seconds (600);
+                      cluster-unadapted has six times as long
   --summary PATH      where to write the results as JSON
                       (.work/conformance/summary.json)
   --keep              leave the servers' files in .work/conformance/tree-PID
