@@ -13,7 +13,8 @@ const LONG = "30000000";
 
 /** A server whose clock is the machine's. */
 async function start() {
-  const server = await TestServer.start();
+  // On a busy machine a script would be suspended, and its reply would come late.
+  const server = await TestServer.start({ "busy-reply-threshold": "0" });
   Object.defineProperty(server, "nowMs", {
     get: () => performance.timeOrigin + performance.now(),
   });
