@@ -27,6 +27,9 @@ const SEQUENCE: readonly (readonly [string, Workload, pipeline: number])[] = [
   ["E", WORKLOADS.E, 1],
 ];
 
+/** Before the first workload, V8 has yet to compile the code that serves any request. */
+const FIRST_WARM_UP_ROUNDS = 4;
+
 /** One server, or the nodes of one cluster. */
 export type Nodes = readonly BenchServer[];
 
@@ -124,7 +127,8 @@ export async function compare(
       generator.run(workload, { connections, pipeline }, seconds);
     for (const side of sides) {
       if (maxmemoryMib !== undefined) fillPageCache(side.nodes[0].directory);
-      await side.round(run);
+      const warmUps = name === SEQUENCE[0][0] ? FIRST_WARM_UP_ROUNDS : 1;
+      for (let round = 0; round < warmUps; round++) await side.round(run);
     }
     for (const side of sides) side.startMeasuring();
     for (let round = 0; round < rounds; round++) {

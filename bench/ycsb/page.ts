@@ -119,7 +119,7 @@ const METHOD = `## Method
 - The servers of a table run side by side on loopback. Each is loaded once, and then
   runs A, B, C, F, D and E. Unlike in YCSB's recommended sequence, the records that
   D inserts stay for E.
-- After one round of warm-up, the servers take turns, and the one that goes first
+- After one round of warm-up (four before the first workload), the servers take turns, and the one that goes first
   changes each round. Throughput and p99 are medians of the rounds.
 - Latency is that of a whole operation. Each client waits for its reply before it
   sends again (a closed loop), so p99 includes the wait behind the other clients, and
