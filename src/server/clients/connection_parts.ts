@@ -35,6 +35,8 @@ export interface ConnectionParts {
   /** The fast lane, and what it has left of the input. */
   readonly lane: {
     modeFor(client: Client, bytes: number): number;
+    /** The commands that it has run in this turn. */
+    readonly calls: number;
     readonly left: number;
     readonly position: number;
   };
