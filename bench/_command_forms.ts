@@ -15,6 +15,7 @@ export const FORMS: readonly Form[] = [
 
 /** The groups of the command table whose commands need no form. */
 const ADMINISTRATIVE_GROUPS: ReadonlySet<string> = new Set([
+  "archive",
   "cluster",
   "connection",
   "lsm",

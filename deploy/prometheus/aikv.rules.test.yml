@@ -208,3 +208,26 @@ tests:
             exp_annotations:
               summary: new is in a cluster with nodes of an older release
               description: Newer formats stay unused until all nodes are upgraded. See CLUSTER MEMBERS.
+  - interval: 1m
+    input_series:
+      - series: aikv_backup_age_seconds{instance="a", mode="continuous"}
+        values: 0+60x30
+      - series: aikv_backup_age_seconds{instance="b", mode="once"}
+        values: 0+60x30
+      - series: aikv_backup_age_seconds{instance="c", mode="continuous"}
+        values: 2 2 stale
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: AikvBackupStale
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, mode: continuous }
+            exp_annotations:
+              summary: The last backup of a is 10m 0s old
+              description: Check that aikv-backup is running and that its storage accepts writes.
+      - eval_time: 20m
+        alertname: AikvBackupMissing
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: c, mode: continuous }
+            exp_annotations:
+              summary: c has had no backup since it restarted
+              description: Check that aikv-backup is running and can reach this server.

@@ -150,3 +150,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is in a cluster with nodes of an older release"
           description: "Newer formats stay unused until all nodes are upgraded. See CLUSTER MEMBERS."
+      - alert: AikvBackupStale
+        expr: aikv_backup_age_seconds{mode="continuous"} > 300 or aikv_backup_age_seconds{mode="once"} > 26 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "The last backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
+          description: "Check that aikv-backup is running and that its storage accepts writes."
+      - alert: AikvBackupMissing
+        expr: max_over_time(aikv_backup_age_seconds{mode="continuous"}[1d]) unless ignoring (mode) aikv_backup_age_seconds
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has had no backup since it restarted"
+          description: "Check that aikv-backup is running and can reach this server."

@@ -16,6 +16,7 @@ export const GENERAL_GROUPS: Readonly<Record<string, string>> = {
   server: "Server",
   cluster: "Cluster",
   lsm: "LSM engine",
+  archive: "Backup",
 };
 
 /**

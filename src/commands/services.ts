@@ -13,6 +13,14 @@ import type * as persistence from "./services/persistence.ts";
 import type * as replication from "./services/replication.ts";
 
 export type {
+  ArchiveCheckpoint,
+  ArchiveControl,
+  ArchiveFigures,
+  ArchivePosition,
+  ArchiveRead,
+  SlotChange,
+} from "./services/archive.ts";
+export type {
   AccessControl,
   ClientRegistry,
   CommandPause,

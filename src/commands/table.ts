@@ -36,6 +36,7 @@ import { psync, replconf, sync } from "./replication/sync.ts";
 import { wait, waitaof } from "./replication/wait.ts";
 import { module } from "./server/module.ts";
 import { latency } from "./server/latency.ts";
+import { archive } from "./replication/archive.ts";
 import { lsm } from "./server/lsm.ts";
 import { memory } from "./server/memory.ts";
 import { debug } from "./server/debug.ts";
@@ -74,6 +75,7 @@ import { DATA_TYPES } from "../types/registry.ts";
 /** The commands that belong to no data type. */
 const GENERAL_COMMANDS: readonly CommandSpec[] = [
   acl,
+  archive,
   asking,
   auth,
   bgrewriteaof,

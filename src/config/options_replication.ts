@@ -117,6 +117,13 @@ export const REPLICATION_OPTIONS = [
     "Maximum size of the writes that a replica buffers during a dual-channel full sync; 0 uses the hard `client-output-buffer-limit` for replicas.",
     { form: "memory", since: "8" },
   ),
+  number(
+    "archive-buffer-size",
+    256n * 1024n * 1024n,
+    [0n, LONG_MAX],
+    "Maximum size of the writes that the server keeps for `aikv-backup` until they are archived. If more accumulate, the backup has a gap. This memory does not count toward `maxmemory`.",
+    { form: "memory", since: "aikv" },
+  ),
   bool(
     "dual-channel-replication-enabled",
     true,

@@ -86,6 +86,6 @@ export {
   findUnfitKey,
   UnfitKey,
 } from "./snapshots/unfit_keys.ts";
-export { SwapFile } from "./lsm/mod.ts";
+export { type StoreFile, SwapFile, TableTransfer } from "./lsm/mod.ts";
 export { CURRENT } from "./lsm/mod.ts";
 export { isEmptyRdb } from "./rdb/is_empty.ts";

@@ -30,11 +30,12 @@ const MODULE_TYPES = DATA_TYPES.filter(({ module }) => module?.isOptional);
 
 /**
  * Groups of commands that the reference has not: those of modules, as it loads
- * none, and those of AiKv's own store.
+ * none, and those of AiKv's own store and backups.
  */
 export const OTHER_GROUPS: readonly string[] = [
   ...MODULE_TYPES.flatMap(({ groups }) => Object.keys(groups)),
   "lsm",
+  "archive",
 ];
 
 /** Categories that the reference has, too. */

@@ -44,6 +44,18 @@ export function replicationLines(services: Services): string[] {
       backlog === undefined ? 0 : backlog.start + 1
     }`,
     `repl_backlog_histlen:${backlog?.length ?? 0}`,
+    ...backupLines(replication),
+  ];
+}
+
+/** There are none until `aikv-backup` has connected. */
+function backupLines({ archiving }: ReplicationControl): string[] {
+  const { holds, heldBytes, lastBackup } = archiving.figures;
+  if (holds === 0 && lastBackup === undefined) return [];
+  return [
+    `backup_holds:${holds}`,
+    `backup_pending_bytes:${heldBytes}`,
+    `backup_age_seconds:${seconds(lastBackup?.ageMs)}`,
   ];
 }
 

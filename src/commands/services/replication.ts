@@ -11,6 +11,7 @@ import type {
 } from "../../replication/protocol/mod.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
 import type { Client } from "../client.ts";
+import type { ArchiveControl } from "./archive.ts";
 
 /** The stream of effects that replicas read. Offsets are bytes since its beginning. */
 export interface StreamFigures {
@@ -67,6 +68,7 @@ export type SyncRequest =
 /** See the top of the file. */
 export interface ReplicationControl<Call> {
   readonly stream: StreamFigures;
+  readonly archiving: ArchiveControl;
   /** In the order in which they came. */
   readonly replicas: readonly ReplicaFigures[];
   /** Whether the client of an id is sent data, be it by a second connection. */

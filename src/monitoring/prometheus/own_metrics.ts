@@ -53,10 +53,33 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
   addLimitMetrics(text, services);
   addTierMetrics(text, services);
   addReplicationMetrics(text, replication);
+  addBackupMetrics(text, replication);
   if (lsm !== undefined) addLsmMetrics(text, lsm);
   if (cluster === undefined) return;
   addClusterMetrics(text, cluster);
   addMemberMetrics(text, cluster, services.config.values.clusterMinInSync);
+}
+
+function addBackupMetrics(
+  text: MetricsText,
+  { archiving: { figures } }: ReplicationControl,
+): void {
+  text.gauge(
+    "aikv_backup_pending_bytes",
+    "Bytes of writes that the server keeps until aikv-backup has archived them.",
+    figures.heldBytes,
+  );
+  const last = figures.lastBackup;
+  if (last === undefined) return;
+  text.add(
+    "aikv_backup_age_seconds",
+    "gauge",
+    "Age of the latest point in time that aikv-backup can restore.",
+    [{
+      labels: labels({ mode: last.isContinuous ? "continuous" : "once" }),
+      value: last.ageMs / 1000,
+    }],
+  );
 }
 
 function addLimitMetrics(

@@ -1,18 +1,45 @@
 /** Copies of a store in other directories. */
 
 import { FileError } from "../../base/file_error.ts";
-import type { Files } from "../../base/interfaces.ts";
+import type { Files, FileStat, PositionedFile } from "../../base/interfaces.ts";
 import type { State } from "./edit.ts";
 import { LsmUnusable } from "./errors.ts";
 import {
   type Checksum,
   makeDurableDirectory,
+  wholeManifest,
   writeWholeManifest,
 } from "./manifest.ts";
 import { manifestName, tableName } from "./names.ts";
 import { readState } from "./recovery.ts";
 
 const COPY_BYTES = 1024 * 1024;
+
+/** A state whose tables stay on disk until it is released. */
+export interface HeldStore {
+  readonly state: State;
+  /** The manifest of a copy, to be named after `state.nextNumber`. */
+  readonly manifest: Uint8Array;
+  stat(name: string): FileStat | null;
+  open(name: string): PositionedFile;
+  release(): void;
+}
+
+/** Gives access to the files of a state in a directory. */
+export function heldStore(
+  files: Files,
+  directory: string,
+  state: State,
+  checksum: Checksum,
+): Omit<HeldStore, "release"> {
+  const nextNumber = state.nextNumber + 1;
+  return {
+    state,
+    manifest: wholeManifest({ ...state, nextNumber }, checksum),
+    stat: (name) => files.stat(`${directory}/${name}`),
+    open: (name) => files.openPositioned(`${directory}/${name}`),
+  };
+}
 
 /** Makes a directory for a backup, or takes one that is empty. Throws `FileError`, `LsmUnusable`. */
 export function prepareBackup(files: Files, to: string): void {

@@ -10,6 +10,7 @@
  * always one that is complete but for, perhaps, the record being written.
  */
 
+import { concatenated } from "../../base/byte_string.ts";
 import { directoryOf } from "../../base/path.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { applyEdit, decodeEdit, type Edit, encodeEdit } from "./edit.ts";
@@ -243,6 +244,17 @@ export class Manifest {
   }
 }
 
+/** The contents of a manifest with this state. */
+export function wholeManifest(
+  state: State,
+  checksum: Checksum,
+): Uint8Array<ArrayBuffer> {
+  return concatenated([
+    header(FORMAT_VERSION, checksum),
+    record(wholeState(state), checksum),
+  ]);
+}
+
 /** Makes a directory a store with this state; returns the bytes of the manifest. */
 export async function writeWholeManifest(
   files: Files,
@@ -251,11 +263,7 @@ export async function writeWholeManifest(
   state: State,
   checksum: Checksum,
 ): Promise<number> {
-  const head = header(FORMAT_VERSION, checksum);
-  const whole = record(wholeState(state), checksum);
-  const bytes = new Uint8Array(head.length + whole.length);
-  bytes.set(head);
-  bytes.set(whole, head.length);
+  const bytes = wholeManifest(state, checksum);
   await writeNewFile(files, `${directory}/${name}`, bytes);
   const fresh = `${directory}/${CURRENT_NEW}`;
   await writeNewFile(files, fresh, new TextEncoder().encode(`${name}\n`));

@@ -32,6 +32,7 @@ export {
   timeOf,
 } from "./spaces.ts";
 export { type FoundKeys, type KeyFilter, StoredKeys } from "./stored_keys.ts";
+export { type StoreFile, TableTransfer } from "./table_transfer.ts";
 export type { TableWorker } from "./table_worker.ts";
 export type { Victim, VictimPolicy } from "./victims.ts";
 export { SwapFile } from "./swap_file.ts";

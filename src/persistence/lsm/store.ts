@@ -13,7 +13,7 @@ import type {
   ReleasePages,
 } from "../../base/interfaces.ts";
 import { type DecayingHeap, LsmCore } from "../../core/mod.ts";
-import { backUp, prepareBackup } from "./backup.ts";
+import { backUp, type HeldStore, heldStore, prepareBackup } from "./backup.ts";
 import { Chunks } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
@@ -607,6 +607,18 @@ export class LsmStore {
     } finally {
       this.#log.versions.release(version);
     }
+  }
+
+  /** Keeps the store as it is now, so that its files can be read one by one. */
+  hold(): HeldStore {
+    const { versions } = this.#log;
+    const version = versions.hold();
+    const { files } = this.#environment;
+    const checksum = (bytes: Uint8Array) => this.#core.crc32c(bytes);
+    return {
+      ...heldStore(files, this.#directory, version.state, checksum),
+      release: () => versions.release(version),
+    };
   }
 
   get statistics(): LsmStatistics {

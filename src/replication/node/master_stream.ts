@@ -303,6 +303,7 @@ export class MasterStream {
       for (const piece of this.#open) this.#stream.passOn(piece);
       this.#open = [];
       if (open < taken) this.#stream.passOn(bytes.subarray(0, taken - open));
+      this.#stream.times.mark(this.#stream.offset);
       rest = bytes.subarray(taken - open);
     }
     if (rest.length > 0) this.#open.push(rest.slice());

@@ -40,6 +40,7 @@ import {
 } from "../../persistence/mod.ts";
 import type { Pause } from "../../server/execution/pause.ts";
 import { AcknowledgedReplies } from "./acknowledged_replies.ts";
+import { Archiving, type ArchivingParts } from "./archiving.ts";
 import { AwaitedCopies } from "./awaited_copies.ts";
 import { CatchUp } from "./catch_up.ts";
 import { CommittedReplies } from "./committed_replies.ts";
@@ -52,6 +53,8 @@ import { EXPORT_FORMAT } from "../../types/json/options.ts";
 /** Parts of the server that replication uses. */
 export interface ReplicationParts extends FollowerParts {
   readonly trace: Trace;
+  readonly cluster: ArchivingParts["cluster"];
+  readonly engine: FollowerParts["engine"] & ArchivingParts["engine"];
   readonly core: Core;
   readonly config: Config;
   readonly effects: Effects;
@@ -109,6 +112,7 @@ function hurried(values: Config["values"]): Config["values"] {
 export class Replication implements ReplicationControl {
   readonly follower: Follower;
   readonly catchUp: CatchUp;
+  readonly archiving: Archiving;
   /** For the shard of a cluster that this server is a member of. */
   readonly directed: DirectedReplication;
   readonly committed: CommittedReplies;
@@ -130,8 +134,10 @@ export class Replication implements ReplicationControl {
       effects: parts.effects,
       backlogBytes: () => values.replBacklogSize,
       newId: () => randomId(random),
+      nowMs: () => parts.clock.nowMs(),
     });
     this.#stream = stream;
+    this.archiving = new Archiving(parts, stream);
     stream.isWriting = true;
     const ownLog = {
       processId: parts.lifecycle.processId,
@@ -209,18 +215,25 @@ export class Replication implements ReplicationControl {
         }),
       takeBack: () => this.follower.promote(),
     });
+    this.#connect();
+    this.#followOptions();
+  }
+
+  /** Has persistence and clients report to replication. */
+  #connect(): void {
+    const parts = this.#parts;
     parts.persistence.position = () => this.#position();
     parts.appendOnly.position = () => this.#position();
-    stream.onRemark = () => parts.appendOnly.notePosition();
+    this.#stream.onRemark = () => parts.appendOnly.notePosition();
     parts.appendOnly.onSynced = () => {
       this.#awaitedCopies.checkSoon();
       this.follower.noteSynced();
     };
     parts.clients.onClose((client) => {
-      replicas.remove(client.id);
+      this.#replicas.remove(client.id);
       this.#awaitedCopies.remove(client);
+      this.archiving.forget(client);
     });
-    this.#followOptions();
   }
 
   #followOptions(): void {
@@ -343,6 +356,9 @@ export class Replication implements ReplicationControl {
     const { client, reply } = call;
     const traits = this.traitsOf(client);
     const port = portOf(client);
+    traits.isClusterBackup = request.kind === "sync" &&
+      traits.listeningPort === 0 && requestedForm(traits) === undefined &&
+      this.#parts.config.values.clusterEnabled;
     if (
       this.master !== undefined && !this.#parts.config.values.clusterEnabled &&
       this.#replicas.wouldHaveRedis(port, traits, request.kind === "sync") &&
@@ -501,6 +517,7 @@ export class Replication implements ReplicationControl {
   /** To be called at each run of the cron: ends what has waited long enough. */
   check(): void {
     this.#countMemory();
+    this.archiving.cron();
     this.#awaitedCopies.check();
     this.#failover.check();
   }

@@ -35,6 +35,8 @@ export interface BacklogReader {
 
 /** See the top of the file. */
 export class ReplicationBacklog {
+  /** The stream stays from the returned offset on, as it does for a reader. */
+  keepFrom: () => number = () => Infinity;
   #blocks: Block[] = [];
   #start: number;
   #end: number;
@@ -195,6 +197,6 @@ export class ReplicationBacklog {
     for (const { neededOffset } of this.#readers) {
       if (neededOffset < offset) return true;
     }
-    return false;
+    return this.keepFrom() < offset;
   }
 }

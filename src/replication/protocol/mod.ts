@@ -21,7 +21,11 @@ export type {
 export { MasterSession } from "./master_session.ts";
 export type { Introduction, Position } from "./master_session.ts";
 export type { Log } from "./parts.ts";
-export { RELAY_CAPABILITY, ReplicaTraits } from "./replica.ts";
+export {
+  ARCHIVE_CAPABILITY,
+  RELAY_CAPABILITY,
+  ReplicaTraits,
+} from "./replica.ts";
 export type { ReplicaFigures, ReplicaState } from "./replica.ts";
 export type { ReplicaLink, ReplicaPort } from "./replica_link.ts";
 export { Replicas } from "./replicas.ts";

@@ -13,6 +13,9 @@ export type ReplicaState =
 /** The capability behind {@linkcode ReplicaTraits.isRelay}. */
 export const RELAY_CAPABILITY = "relay";
 
+/** The capability behind {@linkcode ReplicaTraits.isArchive}. */
+export const ARCHIVE_CAPABILITY = "archive";
+
 /** Facts that a replica tells by REPLCONF before it asks for data. */
 export class ReplicaTraits {
   /** 0: it has not said. */
@@ -32,12 +35,22 @@ export class ReplicaTraits {
   isSnapshotChannel = false;
   /** Id of the client that is this replica's second connection; 0: there is none. */
   snapshotClientId = 0;
+  /**
+   * It is a tool that has sent SYNC to a cluster node, as `redis-cli --cluster backup`
+   * does without saying that it takes a backup.
+   */
+  isClusterBackup = false;
   /** Parts of the data that the snapshot is to have (`rdb-filter-only`). */
   content: "all" | "functions" | "nothing" = "all";
 
   /** It is no replica, but passes on commands as a master has propagated them. */
   get isRelay(): boolean {
     return this.capabilities.has(RELAY_CAPABILITY);
+  }
+
+  /** It is `aikv-backup`, whose snapshot does not wait for other replicas to share it. */
+  get isArchive(): boolean {
+    return this.capabilities.has(ARCHIVE_CAPABILITY);
   }
 }
 

@@ -69,7 +69,8 @@ export class ReplicaForms {
   /** Whether a replica has a place for all data, or is a backup of them. */
   isAikv({ traits }: ReplicaLink): boolean {
     const { capabilities, isSnapshotOnly, isSnapshotChannel } = traits;
-    return capabilities.has("aikv") || isSnapshotOnly && !isSnapshotChannel;
+    return capabilities.has("aikv") || traits.isClusterBackup ||
+      isSnapshotOnly && !isSnapshotChannel;
   }
 
   /** The form that a replica can read, or that will show whether it can. */

@@ -260,7 +260,7 @@ export class Replicas {
       );
     } else if (
       settings.replDisklessSync && traits.capabilities.has("eof") &&
-      settings.replDisklessSyncDelay > 0
+      settings.replDisklessSyncDelay > 0 && !traits.isArchive
     ) log.notice("Delay next BGSAVE for diskless SYNC");
     else if (parts.isSnapshotBusy()) {
       log.notice(
@@ -620,7 +620,7 @@ export class Replicas {
     const { log, clock, settings, stream } = this.#parts;
     const { replBacklogTtl, minReplicasToAcknowledge } = settings;
     if (
-      this.#links.size > 0 || replBacklogTtl === 0 ||
+      this.#links.size > 0 || stream.isHeld || replBacklogTtl === 0 ||
       // Replies wait until replicas have read what is in it.
       minReplicasToAcknowledge > 0 || stream.backlog === undefined ||
       clock.nowMs() - this.#aloneSinceMs <= replBacklogTtl * 1000

@@ -18,6 +18,7 @@ import {
 import type { RdbForm } from "../../persistence/mod.ts";
 import { ReplicationBacklog } from "./backlog.ts";
 import { History } from "./history.ts";
+import { StreamTimes } from "./stream_times.ts";
 import type { TypeCapability } from "./announced_types.ts";
 
 /** A form of the data or a data type, which a replica needs for a part of the stream. */
@@ -31,6 +32,8 @@ export interface StreamParts {
   backlogBytes(): number;
   /** 40 random hexadecimal digits. */
   newId(): string;
+  /** Unix time in milliseconds. */
+  nowMs(): number;
 }
 
 /** Gathered bytes that go to the backlog at once, whatever else is due. */
@@ -40,6 +43,11 @@ const GATHERED_BYTES_MAX = 1024 * 1024;
 export class ReplicationStream implements Sink {
   readonly audience = "replicas";
   readonly history: History;
+  readonly times: StreamTimes;
+  /** Whether a backup reads the stream, which therefore stays open. */
+  isHeld = false;
+  /** The offset from which the stream stays for backups. */
+  heldOffset: () => number = () => Infinity;
   /** Called when there are new bytes in the backlog, which can be sent. */
   onGrown: () => void = () => {};
   /** Called after that. */
@@ -50,7 +58,7 @@ export class ReplicationStream implements Sink {
   onRemark: () => void = () => {};
   /** Called for each batch, with the offset behind it. */
   onBatch: (batch: EffectBatch, offset: number) => void = () => {};
-  #keepFrom: (() => number) | undefined = undefined;
+  #keepFrom: () => number = () => Infinity;
   readonly #parts: StreamParts;
   readonly #feed: Feed;
   #backlog: ReplicationBacklog | undefined = undefined;
@@ -70,6 +78,7 @@ export class ReplicationStream implements Sink {
     this.#parts = parts;
     this.#feed = new Feed(parts.core);
     this.history = new History(parts.newId());
+    this.times = new StreamTimes(parts.nowMs);
   }
 
   /** Absent until somebody needs it: a master without replicas records nothing. */
@@ -94,6 +103,7 @@ export class ReplicationStream implements Sink {
       this.#parts.backlogBytes(),
     );
     this.#keep(this.#backlog);
+    this.times.restart(this.#restingOffset);
     this.#feed.unselect();
     // Commands from before are not in the backlog, so nobody can miss them.
     this.#foreign.clear();
@@ -104,20 +114,12 @@ export class ReplicationStream implements Sink {
 
   /** Asked from which offset on the stream stays, whatever the size of the backlog. */
   set keepFrom(offset: () => number) {
-    const isFirst = this.#keepFrom === undefined;
     this.#keepFrom = offset;
-    if (isFirst && this.#backlog !== undefined) this.#keep(this.#backlog);
   }
 
   #keep(backlog: ReplicationBacklog): void {
-    if (this.#keepFrom === undefined) return;
     // Asked each time: after CLUSTER RESET another part of the server decides.
-    const keepFrom = () => this.#keepFrom!();
-    backlog.join({
-      get neededOffset() {
-        return Math.min(backlog.end, Math.max(backlog.start, keepFrom()));
-      },
-    });
+    backlog.keepFrom = () => Math.min(this.#keepFrom(), this.heldOffset());
   }
 
   /** Nobody is to go on from what there was; what follows is not kept. */
@@ -162,6 +164,8 @@ export class ReplicationStream implements Sink {
     assert(this.#isWriting && this.#backlog !== undefined);
     this.flush();
     this.#backlog.shift(offset);
+    this.times.restart(offset);
+    this.times.mark(this.offset);
     this.history.replace(id);
     this.history.branch(this.#parts.newId(), offset);
   }
@@ -188,7 +192,9 @@ export class ReplicationStream implements Sink {
       this.#noteGathered();
       this.#placeForeign();
     } else this.missed();
-    this.onBatch(batch, this.offset);
+    const { offset } = this;
+    this.times.mark(offset);
+    this.onBatch(batch, offset);
   }
 
   missed(): void {
