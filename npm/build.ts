@@ -8,7 +8,7 @@ import * as esbuild from "esbuild";
 import manifest from "../package.json" with { type: "json" };
 
 const OUT = Deno.args[0] ?? "dist/npm";
-const TOOLS = ["aikv-check", "aikv-cluster", "aikv-follow"];
+const TOOLS = ["aikv-backup", "aikv-check", "aikv-cluster", "aikv-follow"];
 /** Files that the bundler reads: fengari's modules as functions, and the server's entry. */
 const MODULES = `${OUT}/fengari_modules.js`;
 const SERVER = `${OUT}/server_entry.js`;
@@ -22,6 +22,7 @@ const FENGARI = [
 const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
   ...["@logtape/logtape", "@opentelemetry/api", "preact", "uplot"],
+  "@aws-sdk/client-s3",
 ];
 const COPIED = [
   ["npm/aikv.d.ts", "aikv.d.ts"],
@@ -70,7 +71,7 @@ function licenceOf(specifier: string): string {
 }
 
 /** One file of a module and all that it imports. */
-async function bundle(entry: string): Promise<string> {
+async function bundle(entry: string, keepsNames = true): Promise<string> {
   const { success, errors, outputFiles } = await Deno.bundle({
     entrypoints: [entry],
     outputDir: OUT,
@@ -82,7 +83,7 @@ async function bundle(entry: string): Promise<string> {
     console.error(`${location?.file ?? ""}:${location?.line ?? ""}: ${text}`);
   }
   if (!success) Deno.exit(1);
-  return await lower(outputFiles![0].text());
+  return await lower(outputFiles![0].text(), keepsNames);
 }
 
 async function bundleServer(): Promise<string> {
@@ -101,11 +102,12 @@ export * from "../../npm/server.ts";
 }
 
 /** Makes JavaScript small, and such that the oldest Node.js can read it. */
-async function lower(source: string): Promise<string> {
+async function lower(source: string, keepsNames: boolean): Promise<string> {
   const { code } = await esbuild.transform(source, {
     target: "node20.16",
     format: "cjs",
-    // Names stay, for whoever reads a stack.
+    // AiKv's own names stay, for whoever reads a stack.
+    minifyIdentifiers: !keepsNames,
     minifyWhitespace: true,
     minifySyntax: true,
     legalComments: "none",
@@ -130,6 +132,10 @@ Deno.writeTextFileSync(
   `${OUT}/aikv.cjs`,
   // Never run: Node.js looks for the names of exports that can be imported.
   await bundle("npm/start.ts") + "0 && (module.exports = { start });\n",
+);
+Deno.writeTextFileSync(
+  `${OUT}/s3.cjs`,
+  await bundle("src/tools/backup/storage/s3.ts", false),
 );
 await esbuild.stop();
 for (const [from, to] of COPIED) {

@@ -1,5 +1,6 @@
 /** AiKv on Node.js: the server, as a program or in a thread, and the tools. */
 
+import { createRequire } from "node:module";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
@@ -7,6 +8,8 @@ import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
 import { isMainThread, parentPort, workerData } from "node:worker_threads";
 import type { Platform } from "../src/base/platform.ts";
+import type { ToolPlatform } from "../src/base/tool_platform.ts";
+import type { S3Module } from "../src/tools/backup/storage/storage.ts";
 import {
   type HeartbeatPlan,
   HeartbeatSender,
@@ -38,6 +41,14 @@ const HEARTBEATS: ThreadRole = { aikv: "heartbeats" };
 
 /** The tools are loaded on demand, so that they cost a server nothing. */
 const TOOLS = {
+  "aikv-backup": async () => {
+    const { runBackup } = await import("../src/tools/backup/main.ts");
+    // The S3 client is a file of its own, so that a server does not even parse it.
+    const loadS3 = () =>
+      Promise.resolve(createRequire(__filename)("./s3.cjs") as S3Module);
+    return (platform: ToolPlatform, args: readonly string[]) =>
+      runBackup(platform, args, loadS3);
+  },
   "aikv-check": async () =>
     (await import("../src/tools/check/main.ts")).runCheck,
   "aikv-cluster": async () =>

@@ -1,4 +1,4 @@
-/** The runtime as `aikv-check`, `aikv-cluster` and `aikv-follow` need it. */
+/** The runtime as the command-line tools need it. */
 
 import type { Programs } from "./interfaces.ts";
 import type { Platform } from "./platform.ts";
@@ -9,6 +9,7 @@ export interface ToolPlatform extends
     Platform,
     | "clock"
     | "files"
+    | "random"
     | "network"
     | "environment"
     | "readProgramFile"

@@ -50,6 +50,7 @@ Examples:
 Other programs:
   aikv-cluster            run a cluster on this machine
   aikv-follow             migrate from a running Redis, or back
+  aikv-backup             back up, and restore to a point in time
   aikv-check              verify and repair data files
 
 All options are listed in docs/reference/options.md.

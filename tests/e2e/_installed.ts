@@ -82,6 +82,13 @@ export async function checkPrograms(
   using reader = await target.connect();
   assert.equal(await reader.call("APPEND", "key", "!"), 6);
 
+  const archive = ["--archive", await temporaryDirectory()];
+  const url = `redis://127.0.0.1:${target.port}`;
+  await run("aikv-backup", "snapshot", ...archive, "--from", url, "--compress");
+  await reader.call("DEL", "key");
+  await run("aikv-backup", "restore", ...archive, "--to", url);
+  assert.equal(await reader.call("GET", "key"), "value!");
+
   await reader.call("SAVE");
   const snapshot = `${target.directory}/dump.rdb`;
   await run("aikv-check", snapshot);

@@ -84,6 +84,10 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
     ...CLUSTER,
     "http",
   ],
+  "tools/backup": [
+    ...["base", "config", "types", "replication/protocol"],
+    ...["cluster/topology", "tools/follow"],
+  ],
   "tools/check": [...DATA, "types", "persistence"],
   "tools/local_cluster": ["base", "config", "types", ...CLUSTER],
   "tools/cluster_admin": [

@@ -36,6 +36,21 @@ export { EXIT } from "./parts.ts";
 export type { MovingParts } from "./parts.ts";
 export { Screen } from "./screen.ts";
 export type { Connect } from "./server.ts";
+// For aikv-backup.
+export { count, duration, megabytes } from "./_words.ts";
+export { Cluster } from "./cluster/cluster.ts";
+export { ClusterMap, type ClusterNode } from "./cluster/cluster_map.ts";
+export { Pipeline } from "./cluster/links/pipeline.ts";
+export { isError, lineOf } from "./cluster/links/reply.ts";
+export { RdbCodec } from "./cluster/snapshot/codec.ts";
+export {
+  RdbProblem,
+  type SnapshotKey,
+} from "./cluster/snapshot/snapshot_reader.ts";
+export { CommandSplitter } from "./cluster/source/stream_command.ts";
+export { makeOpen } from "./connecting.ts";
+export { type Endpoint, parseEndpoint, type TlsPaths } from "./options.ts";
+export { addressOf, type Info, Server, ServerError, textOf } from "./server.ts";
 
 const POLL_MS = 500;
 /** A server that was there may be gone for this long, as for a restart. */

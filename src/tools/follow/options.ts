@@ -178,7 +178,8 @@ function holdMs(text: string | undefined): number {
   return seconds * 1000;
 }
 
-function parseEndpoint(
+/** Reads the URL of the option `name`; `password` applies if the URL has none. */
+export function parseEndpoint(
   name: string,
   text: string,
   password: string | undefined,

@@ -167,6 +167,12 @@ Deno.test("each tool has its own permissions, whatever a link to it is called", 
   const directory = await newDirectory();
   for (
     const [name, expected] of Object.entries({
+      "aikv-backup": [
+        "--allow-env=AIKV_BACKUP_ARGUMENTS,AIKV_FROM_PASSWORD,AIKV_TO_PASSWORD,TMPDIR," +
+        "AWS_*,SMITHY_*,_X_AMZN_TRACE_ID,HOME,USERPROFILE,HOMEPATH,HOMEDRIVE",
+        ...["--allow-net", "--allow-read", `--allow-run=${bin}/aikv-server`],
+        ...["--allow-sys=uid,osRelease,homedir", "--allow-write"],
+      ],
       "aikv-check": ["--allow-read", "--allow-write"],
       "aikv-follow": [
         "--allow-env=AIKV_FOLLOW_ARGUMENTS,AIKV_FROM_PASSWORD,AIKV_TO_PASSWORD",

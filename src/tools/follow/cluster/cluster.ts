@@ -49,10 +49,12 @@ export class Cluster {
   /** The node that was named, and the log-in. */
   readonly endpoint: Endpoint;
   readonly #connect: Connect;
+  readonly #patienceMs: number;
   readonly #members = new Map<string, Member>();
   #map: ClusterMap | undefined = undefined;
 
-  constructor(endpoint: Endpoint, connect: Connect) {
+  constructor(endpoint: Endpoint, connect: Connect, patienceMs = PATIENCE_MS) {
+    this.#patienceMs = patienceMs;
     this.endpoint = endpoint;
     this.#connect = connect;
   }
@@ -131,7 +133,7 @@ export class Cluster {
     });
     let timer: ReturnType<typeof setTimeout> | undefined = undefined;
     const patience = new Promise((resolve) =>
-      timer = setTimeout(resolve, PATIENCE_MS)
+      timer = setTimeout(resolve, this.#patienceMs)
     );
     await Promise.race([Promise.all(asked), patience]);
     clearTimeout(timer);

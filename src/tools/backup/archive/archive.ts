@@ -1,0 +1,129 @@
+/** Reads and writes the objects of an archive. Everything that is read is verified. */
+
+import { concatenated } from "../../../base/byte_string.ts";
+import { sha256Hex } from "../../../base/sha256.ts";
+import { Damage, Refusal } from "../errors.ts";
+import type { Storage } from "../storage/storage.ts";
+import { type Contents, seal, unseal } from "./envelope.ts";
+import {
+  chunkName,
+  decodeMarks,
+  encodeMarks,
+  IDENTITY,
+  MARK_BYTES,
+  type Segment,
+  type SegmentHeader,
+  type SegmentName,
+  segmentName,
+  type SnapshotHeader,
+  type SnapshotName,
+  snapshotName,
+} from "./objects.ts";
+
+const NO_BODY = new Uint8Array(0);
+/** A restore creates files of these names, so they must not be paths. */
+const FILE_NAME = /^\w[\w.-]*$/;
+const HASH = /^[0-9a-f]{64}$/;
+
+/** Methods reject with `StorageError`, and those that read also with `Damage`. */
+export class Archive {
+  readonly storage: Storage;
+  readonly #isCompressed: boolean;
+
+  constructor(storage: Storage, isCompressed = false) {
+    this.storage = storage;
+    this.#isCompressed = isCompressed;
+  }
+
+  async #write(name: string, header: object, body: Uint8Array): Promise<void> {
+    const isCompressed = this.#isCompressed && body.length > 0;
+    const bytes = await seal(name, { header, body }, isCompressed);
+    await this.storage.put(name, bytes);
+  }
+
+  async #read<Header>(name: string): Promise<Contents<Header>> {
+    const bytes = await this.storage.get(name);
+    if (bytes === undefined) throw new Damage(name, "is missing");
+    return unseal(name, bytes);
+  }
+
+  /** The ID of the archive; undefined if there is none at the location. */
+  async readId(): Promise<string | undefined> {
+    const bytes = await this.storage.get(IDENTITY);
+    return bytes && unseal<{ id: string }>(IDENTITY, bytes).header.id;
+  }
+
+  /** Rejects with `Refusal` unless there is an archive. */
+  async expect(): Promise<void> {
+    if (await this.readId() !== undefined) return;
+    throw new Refusal(`There is no archive at ${this.storage.location}.`);
+  }
+
+  /** Rejects with `Refusal` if the location holds something else than an archive. */
+  async expectOwn(): Promise<void> {
+    if (await this.readId() !== undefined) return;
+    const [other] = await this.storage.list("");
+    if (other === undefined) return;
+    throw new Refusal(
+      `${this.storage.location} is neither empty nor an archive: it contains ${other.name}.`,
+    );
+  }
+
+  /** The ID of the archive, which is created with `newId` if there is none. */
+  async create(newId: string): Promise<string> {
+    const id = await this.readId();
+    if (id === undefined) await this.#write(IDENTITY, { id: newId }, NO_BODY);
+    return id ?? newId;
+  }
+
+  writeSegment(segment: Segment): Promise<void> {
+    const { id, marks, slots, reason, stream } = segment;
+    const header: SegmentHeader = {
+      id,
+      markCount: marks.length,
+      slots,
+      reason,
+    };
+    const body = concatenated([encodeMarks(marks), stream]);
+    return this.#write(segmentName(segment), header, body);
+  }
+
+  async readSegment(segment: SegmentName): Promise<Segment> {
+    const name = segmentName(segment);
+    const { header, body } = await this.#read<SegmentHeader>(name);
+    const streamAt = header.markCount * MARK_BYTES;
+    if (body.length !== streamAt + segment.end.offset - segment.start.offset) {
+      throw new Damage(name, "has the wrong length");
+    }
+    const marks = decodeMarks(body.subarray(0, streamAt));
+    return { ...header, ...segment, marks, stream: body.subarray(streamAt) };
+  }
+
+  writeSnapshot(snapshot: SnapshotName, header: SnapshotHeader): Promise<void> {
+    return this.#write(snapshotName(snapshot), header, NO_BODY);
+  }
+
+  async readSnapshot(snapshot: SnapshotName): Promise<SnapshotHeader> {
+    const name = snapshotName(snapshot);
+    const { header } = await this.#read<SnapshotHeader>(name);
+    const isValid = Number.isInteger(header.databases) &&
+      Array.isArray(header.files) &&
+      header.files.every((file) =>
+        FILE_NAME.test(file.name) &&
+        file.chunks.every((hash: string) => HASH.test(hash))
+      );
+    if (!isValid) throw new Damage(name, "is not a valid snapshot");
+    return header;
+  }
+
+  /** @param hash the SHA-256 of `bytes` */
+  writeChunk(hash: string, bytes: Uint8Array): Promise<void> {
+    return this.#write(chunkName(hash), {}, bytes);
+  }
+
+  async readChunk(hash: string): Promise<Uint8Array> {
+    const { body } = await this.#read(chunkName(hash));
+    if (sha256Hex(body) === hash) return body;
+    throw new Damage(chunkName(hash), "does not match its name");
+  }
+}

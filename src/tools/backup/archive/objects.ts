@@ -1,0 +1,153 @@
+/**
+ * The kinds of objects in an archive, and their names (docs/internals/formats/backup.md).
+ * A _chain_ is one unbroken replication stream of one shard, with snapshots of it.
+ */
+
+/** A place in a chain: all writes up to the time are before the offset. */
+export interface Point {
+  readonly offset: number;
+  readonly timeMs: number;
+}
+
+/** The slots of a shard from a point on, as ranges such as `0-99,200`. */
+export interface Slots extends Point {
+  readonly owned: string;
+  /** Slots that are being migrated here key by key. */
+  readonly importing: string;
+  /** Slots that no shard owns. */
+  readonly unassigned: string;
+}
+
+/** A part of the log, as far as its name describes it. */
+export interface SegmentName {
+  readonly chain: string;
+  readonly start: Point;
+  readonly end: Point;
+  /** It is the first of its chain, or the shard's slots change in it. */
+  readonly hasChanges: boolean;
+}
+
+/** The header of a segment. Its body has the marks, and then the stream. */
+export interface SegmentHeader {
+  /** The replication ID at its end. */
+  readonly id: string;
+  readonly markCount: number;
+  /** The slots at its start, and their changes. */
+  readonly slots: readonly Slots[];
+  /** In the first segment of a chain, why the chain before it could not be continued. */
+  readonly reason?: string;
+}
+
+/** A part of the log with its contents. */
+export interface Segment extends SegmentName, Omit<SegmentHeader, "markCount"> {
+  /** The ends of the writes of each millisecond. */
+  readonly marks: readonly Point[];
+  readonly stream: Uint8Array;
+}
+
+/** A snapshot, as far as its name describes it. Its data is that of the offset. */
+export interface SnapshotName extends Point {
+  readonly chain: string;
+}
+
+/** A file of a snapshot: the RDB file, or a file of an LSM store. */
+export interface SnapshotFile {
+  readonly name: string;
+  readonly sizeBytes: number;
+  /** The server's identity of an SSTable; empty for other files. */
+  readonly identity: string;
+  /** The SHA-256 of each piece, in order. */
+  readonly chunks: readonly string[];
+}
+
+/** The header of a snapshot, which has no body. */
+export interface SnapshotHeader {
+  readonly engine: "memory" | "lsm";
+  readonly databases: number;
+  /** The address of the server. */
+  readonly source: string;
+  readonly files: readonly SnapshotFile[];
+}
+
+/** The name of the RDB file in a snapshot of the memory engine. */
+export const RDB_FILE = "dump.rdb";
+export const IDENTITY = "archive";
+export const CHAINS = "chains/";
+export const CHUNKS = "chunks/";
+
+const CHAIN = /^chains\/([\w-]+\/\d+-[0-9a-f]+)\//.source;
+const SEGMENT = new RegExp(
+  `${CHAIN}log/(\\d{1,15})-(\\d{1,15})-(\\d{1,15})-(\\d{1,15})(-s)?$`,
+);
+const SNAPSHOT = new RegExp(`${CHAIN}snapshots/(\\d{1,15})-(\\d{1,15})$`);
+
+/** The name of a chain that begins at a time. */
+export function chainName(shard: string, timeMs: number, id: string): string {
+  return `${shard}/${timeMs}-${id.slice(0, 8)}`;
+}
+
+export function shardOf(chain: string): string {
+  return chain.slice(0, chain.indexOf("/"));
+}
+
+export function segmentName(segment: SegmentName): string {
+  const { chain, start, end, hasChanges } = segment;
+  const numbers = [start.timeMs, end.timeMs, start.offset, end.offset];
+  return `${CHAINS}${chain}/log/${numbers.join("-")}${hasChanges ? "-s" : ""}`;
+}
+
+export function parseSegmentName(name: string): SegmentName | undefined {
+  const match = SEGMENT.exec(name);
+  if (match === null) return undefined;
+  const [startMs, endMs, start, end] = match.slice(2, 6).map(Number);
+  // Every segment advances, so that following them always ends.
+  if (endMs < startMs || end < start || (endMs === startMs && end === start)) {
+    return undefined;
+  }
+  return {
+    chain: match[1],
+    start: { offset: start, timeMs: startMs },
+    end: { offset: end, timeMs: endMs },
+    hasChanges: match[6] !== undefined,
+  };
+}
+
+/** Whether a segment records only that time has passed. The next segment replaces it. */
+export function isIdle({ start, end, hasChanges }: SegmentName): boolean {
+  return start.offset === end.offset && !hasChanges;
+}
+
+export function snapshotName({ chain, timeMs, offset }: SnapshotName): string {
+  return `${CHAINS}${chain}/snapshots/${timeMs}-${offset}`;
+}
+
+export function parseSnapshotName(name: string): SnapshotName | undefined {
+  const match = SNAPSHOT.exec(name);
+  if (match === null) return undefined;
+  const [, chain, timeMs, offset] = match;
+  return { chain, timeMs: Number(timeMs), offset: Number(offset) };
+}
+
+export function chunkName(hash: string): string {
+  return `${CHUNKS}${hash}`;
+}
+
+/** A mark is a time and an offset, each a little-endian float64. */
+export const MARK_BYTES = 16;
+
+export function encodeMarks(marks: readonly Point[]): Uint8Array {
+  const view = new DataView(new ArrayBuffer(marks.length * MARK_BYTES));
+  marks.forEach(({ timeMs, offset }, index) => {
+    view.setFloat64(index * MARK_BYTES, timeMs, true);
+    view.setFloat64(index * MARK_BYTES + 8, offset, true);
+  });
+  return new Uint8Array(view.buffer);
+}
+
+export function decodeMarks(bytes: Uint8Array): Point[] {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  return Array.from({ length: bytes.length / MARK_BYTES }, (_, index) => ({
+    timeMs: view.getFloat64(index * MARK_BYTES, true),
+    offset: view.getFloat64(index * MARK_BYTES + 8, true),
+  }));
+}

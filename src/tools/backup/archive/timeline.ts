@@ -1,0 +1,89 @@
+/** The catalog with the slots of each shard over time, which are in the segments' headers. */
+
+import { Damage } from "../errors.ts";
+import type { Archive } from "./archive.ts";
+import { type Catalog, catalogOf, type Run } from "./catalog.ts";
+import { CHAINS, isIdle, type Slots } from "./objects.ts";
+
+/**
+ * A running backup can replace an idle segment before it is downloaded, or add a snapshot
+ * after its log was listed.
+ */
+const ATTEMPTS_MAX = 3;
+
+/** A run with the slots of its shard. */
+export interface Track extends Run {
+  /** In the order of their times. The first one applies from the run's start. */
+  readonly slots: readonly Slots[];
+  /** Why the chain before this one ended. */
+  readonly reason: string | undefined;
+  /** Why the slots are unknown from a time on, if they are. */
+  readonly damage:
+    | { readonly timeMs: number; readonly text: string }
+    | undefined;
+}
+
+/** Everything that is needed to choose what to restore. */
+export interface Timeline extends Catalog {
+  readonly runs: readonly Track[];
+}
+
+/** Whether two records of slots differ only in their points. */
+export function haveSameSlots(a: Slots, b: Slots): boolean {
+  return a.owned === b.owned && a.importing === b.importing &&
+    a.unassigned === b.unassigned;
+}
+
+/** The parts of a run between its unreadable headers; the second value says whether to try again. */
+async function tracksOf(
+  archive: Archive,
+  run: Run,
+): Promise<[tracks: Track[], isStale: boolean]> {
+  const tracks: Track[] = [];
+  let isStale = false;
+  let first = 0;
+  let slots: Slots[] = [];
+  let reason: string | undefined;
+  const close = (last: number, damage: Track["damage"]): void => {
+    const segments = run.segments.slice(first, last + 1);
+    const { start } = segments[0];
+    const { end } = segments.at(-1)!;
+    const snapshots = run.snapshots.filter(({ offset, timeMs }) =>
+      offset >= start.offset && timeMs >= start.timeMs && timeMs <= end.timeMs
+    );
+    const holeStart = first === 0 ? run.holeStart : undefined;
+    const part = { segments, start, end, snapshots, holeStart };
+    tracks.push({ ...run, ...part, slots, reason, damage });
+    [first, slots, reason] = [last + 1, [], undefined];
+  };
+  for (const [index, name] of run.segments.entries()) {
+    if (index > first && !name.hasChanges) continue;
+    try {
+      const segment = await archive.readSegment(name);
+      reason ??= segment.reason;
+      slots.push(...segment.slots.slice(index === first ? 0 : 1));
+    } catch (error) {
+      if (!(error instanceof Damage)) throw error;
+      isStale ||= isIdle(name);
+      close(index, { timeMs: name.start.timeMs, text: error.message });
+    }
+  }
+  if (first < run.segments.length) close(run.segments.length - 1, undefined);
+  return [tracks, isStale];
+}
+
+/** Lists an archive, and reads the segments in which slots change. */
+export async function readTimeline(archive: Archive): Promise<Timeline> {
+  for (let attempt = 1;; attempt++) {
+    const catalog = catalogOf(await archive.storage.list(CHAINS));
+    const runs: Track[] = [];
+    const continued = catalog.runs.flatMap((run) => run.snapshots);
+    let isAnyStale = continued.length < catalog.snapshots.length;
+    for (const run of catalog.runs) {
+      const [tracks, isStale] = await tracksOf(archive, run);
+      runs.push(...tracks);
+      isAnyStale ||= isStale;
+    }
+    if (!isAnyStale || attempt === ATTEMPTS_MAX) return { ...catalog, runs };
+  }
+}

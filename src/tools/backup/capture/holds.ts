@@ -1,0 +1,81 @@
+/**
+ * Tells every node of a shard how much of the log is stored. Replicas keep the rest too,
+ * so that the log continues without a gap when one of them takes over.
+ */
+
+import { addressOf, type Endpoint, ServerError } from "../../follow/mod.ts";
+import type { CaptureParts, ShardLog } from "./shard_log.ts";
+import { SourceNode } from "./source_node.ts";
+
+interface Member {
+  readonly node: SourceNode;
+  /** The last request, while it is unanswered. */
+  pending: Promise<void> | undefined;
+}
+
+/** One connection to each node. A node that does not answer delays no other. */
+export class Holds {
+  readonly #parts: CaptureParts;
+  readonly #isContinuous: boolean;
+  readonly #members = new Map<string, Member>();
+
+  constructor(parts: CaptureParts, isContinuous: boolean) {
+    this.#parts = parts;
+    this.#isContinuous = isContinuous;
+  }
+
+  #send(
+    endpoint: Endpoint,
+    request: (node: SourceNode) => Promise<void>,
+  ): void {
+    const address = addressOf(endpoint);
+    const member = this.#members.get(address) ?? {
+      node: new SourceNode(endpoint, this.#parts.connect),
+      pending: undefined,
+    };
+    this.#members.set(address, member);
+    member.pending ??= request(member.node).catch((error) => {
+      // The log reports an unusable master, and a replica may be down or a Redis.
+      if (!(error instanceof ServerError)) throw error;
+    }).finally(() => member.pending = undefined);
+  }
+
+  /** Moves the holds forward, and reports the latest time that can be restored. */
+  renew(logs: readonly ShardLog[], restorableMs: number | undefined): void {
+    const addresses = new Set<string>();
+    for (const { shard: { master, replicas }, chain } of logs) {
+      for (const endpoint of [master, ...replicas]) {
+        addresses.add(addressOf(endpoint));
+        this.#send(endpoint, async (node) => {
+          if (chain !== undefined) {
+            await node.hold(this.#parts.archiveId, chain.stored.offset);
+          }
+          if (restorableMs === undefined) return;
+          await node.report(restorableMs, this.#isContinuous);
+        });
+      }
+    }
+    for (const [address, { node, pending }] of this.#members) {
+      if (addresses.has(address) || pending !== undefined) continue;
+      node.server.close();
+      this.#members.delete(address);
+    }
+  }
+
+  /** Resolves when all requests have been answered or have failed. */
+  async settle(): Promise<void> {
+    await Promise.all([...this.#members.values()].map((one) => one.pending));
+  }
+
+  /** Lets all nodes forget the stream. */
+  async release(): Promise<void> {
+    await this.settle();
+    for (const { node: { server } } of this.#members.values()) {
+      this.#send(
+        server.endpoint,
+        (node) => node.release(this.#parts.archiveId),
+      );
+    }
+    await this.settle();
+  }
+}

@@ -1,0 +1,187 @@
+/**
+ * Archives the replication stream of one shard. One loop polls the master and queues
+ * segments, and another uploads them. While the storage fails, the queue (the _spool_)
+ * grows up to a bound, and then the master keeps the rest up to its own.
+ */
+
+import { randomId } from "../../../base/random_id.ts";
+import type { Archive } from "../archive/archive.ts";
+import {
+  chainName,
+  isIdle,
+  MARK_BYTES,
+  type Segment,
+  segmentName,
+} from "../archive/objects.ts";
+import { type BackupParts, sleep } from "../parts.ts";
+import { shardText } from "../words.ts";
+import { Chain } from "./chain.ts";
+import type { Problems } from "./problems.ts";
+import { SourceNode } from "./source_node.ts";
+import type { Shard } from "./topology.ts";
+
+const POLL_MS = 100;
+const RETRY_MS = 250;
+const UPLOAD_RETRY_MS = 1000;
+const SEGMENT_BYTES = 8 * 1024 * 1024;
+/** A mark in memory takes several times the bytes that it has in a segment. */
+const MARK_MEMORY_BYTES = 4 * MARK_BYTES;
+
+/** The dependencies that the shards of one backup share. */
+export interface CaptureParts extends BackupParts {
+  readonly archive: Archive;
+  readonly archiveId: string;
+  readonly problems: Problems;
+  /** The longest time that writes wait before their upload begins. */
+  readonly intervalMs: number;
+  /** The memory that the queues of all shards may still take. */
+  readonly spool: { freeBytes: number };
+}
+
+function bytesOf({ stream, marks }: Segment): number {
+  return stream.length + marks.length * MARK_MEMORY_BYTES;
+}
+
+/** The log of one shard on its way into the archive. */
+export class ShardLog {
+  /** The addresses as last seen. They are used when the connection fails. */
+  shard: Shard;
+  /** Undefined until the master has answered, and after a gap. */
+  chain: Chain | undefined;
+  /** Resolves after {@linkcode stop}, when all that was read is stored. */
+  readonly done: Promise<unknown>;
+  readonly #parts: CaptureParts;
+  readonly #reading: string;
+  #reason: string | undefined;
+  #node: SourceNode | undefined = undefined;
+  #queue: { readonly chain: Chain; readonly segment: Segment }[] = [];
+  #sealedMs = -Infinity;
+  #isStopped = false;
+  #isReading = true;
+  #wake: () => void = () => {};
+
+  /** @param previous the chain to continue, or the reason why there is none */
+  constructor(parts: CaptureParts, shard: Shard, previous?: Chain | string) {
+    this.#parts = parts;
+    this.shard = shard;
+    this.chain = typeof previous === "object" ? previous : undefined;
+    this.#reason = typeof previous === "string" ? previous : undefined;
+    this.#reading = `Reading the log of ${shardText(shard.id)}`;
+    this.done = Promise.all([this.#readAll(), this.#uploadAll()]);
+  }
+
+  /** Whether the master cannot be read. */
+  get isFailing(): boolean {
+    return this.#parts.problems.has(this.#reading);
+  }
+
+  /** Ends reading, once the stream has been read to its present end. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #readAll(): Promise<void> {
+    const { problems, spool } = this.#parts;
+    for (let isLast = false; !isLast;) {
+      isLast = this.#isStopped;
+      let pauseMs = POLL_MS;
+      try {
+        // With an empty queue it reads on, so that other shards cannot starve it.
+        const hasRoom = spool.freeBytes > 0 || this.#queue.length === 0;
+        if (hasRoom && await this.#read()) [pauseMs, isLast] = [0, false];
+        if (hasRoom) problems.clear(this.#reading);
+      } catch (error) {
+        problems.note(this.#reading, error);
+        this.#node?.server.close();
+        this.#node = undefined;
+        pauseMs = RETRY_MS;
+      }
+      if (isLast || this.#isSealDue) this.#seal();
+      if (pauseMs > 0 && !isLast) await sleep(pauseMs);
+    }
+    problems.forget(this.#reading);
+    this.#node?.server.close();
+    this.#isReading = false;
+    this.#wake();
+  }
+
+  /** Reads one piece; true if there is more to read at once. */
+  async #read(): Promise<boolean> {
+    const { archiveId, connect, platform, problems } = this.#parts;
+    const node = this.#node ??= new SourceNode(this.shard.master, connect);
+    if (this.chain === undefined) {
+      if (this.#isStopped) return false;
+      const { id, offset, timeMs } = await node.begin(archiveId);
+      const name = chainName(this.shard.id, timeMs, randomId(platform.random));
+      // More writes may follow in the same millisecond.
+      const start = { id, offset, timeMs: timeMs - 1 };
+      this.chain = new Chain(name, start, this.#reason);
+    }
+    const piece = await node.read(this.chain.position);
+    if (typeof piece !== "string") {
+      this.chain.add(piece);
+      return piece.remainingBytes > 0;
+    }
+    problems.log(
+      `The log of ${
+        shardText(this.shard.id)
+      } has a gap until its next snapshot, because ${piece}`,
+    );
+    this.#seal();
+    this.chain = undefined;
+    this.#reason = piece;
+    return false;
+  }
+
+  /** A segment stays open while earlier ones wait, so that few are left after an outage. */
+  get #isSealDue(): boolean {
+    const { intervalMs, platform: { clock } } = this.#parts;
+    if ((this.chain?.openBytes ?? 0) >= SEGMENT_BYTES) return true;
+    return this.#queue.length === 0 &&
+      clock.monotonicMs() - this.#sealedMs >= intervalMs;
+  }
+
+  #seal(): void {
+    const { chain } = this;
+    const segment = chain?.seal();
+    if (chain === undefined || segment === undefined) return;
+    this.#sealedMs = this.#parts.platform.clock.monotonicMs();
+    this.#parts.spool.freeBytes -= bytesOf(segment);
+    this.#queue.push({ chain, segment });
+    this.#wake();
+  }
+
+  async #uploadAll(): Promise<void> {
+    const { problems, spool } = this.#parts;
+    const activity = `Storing the log of ${shardText(this.shard.id)}`;
+    while (this.#isReading || this.#queue.length > 0) {
+      if (this.#queue.length === 0) {
+        await new Promise<void>((resolve) => this.#wake = resolve);
+        continue;
+      }
+      const [{ chain, segment }] = this.#queue;
+      try {
+        await this.#upload(chain, segment);
+        this.#queue.shift();
+        spool.freeBytes += bytesOf(segment);
+        problems.clear(activity);
+      } catch (error) {
+        problems.note(activity, error);
+        await sleep(UPLOAD_RETRY_MS);
+      }
+    }
+  }
+
+  /** A segment absorbs an idle one before it, so an idle server adds no objects. */
+  async #upload(chain: Chain, sealed: Segment): Promise<void> {
+    const { archive } = this.#parts;
+    const last = chain.lastSegment;
+    const idle = last !== undefined && isIdle(last) ? last : undefined;
+    const segment = { ...sealed, start: idle?.start ?? sealed.start };
+    await archive.writeSegment(segment);
+    chain.noteStored(segment);
+    if (idle === undefined) return;
+    // If this fails, readers ignore the object and retention removes it.
+    await archive.storage.remove(segmentName(idle)).catch(() => {});
+  }
+}

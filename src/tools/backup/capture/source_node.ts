@@ -1,0 +1,164 @@
+/** The `ARCHIVE` command as a client sees it (src/commands/replication/archive.ts). */
+
+import { SLOTS } from "../../../base/key_slot.ts";
+import { RespError, type RespReply } from "../../../base/resp_client.ts";
+import {
+  type Connect,
+  type Endpoint,
+  Server,
+  ServerError,
+  textOf,
+} from "../../follow/mod.ts";
+import {
+  decodeMarks,
+  type Point,
+  type Slots,
+  type SnapshotFile,
+} from "../archive/objects.ts";
+
+type Replies = readonly RespReply[];
+
+/** A point in the history with this replication ID. */
+export interface Position extends Point {
+  readonly id: string;
+}
+
+/** The reply to `ARCHIVE STATUS`. */
+export interface Status {
+  readonly nowMs: number;
+  readonly engine: "memory" | "lsm";
+  readonly databases: number;
+  /** Undefined for a master. */
+  readonly master: Endpoint | undefined;
+  readonly replicas: readonly Endpoint[];
+  /** Each shard's ID, its master's and its replicas'; empty outside a cluster. */
+  readonly shards: readonly (readonly string[])[];
+}
+
+/** The reply to `ARCHIVE READ`. */
+export interface Piece {
+  readonly end: Position;
+  readonly remainingBytes: number;
+  readonly stream: Uint8Array;
+  readonly marks: readonly Point[];
+  /** The slots at its start, and their changes. */
+  readonly slots: readonly Slots[];
+}
+
+/** The reply to `ARCHIVE CHECKPOINT`. */
+export interface Checkpoint {
+  readonly position: Position;
+  readonly files: readonly Omit<SnapshotFile, "chunks">[];
+}
+
+/** The slots of a server that is not in a cluster. */
+const ALL_SLOTS: Slots = {
+  timeMs: 0,
+  offset: 0,
+  owned: `0-${SLOTS - 1}`,
+  importing: "",
+  unassigned: "",
+};
+
+function textsOf(reply: RespReply): string[] {
+  return (reply as Replies).map(textOf);
+}
+
+function positionOf(reply: RespReply): Position {
+  const [id, offset, timeMs] = textsOf(reply);
+  return { id, offset: Number(offset), timeMs: Number(timeMs) };
+}
+
+function slotsOf(reply: RespReply): Slots {
+  const [timeMs, offset, owned, importing, unassigned] = textsOf(reply);
+  const point = { timeMs: Number(timeMs), offset: Number(offset) };
+  return { ...point, owned, importing, unassigned };
+}
+
+/** One connection to a node, for one call at a time. Methods reject with `ServerError`. */
+export class SourceNode {
+  readonly server: Server;
+
+  constructor(endpoint: Endpoint, connect: Connect) {
+    this.server = new Server(endpoint, connect);
+  }
+
+  async #call(...args: readonly (string | number)[]): Promise<RespReply> {
+    try {
+      return await this.server.call("ARCHIVE", ...args.map(String));
+    } catch (error) {
+      if (!/unknown command/.test((error as Error).message)) throw error;
+      throw new ServerError(
+        `${this.server.name} does not support aikv-backup. Upgrade it, or use redis-cli --rdb.`,
+      );
+    }
+  }
+
+  async status(): Promise<Status> {
+    const [now, engine, databases, master, replicas, shards] = await this.#call(
+      "STATUS",
+    ) as Replies;
+    const endpointOf = ([host, port]: readonly string[]): Endpoint => (
+      { ...this.server.endpoint, host, port: Number(port) }
+    );
+    const address = textsOf(master);
+    return {
+      nowMs: Number(now),
+      engine: textOf(engine) === "lsm" ? "lsm" : "memory",
+      databases: Number(databases),
+      master: address.length === 0 ? undefined : endpointOf(address),
+      replicas: (replicas as Replies).map(textsOf).map(endpointOf),
+      shards: (shards as Replies).map(textsOf),
+    };
+  }
+
+  async begin(archiveId: string): Promise<Position> {
+    return positionOf(await this.#call("BEGIN", archiveId));
+  }
+
+  async hold(archiveId: string, offset: number): Promise<void> {
+    await this.#call("HOLD", archiveId, offset);
+  }
+
+  async release(archiveId: string): Promise<void> {
+    await this.#call("RELEASE", archiveId);
+  }
+
+  async report(timeMs: number, isContinuous: boolean): Promise<void> {
+    await this.#call("REPORT", timeMs, isContinuous ? "CONTINUOUS" : "ONCE");
+  }
+
+  /** The stream after a position, or the reason why the server cannot continue there. */
+  async read({ id, offset, timeMs }: Position): Promise<Piece | string> {
+    const reply = await this.#call("READ", id, offset, timeMs);
+    if (reply instanceof Uint8Array) return textOf(reply);
+    const [end, remainingBytes, stream, marks, slots] = reply as Replies;
+    if (stream instanceof RespError || marks instanceof RespError) {
+      throw new ServerError(`${this.server.name} is out of memory`);
+    }
+    const changes = (slots as Replies).map(slotsOf);
+    return {
+      end: positionOf(end),
+      remainingBytes: Number(remainingBytes),
+      stream: stream as Uint8Array,
+      marks: decodeMarks(marks as Uint8Array),
+      slots: changes.length === 0 ? [ALL_SLOTS] : changes,
+    };
+  }
+
+  /** Undefined until the checkpoint, which the first call starts, is complete. */
+  async checkpoint(): Promise<Checkpoint | undefined> {
+    const reply = await this.#call("CHECKPOINT") as Replies | null;
+    if (reply === null) return undefined;
+    const files = (reply[1] as Replies).map(textsOf)
+      .map(([name, size, identity]) => (
+        { name, sizeBytes: Number(size), identity }
+      ));
+    return { position: positionOf(reply[0]), files };
+  }
+
+  /** A piece of a file of the checkpoint; undefined while the server reads it. */
+  async file(name: string, offset: number): Promise<Uint8Array | undefined> {
+    return await this.#call("FILE", name, offset) as Uint8Array ?? undefined;
+  }
+}

@@ -1,0 +1,36 @@
+/** The ways in which `aikv-backup` fails. The messages are for the user. */
+
+/** Exit codes. */
+export const EXIT = {
+  done: 0,
+  /** A server or the storage is unusable. */
+  unusable: 1,
+  usage: 2,
+  /** The archive or the target does not allow it; nothing was changed. */
+  refused: 3,
+  interrupted: 130,
+} as const;
+
+/** The storage cannot be read or written at the moment. */
+export class StorageError extends Error {
+  override readonly name = "StorageError";
+}
+
+/** The request cannot be carried out safely. */
+export class Refusal extends Error {
+  override readonly name: string = "Refusal";
+}
+
+/** An object of the archive is missing or corrupt. */
+export class Damage extends Refusal {
+  override readonly name = "Damage";
+
+  constructor(object: string, problem: string) {
+    super(`The archive is damaged: ${object} ${problem}.`);
+  }
+}
+
+/** The user has interrupted the program. */
+export class Interrupted extends Error {
+  override readonly name = "Interrupted";
+}

@@ -1,0 +1,154 @@
+/**
+ * `aikv-backup`: snapshots and the continuously archived log of a server or a cluster, and
+ * their restore to a point in time (docs/internals/decisions/0072).
+ *
+ * @module
+ */
+
+import { ConnectError } from "../../base/connect_error.ts";
+import { FileError } from "../../base/file_error.ts";
+import { randomId } from "../../base/random_id.ts";
+import { RespClient, RespConnectionError } from "../../base/resp_client.ts";
+import type { ToolPlatform } from "../../base/tool_platform.ts";
+import {
+  count,
+  makeOpen,
+  RdbProblem,
+  Screen,
+  ServerError,
+  UsageError,
+} from "../follow/mod.ts";
+import { Archive } from "./archive/archive.ts";
+import { prune } from "./archive/retention.ts";
+import { backUp } from "./capture/backup.ts";
+import { EXIT, Interrupted, Refusal, StorageError } from "./errors.ts";
+import { list, verify } from "./inspect.ts";
+import { parseRequest, type Place, type Request } from "./options.ts";
+import { type BackupParts, checkInterrupt } from "./parts.ts";
+import { restore } from "./restore/restore.ts";
+import { BucketStorage } from "./storage/bucket_storage.ts";
+import { DirectoryStorage } from "./storage/directory.ts";
+import type { S3Module } from "./storage/storage.ts";
+import { USAGE } from "./usage.ts";
+import { barText } from "./words.ts";
+
+/** After this long, a master that does not answer may have been replaced. */
+const SILENCE_MS_MAX = 10_000;
+const REPLY_BYTES_MAX = 256 * 1024 * 1024;
+const encoder = new TextEncoder();
+
+async function pruneOnce(
+  parts: BackupParts,
+  archive: Archive,
+  keepMs: number,
+): Promise<void> {
+  const { screen, platform } = parts;
+  const lock = await archive.storage.lock(randomId(platform.random));
+  try {
+    const deleted = await prune(archive, lock, keepMs, (done, total) => {
+      screen.status("prune", `Deleting: ${barText(done / total)}`);
+      checkInterrupt(parts);
+    });
+    screen.line(`Deleted ${count(deleted, "expired object")}.`);
+  } finally {
+    await lock.release();
+  }
+}
+
+async function execute(
+  parts: BackupParts,
+  request: Request,
+  loadS3: () => Promise<S3Module>,
+): Promise<void> {
+  const open = async ({ location, s3, isCompressed }: Place) =>
+    new Archive(
+      s3 === undefined
+        ? new DirectoryStorage(parts.platform.files, location)
+        : new BucketStorage((await loadS3()).openBucket(s3), location),
+      isCompressed,
+    );
+  if (request.command === "restore") {
+    const archive = request.place && await open(request.place);
+    return await restore(parts, archive, request.options);
+  }
+  const archive = await open(request.place);
+  if (request.command === "back up") {
+    return await backUp(parts, archive, request.options);
+  }
+  await archive.expect();
+  switch (request.command) {
+    case "list":
+      return await list(parts, archive, request.isJson);
+    case "verify":
+      return await verify(parts, archive);
+    case "prune":
+      return await pruneOnce(parts, archive, request.keepMs);
+  }
+}
+
+/** The message and the exit code for an error. Throws it again if it is a bug. */
+function outcomeOf(error: unknown): [text: string, exitCode: number] {
+  if (error instanceof UsageError) {
+    const hint = "aikv-backup --help lists all options.";
+    return [`${error.message}\n${hint}`, EXIT.usage];
+  }
+  if (error instanceof Refusal) return [error.message, EXIT.refused];
+  if (error instanceof Interrupted) return ["Interrupted.", EXIT.interrupted];
+  if (error instanceof FileError) {
+    return [`Cannot use ${error.path}: ${error.message}`, EXIT.unusable];
+  }
+  const isExpected = [
+    ServerError,
+    StorageError,
+    ConnectError,
+    RespConnectionError,
+    RdbProblem,
+  ]
+    .some((kind) => error instanceof kind);
+  if (isExpected) return [(error as Error).message, EXIT.unusable];
+  throw error;
+}
+
+/** Runs `aikv-backup` with these arguments, and exits. */
+export async function runBackup(
+  platform: ToolPlatform,
+  args: readonly string[],
+  loadS3: () => Promise<S3Module>,
+): Promise<void> {
+  let isInterrupted = false;
+  const write = (text: string): void => {
+    try {
+      platform.writeStandardOutput(encoder.encode(text));
+    } catch {
+      // A backup or a restore continues when nobody reads its output.
+    }
+  };
+  if (args.length === 0 || args.includes("--help") || args.includes("-h")) {
+    write(`${USAGE}\n`);
+    platform.exit(args.length === 0 ? EXIT.usage : EXIT.done);
+  }
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    platform.onSignal(signal, () => isInterrupted = true);
+  }
+  const columns = platform.terminalColumns;
+  const screen = new Screen({ columns, write }, platform.clock);
+  try {
+    const request = parseRequest(args, platform.environment);
+    const open = makeOpen(platform, request.tls);
+    const parts: BackupParts = {
+      platform,
+      screen,
+      open,
+      connect: async (endpoint) =>
+        new RespClient(await open(endpoint), SILENCE_MS_MAX, REPLY_BYTES_MAX),
+      isInterrupted: () => isInterrupted,
+    };
+    await execute(parts, request, loadS3);
+  } catch (error) {
+    const [text, exitCode] = outcomeOf(error);
+    if (columns() !== undefined) screen.line("");
+    platform.writeStandardError(encoder.encode(`${text}\n`));
+    platform.exit(exitCode);
+  }
+  platform.exit(EXIT.done);
+}

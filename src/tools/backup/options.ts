@@ -1,0 +1,268 @@
+/** The command line of `aikv-backup`. Functions throw `UsageError`. */
+
+import { didYouMean } from "../../base/suggestion.ts";
+import { parseMemory } from "../../config/mod.ts";
+import {
+  type Endpoint,
+  parseEndpoint,
+  type TlsPaths,
+  UsageError,
+} from "../follow/mod.ts";
+import type { BackupOptions } from "./capture/backup.ts";
+import type { RestoreOptions } from "./restore/restore.ts";
+import type { S3Settings } from "./storage/storage.ts";
+
+type Environment = (name: string) => string | undefined;
+
+/** The place of an archive. */
+export interface Place {
+  /** A directory, or the URL of a bucket. */
+  readonly location: string;
+  readonly s3: S3Settings | undefined;
+  readonly isCompressed: boolean;
+}
+
+/** A command with its settings. */
+export type Request =
+  & { readonly tls: TlsPaths }
+  & (
+    | { readonly command: "back up"; place: Place; options: BackupOptions }
+    | { readonly command: "list"; place: Place; isJson: boolean }
+    | { readonly command: "verify"; place: Place }
+    | { readonly command: "prune"; place: Place; keepMs: number }
+    | { readonly command: "restore"; place?: Place; options: RestoreOptions }
+  );
+
+const FLAGS = ["--compress", "--full", "--json", "--replace", "--low-memory"];
+const PLACE = ["--archive", "--endpoint"];
+const TLS = ["--cacert", "--cert", "--key"];
+const BACKUP = ["--from", "--keep", "--compress", "--full", "--spool"];
+const POINT = ["--time", "--offset", "--shard"];
+const TARGET = ["--to", "--replace", "--work-dir", "--low-memory"];
+const OPTIONS = new Map<string, readonly string[]>([
+  ["run", [...PLACE, ...TLS, ...BACKUP, "--snapshot-every", "--interval"]],
+  ["snapshot", [...PLACE, ...TLS, ...BACKUP]],
+  ["list", [...PLACE, "--json"]],
+  ["verify", PLACE],
+  ["prune", [...PLACE, "--keep"]],
+  ["restore", [...PLACE, ...TLS, ...POINT, ...TARGET, "--rdb"]],
+]);
+
+const UNIT_MS = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const DURATION_MS_MIN = 100;
+const DATE_TIME =
+  /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d:\d\d)?$/;
+const UNIX_SECONDS = /^\d{9,10}(?:\.\d{1,3})?$/;
+
+/** The options of a command line by their names. */
+class Values {
+  readonly rdbFiles: string[] = [];
+  readonly #values = new Map<string, string>();
+
+  constructor(command: string, args: readonly string[]) {
+    const names = OPTIONS.get(command)!;
+    for (let index = 0; index < args.length; index++) {
+      const [name, ...rest] = args[index].split("=");
+      if (!names.includes(name)) {
+        const hint = didYouMean(name, [...names, "--help"], ". ");
+        // An argument that is unknown may hold a password.
+        const shown = name.replace(/\/\/.*@/, "//…@");
+        throw new UsageError(`${command} has no option ${shown}${hint}`);
+      }
+      if (FLAGS.includes(name) && rest.length > 0) {
+        throw new UsageError(`${name} takes no value`);
+      }
+      const value = FLAGS.includes(name)
+        ? "yes"
+        : rest.length > 0
+        ? rest.join("=")
+        : args[++index];
+      if (!value) throw new UsageError(`${name} requires a value`);
+      if (name === "--rdb") {
+        this.rdbFiles.push(value);
+        while (/^[^-]/.test(args[index + 1] ?? "")) {
+          this.rdbFiles.push(args[++index]);
+        }
+      } else if (this.has(name)) throw new UsageError(`${name} is given twice`);
+      else this.#values.set(name, value);
+    }
+  }
+
+  has(name: string): boolean {
+    return this.#values.has(name);
+  }
+
+  get(name: string): string | undefined {
+    return this.#values.get(name);
+  }
+
+  need(name: string): string {
+    if (this.has(name)) return this.get(name)!;
+    throw new UsageError(`${name} is missing`);
+  }
+
+  /** The parsed value; undefined if the option is absent. */
+  parse<Value>(
+    name: string,
+    parse: (name: string, text: string) => Value,
+  ): Value | undefined {
+    return this.has(name) ? parse(name, this.need(name)) : undefined;
+  }
+
+  endpoint(name: string, password: string | undefined): Endpoint {
+    return parseEndpoint(name, this.need(name), password);
+  }
+}
+
+function durationMs(name: string, text: string): number {
+  const [, amount, unit] = /^(\d{1,9}(?:\.\d+)?)([smhd])$/.exec(text) ?? [];
+  const ms = Number(amount) * UNIT_MS[unit as keyof typeof UNIT_MS];
+  if (ms >= DURATION_MS_MIN) return ms;
+  throw new UsageError(
+    `${name} must be a time of at least 0.1s, such as 30s, 15m, 12h or 7d`,
+  );
+}
+
+function sizeBytes(name: string, text: string): number {
+  const bytes = Number(parseMemory(text));
+  if (bytes > 0) return bytes;
+  throw new UsageError(`${name} must be a size, such as 512mb`);
+}
+
+function pointMs(name: string, text: string): number {
+  if (UNIX_SECONDS.test(text)) return Math.round(Number(text) * 1000);
+  const [, date, time, zone = ""] = DATE_TIME.exec(text) ?? [];
+  const timeMs = Date.parse(`${date}T${time}${zone}`);
+  // The parser turns 31 February into a day of March.
+  if (timeMs >= 0 && new Date(date).toISOString().startsWith(date)) {
+    return timeMs;
+  }
+  throw new UsageError(
+    `${name} must be a date and time such as 2026-03-01T14:02:00Z, or Unix seconds`,
+  );
+}
+
+function offsetOf(name: string, text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new UsageError(`${name} must be a replication offset`);
+}
+
+function s3Of(
+  url: string,
+  values: Values,
+  environment: Environment,
+): S3Settings {
+  const [, bucket, prefix] = /^s3:\/\/([\w.-]+)(?:\/(.*))?$/.exec(url) ?? [];
+  if (bucket === undefined) {
+    throw new UsageError(
+      "--archive must be a directory or s3://BUCKET[/PREFIX]",
+    );
+  }
+  const endpoint = values.get("--endpoint") ?? environment("AWS_ENDPOINT_URL");
+  if (!/^https?:\/\/[^@]+$/.test(endpoint ?? "") || !URL.canParse(endpoint!)) {
+    throw new UsageError(
+      "S3 needs --endpoint or AWS_ENDPOINT_URL, such as https://s3.eu-west-1.amazonaws.com",
+    );
+  }
+  const accessKeyId = environment("AWS_ACCESS_KEY_ID");
+  const secretAccessKey = environment("AWS_SECRET_ACCESS_KEY");
+  if (!accessKeyId || !secretAccessKey) {
+    throw new UsageError(
+      "S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+    );
+  }
+  return {
+    bucket,
+    prefix: prefix ? `${prefix}/` : "",
+    endpoint: endpoint!,
+    region: environment("AWS_REGION") || "us-east-1",
+    accessKeyId,
+    secretAccessKey,
+    sessionToken: environment("AWS_SESSION_TOKEN") || undefined,
+  };
+}
+
+function placeOf(values: Values, environment: Environment): Place {
+  const text = values.need("--archive");
+  const location = text.replace(/(?<=[^/])\/+$/, "");
+  const isUrl = /^\w+:\/\//.test(text);
+  if (!isUrl && values.has("--endpoint")) {
+    throw new UsageError("--endpoint applies only to an archive at s3://");
+  }
+  const s3 = isUrl ? s3Of(location, values, environment) : undefined;
+  return { location, s3, isCompressed: values.has("--compress") };
+}
+
+function backupOf(
+  values: Values,
+  environment: Environment,
+  isContinuous: boolean,
+): BackupOptions {
+  return {
+    from: values.endpoint("--from", environment("AIKV_FROM_PASSWORD")),
+    isContinuous,
+    isFull: values.has("--full"),
+    intervalMs: values.parse("--interval", durationMs) ?? 2 * UNIT_MS.s,
+    snapshotMs: values.parse("--snapshot-every", durationMs) ?? UNIT_MS.d,
+    spoolBytes: values.parse("--spool", sizeBytes) ?? 1024 ** 3,
+    keepMs: values.parse("--keep", durationMs),
+  };
+}
+
+function restoreOf(values: Values, environment: Environment): RestoreOptions {
+  const { rdbFiles } = values;
+  const other = [...PLACE, ...POINT].find((name) => values.has(name));
+  if (rdbFiles.length > 0 && other !== undefined) {
+    throw new UsageError(`--rdb cannot be combined with ${other}`);
+  }
+  if (values.has("--shard") && !values.has("--offset")) {
+    throw new UsageError("--shard applies only to --offset");
+  }
+  return {
+    to: values.endpoint("--to", environment("AIKV_TO_PASSWORD")),
+    rdbFiles,
+    timeMs: values.parse("--time", pointMs),
+    offset: values.parse("--offset", offsetOf),
+    shard: values.get("--shard"),
+    isReplacing: values.has("--replace"),
+    workDirectory: values.get("--work-dir") ??
+      (environment("TMPDIR") || "/tmp"),
+    stagesOnDisk: values.has("--low-memory"),
+  };
+}
+
+/** Reads a command line, and the credentials that belong to it from the environment. */
+export function parseRequest(
+  [command, ...args]: readonly string[],
+  environment: Environment,
+): Request {
+  if (!OPTIONS.has(command)) {
+    const names = [...OPTIONS.keys()];
+    throw new UsageError(
+      `The command must be one of ${names.join(", ")}${
+        didYouMean(command, names, ". ")
+      }`,
+    );
+  }
+  const values = new Values(command, args);
+  const [cacert, cert, key] = TLS.map((name) => values.get(name));
+  const tls = { cacert, cert, key };
+  if (command === "restore") {
+    const options = restoreOf(values, environment);
+    if (options.rdbFiles.length > 0) return { command, tls, options };
+    return { command, tls, options, place: placeOf(values, environment) };
+  }
+  const place = placeOf(values, environment);
+  switch (command) {
+    case "list":
+      return { command, tls, place, isJson: values.has("--json") };
+    case "verify":
+      return { command, tls, place };
+    case "prune": {
+      const keepMs = durationMs("--keep", values.need("--keep"));
+      return { command, tls, place, keepMs };
+    }
+  }
+  const options = backupOf(values, environment, command === "run");
+  return { command: "back up", tls, place, options };
+}

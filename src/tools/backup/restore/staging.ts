@@ -1,0 +1,196 @@
+/**
+ * Prepares the data to restore as RDB files in a working directory, one shard at a time.
+ * All damage shows here, before the target is touched.
+ */
+
+import { FileError } from "../../../base/file_error.ts";
+import type { Files } from "../../../base/interfaces.ts";
+import { SLOTS } from "../../../base/key_slot.ts";
+import { randomId } from "../../../base/random_id.ts";
+import { UsageError } from "../../follow/mod.ts";
+import type { Archive } from "../archive/archive.ts";
+import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
+import { OWNED, type Source } from "../archive/plan.ts";
+import { Damage } from "../errors.ts";
+import { type BackupParts, checkInterrupt } from "../parts.ts";
+import { progressText, shardText } from "../words.ts";
+import { replay, segmentsOf } from "./replay.ts";
+import {
+  LSM_FOLDER,
+  SOCKET_FILE,
+  type Staged,
+  StagingServer,
+} from "./staging_server.ts";
+
+/** The shortest limit of a Unix socket's path among the systems. */
+const SOCKET_PATH_BYTES_MAX = 103;
+const COPY_BYTES = 1024 * 1024;
+/** An RDB file does not tell how many databases its server had. */
+const RDB_DATABASES = 1024;
+
+/** An RDB file to load into the target. */
+export interface Part extends Staged {
+  readonly path: string;
+  /** By slot, whether its keys are taken: `SKIP`, `OWNED` or `SECONDARY`. */
+  readonly roles: Uint8Array;
+}
+
+function removeTree(files: Files, path: string): void {
+  if (files.stat(path) === null) return;
+  for (const name of files.readDirectory(path)) {
+    const child = `${path}/${name}`;
+    if (files.stat(child)?.isDirectory) removeTree(files, child);
+    else files.remove(child);
+  }
+  files.remove(path);
+}
+
+/** The working directory of a restore. Methods reject with `FileError` too. */
+export class Staging {
+  readonly #parts: BackupParts;
+  readonly #root: string;
+  /** The directory of the staging server. */
+  readonly #directory: string;
+  readonly #usesLsm: boolean;
+  #count = 0;
+
+  /** @param usesLsm stages RDB data with the LSM engine, which needs less memory */
+  constructor(parts: BackupParts, parent: string, usesLsm: boolean) {
+    const { files, random } = parts.platform;
+    this.#parts = parts;
+    this.#usesLsm = usesLsm;
+    this.#root = `${parent}/aikv-restore-${randomId(random).slice(0, 8)}`;
+    this.#directory = `${this.#root}/server`;
+    const socket = new TextEncoder().encode(
+      `${this.#directory}/${SOCKET_FILE}`,
+    );
+    if (socket.length > SOCKET_PATH_BYTES_MAX) {
+      throw new UsageError(`${parent} is too long a path for --work-dir`);
+    }
+    files.makeOwnDirectory(this.#root);
+  }
+
+  /** Deletes the working directory. */
+  close(): void {
+    removeTree(this.#parts.platform.files, this.#root);
+  }
+
+  #emptyDirectory(): void {
+    const { files } = this.#parts.platform;
+    removeTree(files, this.#directory);
+    files.makeDirectory(this.#directory);
+  }
+
+  /** Stages a shard. If its snapshot is damaged, an earlier one and a longer log serve. */
+  async addSource(archive: Archive, planned: Source): Promise<Part> {
+    const subject = shardText(planned.track.shard);
+    const snapshots = planned.track.snapshots
+      .filter(({ timeMs }) => timeMs <= planned.snapshot.timeMs);
+    let source = planned;
+    let header: SnapshotHeader | undefined;
+    while (header === undefined) {
+      source = { ...planned, snapshot: snapshots.pop()! };
+      header = await this.#download(archive, source, subject).catch((error) => {
+        if (!(error instanceof Damage) || snapshots.length === 0) throw error;
+        this.#parts.screen.line(`${error.message} Using an earlier snapshot.`);
+        return undefined;
+      });
+    }
+    const totalBytes = segmentsOf(source)
+      .reduce((sum, { start, end }) => sum + end.offset - start.offset, 0);
+    return await this.#stage(subject, header, source.roles, async (server) => {
+      const label = `Replaying the log of ${subject}`;
+      let doneBytes = 0;
+      for await (const bytes of replay(archive, source)) {
+        await server.apply(bytes);
+        doneBytes += bytes.length;
+        const text = progressText(label, doneBytes, totalBytes);
+        this.#parts.screen.status(label, text);
+      }
+    });
+  }
+
+  async #download(
+    archive: Archive,
+    { snapshot }: Source,
+    subject: string,
+  ): Promise<SnapshotHeader> {
+    const { screen, platform: { files } } = this.#parts;
+    this.#emptyDirectory();
+    const header = await archive.readSnapshot(snapshot);
+    const folder = header.engine === "lsm"
+      ? `${this.#directory}/${LSM_FOLDER}`
+      : this.#directory;
+    files.makeDirectory(folder);
+    const label = `Downloading the snapshot of ${subject}`;
+    const totalBytes = header.files.reduce(
+      (sum, one) => sum + one.sizeBytes,
+      0,
+    );
+    let doneBytes = 0;
+    for (const { name, chunks } of header.files) {
+      const file = files.open(`${folder}/${name}`, { mode: "create-new" });
+      try {
+        for (const hash of chunks) {
+          checkInterrupt(this.#parts);
+          const bytes = await archive.readChunk(hash);
+          file.write(bytes);
+          doneBytes += bytes.length;
+          screen.status(label, progressText(label, doneBytes, totalBytes));
+        }
+      } finally {
+        file.close();
+      }
+    }
+    return header;
+  }
+
+  /** Stages a plain RDB file, which validates all of it. */
+  async addFile(path: string): Promise<Part> {
+    const { files } = this.#parts.platform;
+    this.#emptyDirectory();
+    const from = files.openPositioned(path);
+    const to = files.open(`${this.#directory}/${RDB_FILE}`, {
+      mode: "create-new",
+    });
+    try {
+      if (!from.stat().isFile) throw new FileError("EISDIR", path);
+      const buffer = new Uint8Array(COPY_BYTES);
+      for (let offset = 0, count = 1; count > 0; offset += count) {
+        checkInterrupt(this.#parts);
+        count = await from.readAtInBackground(buffer, offset);
+        to.write(buffer.subarray(0, count));
+      }
+    } finally {
+      from.close();
+      to.close();
+    }
+    const kind = { engine: "memory", databases: RDB_DATABASES } as const;
+    const roles = new Uint8Array(SLOTS).fill(OWNED);
+    return await this.#stage(path, kind, roles, () => Promise.resolve());
+  }
+
+  async #stage(
+    subject: string,
+    { engine, databases }: Pick<SnapshotHeader, "engine" | "databases">,
+    roles: Uint8Array,
+    applyLog: (server: StagingServer) => Promise<void>,
+  ): Promise<Part> {
+    const { files } = this.#parts.platform;
+    const server = new StagingServer(this.#parts, this.#directory, subject, {
+      engine: this.#usesLsm ? "lsm" : engine,
+      databases,
+    });
+    try {
+      await server.load();
+      await applyLog(server);
+      const staged = await server.save();
+      const path = `${this.#root}/${++this.#count}.rdb`;
+      files.rename(`${this.#directory}/${RDB_FILE}`, path);
+      return { ...staged, path, roles };
+    } finally {
+      await server.stop();
+      removeTree(files, this.#directory);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+/** A pipelined connection to one master of the target. The first failure ends the restore. */
+
+import { fromText, toText } from "../../../base/byte_string.ts";
+import type { Stream } from "../../../base/interfaces.ts";
+import { RespClient, RespError } from "../../../base/resp_client.ts";
+import { RELAY_CAPABILITY } from "../../../replication/protocol/mod.ts";
+import {
+  addressOf,
+  type Endpoint,
+  isError,
+  lineOf,
+  Pipeline,
+  ServerError,
+} from "../../follow/mod.ts";
+import type { BackupParts } from "../parts.ts";
+
+export type Command = readonly (string | Uint8Array)[];
+
+/** A flush of a large data set, or a stall of the LSM engine, can take minutes. */
+const SILENCE_MS_MAX = 300_000;
+const LOGIN_MS_MAX = 10_000;
+const PENDING_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Commands in order, without waiting for each reply. */
+export class TargetLink {
+  /** The keys that `RESTORE` has left alone because they exist. */
+  existingKeys = 0;
+  readonly #name: string;
+  readonly #pipeline: Pipeline;
+  readonly #watchdog: ReturnType<typeof setInterval>;
+  #problem: string | undefined = undefined;
+  #db = 0;
+
+  private constructor(stream: Stream, name: string) {
+    this.#name = name;
+    const pipeline = this.#pipeline = new Pipeline(stream, {
+      onPush: () => {},
+      onLost: (reason) => this.#problem ??= `cannot be reached: ${reason}`,
+    });
+    let heardBytes = -1;
+    this.#watchdog = setInterval(() => {
+      const { receivedBytes, pendingRequests } = pipeline;
+      const isSilent = receivedBytes === heardBytes && pendingRequests > 0;
+      heardBytes = pendingRequests > 0 ? receivedBytes : -1;
+      if (isSilent) pipeline.close("not responding");
+    }, SILENCE_MS_MAX);
+  }
+
+  /** Connects and authenticates. */
+  static async open(
+    parts: BackupParts,
+    endpoint: Endpoint,
+  ): Promise<TargetLink> {
+    const { user, password } = endpoint;
+    const name = addressOf(endpoint);
+    const client = new RespClient(await parts.open(endpoint), LOGIN_MS_MAX);
+    if (password !== "") {
+      const words = [...user === "" ? [] : [user], password].map(fromText);
+      const reply = await client.call("AUTH", ...words);
+      if (reply instanceof RespError) {
+        client.close();
+        throw new ServerError(`${name} replied: ${toText(reply.text)}`);
+      }
+    }
+    // With it, a large stream may be given the IDs of its idempotent producers.
+    await client.call("REPLCONF", "capa", RELAY_CAPABILITY);
+    return new TargetLink(client.stream, name);
+  }
+
+  /** Queues a command, whose bytes are copied. */
+  send(
+    db: number,
+    command: Command,
+    onReply: (reply: Uint8Array | undefined) => void = () => {},
+  ): void {
+    if (db !== this.#db) {
+      this.#db = db;
+      this.send(db, ["SELECT", String(db)]);
+    }
+    const [name] = command;
+    this.#pipeline.send({
+      bytes: this.#pipeline.write(command),
+      repliesLeft: 1,
+      onReply: (reply) => {
+        const error = isError(reply) ? lineOf(reply) : undefined;
+        if (error?.startsWith("BUSYKEY")) this.existingKeys++;
+        else if (error !== undefined) {
+          this.#problem ??= `replied to ${name} with: ${error}`;
+        }
+        onReply(reply);
+      },
+      onLost: () => onReply(undefined),
+    });
+  }
+
+  /** Whether a key exists. */
+  exists(db: number, key: Uint8Array): Promise<boolean> {
+    return new Promise((resolve) =>
+      this.send(
+        db,
+        ["EXISTS", key],
+        (reply) => resolve(reply !== undefined && lineOf(reply) === "1"),
+      )
+    );
+  }
+
+  /** Waits until few bytes are unanswered, or none. Rejects with `ServerError`. */
+  async drain(bytesMax = PENDING_BYTES_MAX): Promise<void> {
+    await this.#pipeline.drain(bytesMax);
+    if (this.#problem === undefined) return;
+    throw new ServerError(`${this.#name} ${this.#problem}`);
+  }
+
+  close(): void {
+    clearInterval(this.#watchdog);
+    this.#pipeline.close("no longer needed");
+  }
+}

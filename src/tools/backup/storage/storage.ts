@@ -1,0 +1,56 @@
+/** The place where an archive is kept: a directory, or a prefix in an S3 bucket. */
+
+/** An object in a listing. */
+export interface StoredObject {
+  /** Its path from the root of the archive, with slashes. */
+  readonly name: string;
+}
+
+/** The right of one process to write to an archive. */
+export interface Lock {
+  /** Rejects with `Refusal` if another process has taken the lock. */
+  confirm(): Promise<void>;
+  release(): Promise<void>;
+}
+
+/** Whole objects by name. Every method rejects with `StorageError`. */
+export interface Storage {
+  /** The location as the user gave it. */
+  readonly location: string;
+  /** Stores all of an object or none of it, durably. */
+  put(name: string, bytes: Uint8Array<ArrayBuffer>): Promise<void>;
+  /** Undefined if there is no such object. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  /** The objects below a folder, whose name is empty or ends with a slash. */
+  list(folder: string): Promise<StoredObject[]>;
+  /** Succeeds if there is no such object. */
+  remove(name: string): Promise<void>;
+  /** Rejects with `Refusal` if another process has the lock. `id` names this process. */
+  lock(id: string): Promise<Lock>;
+}
+
+/** The address of an S3 bucket, and the credentials for it. */
+export interface S3Settings {
+  readonly bucket: string;
+  /** Empty, or ending with a slash. */
+  readonly prefix: string;
+  readonly endpoint: string;
+  readonly region: string;
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken: string | undefined;
+}
+
+/** The module with the S3 client, which is large and therefore loaded on demand. */
+export interface S3Module {
+  /** The errors of the result are plain, because the module may be bundled separately. */
+  openBucket(settings: S3Settings): Bucket;
+}
+
+/** The requests to a bucket. */
+export type Bucket = Pick<Storage, "put" | "get" | "list" | "remove">;
+
+/** The reason for a refused lock. */
+export function lockedText(location: string): string {
+  return `Another aikv-backup is writing to ${location}. Stop it first, or use another archive.`;
+}

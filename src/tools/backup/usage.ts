@@ -1,0 +1,47 @@
+/** The text of `aikv-backup --help`. */
+
+export const USAGE = `Usage: aikv-backup COMMAND [OPTION]...
+
+Backs up a server or a whole cluster, and restores it to a point in time.
+
+  run      --archive PLACE --from URL   take snapshots and archive every write
+  snapshot --archive PLACE --from URL   take one backup and exit
+  list     --archive PLACE [--json]     show what can be restored
+  verify   --archive PLACE              read and check every object
+  prune    --archive PLACE --keep TIME  delete what is older
+  restore  --archive PLACE --to URL     restore into a running server or cluster
+  restore  --rdb FILE... --to URL       the same from plain RDB files
+
+PLACE is a directory or s3://BUCKET[/PREFIX]. URL is redis://[user:@]host[:port],
+or rediss://... for TLS, and names any node. TIME is a number with s, m, h or d.
+
+For run and snapshot:
+  --keep TIME            delete what no restore of this period needs
+  --compress             compress new objects
+  --full                 upload all of the first snapshot, even what is stored
+  --spool SIZE           memory for writes while storage fails (default 1gb)
+  --snapshot-every TIME  time between snapshots (run only; default 24h)
+  --interval TIME        time between uploads of writes (run only; default 2s)
+
+For restore:
+  --time WHEN            2026-03-01T14:02:00Z, the same in local time without the
+                         Z, or Unix seconds (default: the latest)
+  --offset N             a replication offset instead
+  --shard ID             the shard that the offset belongs to
+  --replace              allow deleting the target's data
+  --work-dir DIR         place for temporary files (default: TMPDIR or /tmp)
+  --low-memory           prepare the data on disk, with the LSM engine
+
+For connections:
+  --endpoint URL         the S3 service (default: AWS_ENDPOINT_URL)
+  --cacert FILE          CA certificates to trust for servers (PEM)
+  --cert FILE            client certificate (PEM)
+  --key FILE             private key of the client certificate (PEM)
+  -h, --help             print this help
+
+Passwords are read from AIKV_FROM_PASSWORD and AIKV_TO_PASSWORD. S3 needs
+AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and may need AWS_SESSION_TOKEN and
+AWS_REGION.
+
+Exit codes: 0 done; 1 a server or the storage is unusable; 2 bad command line;
+3 refused, and nothing was changed; 130 interrupted`;
