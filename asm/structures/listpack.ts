@@ -117,6 +117,10 @@ function isShortString(mark: u32): bool {
 }
 
 function anyElementBytes(p: u32): u32 {
+  // These are the commonest: small scores and counters, and expiry times.
+  const mark = <u32>load<u8>(p);
+  if (mark < 0x80) return 2;
+  if (mark == INT_64) return 10;
   const bytes = encodedBytes(p);
   return bytes + backBytes(bytes);
 }
@@ -235,6 +239,13 @@ export function lpView(p: u32): void {
   lpLength = writeI64(digits, lpInt);
 }
 
+/** Whether a listpack keeps this text as an integer, which is in `parsedI64()` then. */
+// @ts-ignore: decorator
+@inline
+export function isIntegerText(ptr: u32, length: u32): bool {
+  return length - 1 < 20 && <u32>load<u8>(ptr) <= 0x39 && parseI64(ptr, length);
+}
+
 /** Whether an element is this text. */
 export function lpEquals(p: u32, ptr: u32, length: u32): bool {
   if (lpGet(p)) {
@@ -254,7 +265,7 @@ export function lpFind(
   length: u32,
   skip: u32,
 ): u32 {
-  const isInteger = length <= 20 && parseI64(ptr, length);
+  const isInteger = isIntegerText(ptr, length);
   const integer = parsedI64();
   if (!isInteger && length != 0 && length < 64) return findShort(p, ptr, length, skip);
   while (p != 0) {
@@ -287,7 +298,8 @@ function findShort(p: u32, ptr: u32, length: u32, skip: u32): u32 {
         : mark >= 0xe0;
       if (mayMatch && !lpGet(p) && lpLength == length && bytesEqual(lpPtr, ptr, length)) return p;
     }
-    p += isShort ? mark - SHORT_STRING + 2 : anyElementBytes(p);
+    if (isShort) p += mark - SHORT_STRING + 2;
+    else p += mark < 0x80 ? 2 : anyElementBytes(p);
   }
 }
 
@@ -371,7 +383,7 @@ function prepare(head: u32, ptr: u32, length: u32): u32 {
 
 /** Prepares an element of this text for `lpPut`; returns the bytes it takes. */
 export function lpPrepare(ptr: u32, length: u32): u32 {
-  return length <= 20 && parseI64(ptr, length)
+  return isIntegerText(ptr, length)
     ? prepareInt(parsedI64())
     : prepare(encodeHead(length), ptr, length);
 }

@@ -23,6 +23,7 @@ import {
 } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { replyDeferred, replyDeferredSet, replySet } from "../../resp/reply";
+import { lpIndexFind, lpIndexForget } from "../../structures/listpack_index";
 import { eachBegin, eachNext } from "./each";
 import {
   INTEGER_BYTES_MAX,
@@ -53,6 +54,7 @@ export const LOOKED_UP_MAX: u32 = 6;
 /** Forgets the operands. */
 export function setOperandsReset(): void {
   if (operands != 0) bufferReset(operands);
+  lpIndexForget();
   count = 0;
 }
 
@@ -82,10 +84,10 @@ export function sizeOf(entry: u32): u32 {
 }
 
 /** Whether the operand has the member in view. */
-// @ts-ignore: decorator
-@inline
 export function has(entry: u32): bool {
-  return viewIsIn(entryEncoding(entry), valuePtr(entry));
+  return entryEncoding(entry) == ENCODING_LISTPACK && !viewIsInteger
+    ? lpIndexFind(valuePtr(entry), viewPtr, viewLength, 0) != 0
+    : viewIsIn(entryEncoding(entry), valuePtr(entry));
 }
 
 /** Begins a walk over the members of an operand, which is there. */

@@ -15,6 +15,7 @@ import {
 import { ENCODING_PAGED } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { pagingBytes } from "../../paged/value";
+import { lpIndexForget } from "../../structures/listpack_index";
 import { resultBuilder } from "./builder";
 import {
   inputCount,
@@ -48,6 +49,7 @@ export function combineReset(): bool {
   if (inputs == 0) inputs = bufferNew();
   if (inputs == 0) return false;
   bufferReset(inputs);
+  lpIndexForget();
   return true;
 }
 

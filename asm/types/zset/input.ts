@@ -3,10 +3,13 @@
  * a score of 1. The one place to say how a type is read.
  */
 import { entryEncoding, entryIs, valuePtr } from "../../keyspace/entry";
+import { lpNext } from "../../structures/listpack";
+import { lpIndexFind } from "../../structures/listpack_index";
 import { eachBegin, eachNext } from "../set/each";
 import { viewAsText, viewLength, viewPtr } from "../set/member";
 import { setCard, setHas } from "../set/set";
-import { foundScore, isPaged, zsetCount, zsetFind } from "./edit";
+import { foundScore, isPaged, isSmall, zsetCount, zsetFind } from "./edit";
+import { scoreAt } from "./small";
 import { walkByHash, walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
 import { entryIsSet } from "../set/tag";
 import { TYPE_ZSET } from "./tag";
@@ -66,12 +69,17 @@ export function inputNext(): bool {
   return true;
 }
 
-/** Looks a member up while another input may be read; its score is in `inputScore`. */
+/** Looks a member up while another input may be read; its score is in `inputScore`. `lpIndexForget` comes first. */
 export function inputFind(entry: u32, ptr: u32, length: u32): bool {
   if (entry == 0) return false;
   if (entryIsSet(entry)) {
     inputScore = SET_SCORE;
     return setHas(entry, ptr, length);
+  }
+  if (isSmall(entry)) {
+    const at = lpIndexFind(valuePtr(entry), ptr, length, 1);
+    if (at != 0) inputScore = scoreAt(lpNext(valuePtr(entry), at));
+    return at != 0;
   }
   if (!zsetFind(entry, ptr, length)) return false;
   inputScore = foundScore;
