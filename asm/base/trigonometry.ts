@@ -130,8 +130,49 @@ export function sine(x: f64): f64 {
   return high;
 }
 
+/** The table has an entry for each multiple of 1/64 up to this. Nearer to a quarter turn, the terms cancel. */
+const TABLED_MAX: f64 = 1.5;
+const ENTRIES_PER_RADIAN: f64 = 64;
+
+/** The cosine and the sine of one such multiple; zeros until it is first needed. */
+@unmanaged
+class TableEntry {
+  cosineHigh: f64;
+  cosineLow: f64;
+  sineHigh: f64;
+  sineLow: f64;
+}
+
+const table: u32 = <u32>memory.data(97 * offsetof<TableEntry>(), 16);
+
+function tableEntry(index: f64): TableEntry {
+  const entry = changetype<TableEntry>(table + <u32>index * offsetof<TableEntry>());
+  if (entry.cosineHigh != 0) return entry;
+  turnedSine(index / ENTRIES_PER_RADIAN, 1);
+  entry.cosineHigh = high;
+  entry.cosineLow = low;
+  turnedSine(index / ENTRIES_PER_RADIAN, 0);
+  entry.sineHigh = high;
+  entry.sineLow = low;
+  return entry;
+}
+
 /** Cosine of radians. */
 export function cosine(x: f64): f64 {
+  if (abs<f64>(x) < TABLED_MAX) {
+    // The addition theorem, for the nearest entry and the rest `d`, which is exact.
+    const index = nearest<f64>(abs<f64>(x) * ENTRIES_PER_RADIAN);
+    const entry = tableEntry(index);
+    const d = abs<f64>(x) - index * (1 / ENTRIES_PER_RADIAN);
+    const s = d * d;
+    const cosineTail = s * (-0.5 + s * (1 / 24.0 + s * (-1 / 720.0 + s * (1 / 40320.0))));
+    const sineTail = d * s * (-1 / 6.0 + s * (1 / 120.0 + s * (-1 / 5040.0)));
+    const product = entry.sineHigh * d;
+    const head = entry.cosineHigh - product;
+    const lost = entry.cosineHigh - head - product - productError(entry.sineHigh, d, product);
+    const tail = lost + entry.cosineLow - entry.sineLow * d - entry.sineHigh * sineTail + entry.cosineHigh * cosineTail;
+    if (roundsSafely(head, tail)) return head + tail;
+  }
   if (!(abs<f64>(x) < 100)) return Math.cos(x);
   turnedSine(x, 1);
   return high;

@@ -77,15 +77,16 @@ export function geoEncode(x: f64, y: f64): f64 {
 
 /** Finds the ends of the cell of a hash: `west`, `east`, `south`, `north`. */
 export function cellOf(hash: u64, step: u32): void {
-  const cells = <f64>(<u64>1 << step);
+  // This is 2^-step, so multiplying by it is exact.
+  const share = reinterpret<f64>(<u64>(1023 - step) << 52);
   const row = <f64>gather(hash);
   const column = <f64>gather(hash >> 1);
   const height = LATITUDE_MAX + LATITUDE_MAX;
   const width = LONGITUDE_MAX + LONGITUDE_MAX;
-  south = row / cells * height - LATITUDE_MAX;
-  north = (row + 1) / cells * height - LATITUDE_MAX;
-  west = column / cells * width - LONGITUDE_MAX;
-  east = (column + 1) / cells * width - LONGITUDE_MAX;
+  south = row * share * height - LATITUDE_MAX;
+  north = (row + 1) * share * height - LATITUDE_MAX;
+  west = column * share * width - LONGITUDE_MAX;
+  east = (column + 1) * share * width - LONGITUDE_MAX;
 }
 
 /**
@@ -100,11 +101,18 @@ function bitsOf(score: f64): u64 {
   return score > 0 ? 0 : 0x8000000000000000;
 }
 
+/** Keeps a number between `-most` and `most`. A branch costs less than `min` and `max`, which look for NaN. */
+// @ts-ignore: decorator
+@inline
+function clamp(value: f64, most: f64): f64 {
+  return abs<f64>(value) > most ? copysign<f64>(most, value) : value;
+}
+
 /** Finds the place that a score stands for: `longitude`, `latitude`. */
 export function geoDecode(score: f64): void {
   cellOf(bitsOf(score), STEP_MAX);
-  longitude = min<f64>(LONGITUDE_MAX, max<f64>(-LONGITUDE_MAX, (west + east) / 2));
-  latitude = min<f64>(LATITUDE_MAX, max<f64>(-LATITUDE_MAX, (south + north) / 2));
+  longitude = clamp((west + east) / 2, LONGITUDE_MAX);
+  latitude = clamp((south + north) / 2, LATITUDE_MAX);
 }
 
 /** The 52 bits of the standard geohash of a score. */

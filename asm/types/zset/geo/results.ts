@@ -107,11 +107,17 @@ function siftDown(index: u32, count: u32): void {
   }
 }
 
-/** Puts the best results first, with heapsort. */
+/** Puts the wanted number of best results first and in order, with a partial heapsort. */
 export function geoResultsSort(): void {
-  const count = geoResultCount();
-  for (let i: u32 = 0; i < count; i++) store<u32>(resultAt(i), i, 20);
+  const total = geoResultCount();
+  const count = <u32>min<f64>(wanted, <f64>total);
+  for (let i: u32 = 0; i < total; i++) store<u32>(resultAt(i), i, 20);
   for (let i = count >> 1; i > 0; i--) siftDown(i - 1, count);
+  for (let i = count; i < total; i++) {
+    if (!precedes(resultAt(i), resultAt(0))) continue;
+    swap(resultAt(0), resultAt(i));
+    siftDown(0, count);
+  }
   for (let end = count; end > 1; end--) {
     swap(resultAt(0), resultAt(end - 1));
     siftDown(0, end - 1);
