@@ -5,6 +5,7 @@
  *
  * Owner: whoever holds the address of the last chunk.
  */
+import { bytesCopy } from "./bytes";
 import { alloc, free, usableSize } from "./memory";
 
 const HEADER_BYTES: u32 = 8;
@@ -31,7 +32,7 @@ export function arenaCopy(arena: u32, ptr: u32, length: u32): u32 {
   }
   const used = load<u32>(chunk, 4);
   arenaPtr = chunk + used;
-  memory.copy(arenaPtr, ptr, length);
+  bytesCopy(arenaPtr, ptr, length);
   store<u32>(chunk, used + length, 4);
   return chunk;
 }

@@ -103,6 +103,13 @@ function matchOne(index: u32, byte: u32): bool {
   return same(wanted, byte);
 }
 
+/** Whether a byte is `*`, `?`, `[` or a backslash. */
+// @ts-ignore: decorator
+@inline
+function isSpecial(byte: u32): bool {
+  return byte == 0x2a || byte == 0x3f || byte == 0x5b || byte == 0x5c;
+}
+
 /** Whether the string matches the pattern. */
 export function globMatch(
   patternPtr: u32,
@@ -111,11 +118,17 @@ export function globMatch(
   length: u32,
   ignoreCase: bool,
 ): bool {
+  // Most patterns begin with plain bytes, at which most strings fail. The loop below must see the string's last byte.
+  let p: u32 = 0;
+  for (; !ignoreCase && p < patternBytes && p + 1 < length; p++) {
+    const wanted = <u32> load<u8>(patternPtr + p);
+    if (isSpecial(wanted)) break;
+    if (wanted != <u32> load<u8>(ptr + p)) return false;
+  }
+  let s = p;
   pattern = patternPtr;
   patternLength = patternBytes;
   noCase = ignoreCase;
-  let p: u32 = 0;
-  let s: u32 = 0;
   let stars: u32 = 0;
   /** Pattern behind the last star, and where the string is tried from. */
   let starPattern: u32 = 0;

@@ -9,7 +9,7 @@
  *   +16 u32 weight    +20 u32 its length    texts to compare by; 0: none found
  */
 import { arenaCopy, arenaFree, arenaPtr } from "../base/arena";
-import { bytesCompare, bytesIndexOf } from "../base/bytes";
+import { bytesCompare, bytesCopy, bytesIndexOf } from "../base/bytes";
 import { F64_ALLOW_SPACE, parsedF64, parseF64 } from "../base/float_parse";
 import { alloc, free, resize } from "../base/memory";
 import { entryIsString } from "../keyspace/entry";
@@ -140,9 +140,9 @@ export function sortKey(
     key = block;
     keyCapacity = max<u32>(keyLength, CAPACITY_MIN);
   }
-  memory.copy(key, prefix, prefixLength);
-  memory.copy(key + prefixLength, load<u32>(record, 8), length);
-  memory.copy(key + prefixLength + length, rest, restLength);
+  bytesCopy(key, prefix, prefixLength);
+  bytesCopy(key + prefixLength, load<u32>(record, 8), length);
+  bytesCopy(key + prefixLength + length, rest, restLength);
   return key;
 }
 
@@ -293,10 +293,22 @@ function merge(
   }
 }
 
+/** Whether any of the texts to compare by has a NUL. */
+function anyTextHasNul(): bool {
+  const at: u32 = how & SORT_BY ? 16 : 8;
+  for (let i: u32 = 0; i < count; i++) {
+    const text = records + i * RECORD_BYTES + at;
+    const length = load<u32>(text, 4);
+    if (bytesIndexOf(load<u32>(text), length, 0) != length) return true;
+  }
+  return false;
+}
+
 /** Sorts the elements as the flags (SORT_*) say; equal ones keep their order. False when out of memory. */
 export function sortRun(flags: u32): bool {
   how = flags;
   if (count == 0) return true;
+  if ((how & (SORT_ALPHA | SORT_BINARY)) == SORT_ALPHA && !anyTextHasNul()) how |= SORT_BINARY;
   const sorted = alloc(count << 2);
   let spare = alloc(count << 2);
   if (sorted == 0 || spare == 0) {

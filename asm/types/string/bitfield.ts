@@ -2,6 +2,7 @@
  * BITFIELD: integers of 1 to 64 bits anywhere in a string, the highest bit
  * first.
  */
+import { bytesCopy } from "../../base/bytes";
 import { entryBody, entryIsPaged } from "../../keyspace/entry";
 import { stringLength, stringRead, stringView, viewLength, viewPtr } from "./string";
 import {
@@ -24,7 +25,7 @@ function openWindow(ptr: u32, length: u32, byte: u32): void {
   store<u64>(window, 0);
   store<u8>(window, 0, 8);
   if (byte >= length) return;
-  memory.copy(window, ptr + byte, min<u32>(WINDOW_BYTES, length - byte));
+  bytesCopy(window, ptr + byte, min<u32>(WINDOW_BYTES, length - byte));
 }
 
 /** The integer in the window that starts at bit `bit`. */
@@ -180,7 +181,7 @@ function put(
     return BITFIELD_CHANGED;
   }
   if (!stringSave(db, entry, byte, bytes)) return BITFIELD_OUT_OF_MEMORY;
-  memory.copy(load<u32>(entryBody(entry)) + byte, window, bytes);
+  bytesCopy(load<u32>(entryBody(entry)) + byte, window, bytes);
   stringEdited(db, entry);
   return BITFIELD_CHANGED;
 }
