@@ -160,6 +160,13 @@ export function formatLongDoubleAuto(value: LongDouble): string {
   if (value.kind !== "finite") return formatNonFinite(value);
   const sign = value.negative ? "-" : "";
   if (value.mantissa === 0n) return `${sign}0`;
+  if (value.exponent <= 0 && value.exponent > -MANTISSA_BITS) {
+    // An integer of few digits needs no scaling.
+    const shift = BigInt(-value.exponent);
+    const whole = value.mantissa >> shift;
+    const isExact = whole << shift === value.mantissa;
+    if (isExact && whole < powerOfTen(FORMAT_DIGITS)) return sign + whole;
+  }
   const binaryMagnitude = bitLength(value.mantissa) + value.exponent - 1;
   // A lower bound of the decimal exponent that is at most one short.
   let decimalExponent = Math.floor(binaryMagnitude * Math.LOG10E * Math.LN2);

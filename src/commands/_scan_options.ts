@@ -1,5 +1,6 @@
 /** The cursor and the options of SCAN, SSCAN, HSCAN and ZSCAN. */
 
+import { needRounded, roundedInteger } from "./_integers.ts";
 import type { Call } from "./call.ts";
 import * as errors from "./errors.ts";
 
@@ -51,10 +52,8 @@ export function readScanCursor(
   index: number,
   bits = 32,
 ): number | undefined {
-  const plain = call.argInteger(index);
-  if (plain !== undefined && plain >= 0n && plain <= 0xffffffffn) {
-    return Number(plain);
-  }
+  const plain = roundedInteger(call, index);
+  if (plain !== undefined && plain >= 0 && plain <= 0xffffffff) return plain;
   const text = call.argPrinted(index);
   const parts = /^[\t-\r ]*([+-]?)(?=[0-9])0*([0-9]{0,20})$/.exec(text);
   const value = BigInt(parts?.[2] || 0);
@@ -87,10 +86,10 @@ export function readScanOptions(
     const value = index + 1;
     const hasValue = value < call.argc;
     if (hasValue && call.argIs(index, "count")) {
-      const count = call.needInteger(value);
+      const count = needRounded(call, value);
       if (count === undefined) return undefined;
-      if (count < 1n) return refuse(call);
-      options.count = Number(count);
+      if (count < 1) return refuse(call);
+      options.count = count;
     } else if (hasValue && call.argIs(index, "match")) {
       options.pattern = call.argIs(value, "*") ? 0 : value;
     } else if (

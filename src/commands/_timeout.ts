@@ -1,6 +1,6 @@
 /** How long a command waits, as its arguments say. */
 
-import { INT64_MAX } from "../base/int64.ts";
+import { roundedInteger } from "./_integers.ts";
 import type { Call } from "./call.ts";
 
 /**
@@ -17,16 +17,16 @@ export function readTimeout(call: Call, index: number): number | undefined {
 
 /** As `readTimeout`, of an argument in whole milliseconds (XREAD BLOCK). */
 export function readTimeoutMs(call: Call, index: number): number | undefined {
-  const value = call.argInteger(index);
+  const value = roundedInteger(call, index);
   if (value === undefined) {
     return refuse(call, "ERR timeout is not an integer or out of range");
   }
-  return checked(call, Number(value));
+  return checked(call, value);
 }
 
 function checked(call: Call, timeoutMs: number): number | undefined {
   if (timeoutMs < 0) return refuse(call, "ERR timeout is negative");
-  if (timeoutMs + call.nowMs > Number(INT64_MAX)) {
+  if (timeoutMs + call.nowMs > 2 ** 63) {
     return refuse(call, "ERR timeout is out of range");
   }
   return timeoutMs;

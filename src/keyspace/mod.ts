@@ -164,6 +164,7 @@ export class Keyspace {
 
   /** Whether anyone wants to know with which fields of a hash something happened. */
   get wantsFields(): boolean {
+    if (this.#listeners.size === 0) return false;
     for (const listener of this.#listeners) {
       if (listener.wantsFields === true) return !this.isQuiet;
     }

@@ -112,8 +112,8 @@ export class TypeTable<Type extends TypeTraits = TypeTraits> {
   /** The type of a tag that the core has returned. */
   ofTag(tag: number): Type {
     const type = this.#byTag[tag];
-    assert(type !== undefined, "the core has a type that is not registered");
-    return type;
+    // A call of `assert` costs more than a short command.
+    return type ?? assert.fail("the core has a type that is not registered");
   }
 }
 

@@ -499,9 +499,10 @@ export function hashExpireField(
   entry: u32,
   name: u32,
   length: u32,
-  whenMs: i64,
+  timeMs: f64,
   conditions: u32,
 ): i32 {
+  const whenMs = <i64>timeMs;
   if (hashFind(entry, name, length) == FIELD_ABSENT) return EXPIRE_NO_FIELD;
   if (!allows(conditions, foundWhen, whenMs)) return EXPIRE_REFUSED;
   if (whenMs <= expiryMs) {

@@ -1,5 +1,6 @@
 /** Copying and moving keys between names and databases. */
 
+import { needRounded } from "../_integers.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import {
@@ -53,7 +54,7 @@ export const move: CommandSpec = {
 
 /** The database an argument names; if there is none, replies and returns undefined. */
 function databaseOrReply(call: Call, index: number): number | undefined {
-  const value = call.needInteger(index);
+  const value = needRounded(call, index);
   if (value === undefined) return undefined;
   if (value < INT32_MIN || value > INT32_MAX) {
     call.reply.error(
@@ -65,7 +66,7 @@ function databaseOrReply(call: Call, index: number): number | undefined {
     call.reply.error(errors.DB_OUT_OF_RANGE);
     return undefined;
   }
-  return Number(value);
+  return value;
 }
 
 interface CopyOptions {

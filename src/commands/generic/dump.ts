@@ -3,6 +3,7 @@
 import { toText } from "../../base/byte_string.ts";
 import { allOrNoneIfScarce } from "../_all_or_none.ts";
 import { wholeValueBytesMax } from "../_whole_values.ts";
+import { bigNowMs, needRounded } from "../_integers.ts";
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
 import * as errors from "../errors.ts";
@@ -157,12 +158,12 @@ function restoreOptionsOrReply(call: Call): RestoreOptions | undefined {
   let replace = false;
   let isAbsolute = false;
   let idleSeconds = -1n;
-  let frequency = -1n;
+  let frequency = -1;
   for (let i = 4; i < call.argc; i++) {
     const hasValue = i + 1 < call.argc;
     if (call.argIs(i, "replace")) replace = true;
     else if (call.argIs(i, "absttl")) isAbsolute = true;
-    else if (call.argIs(i, "idletime") && hasValue && frequency === -1n) {
+    else if (call.argIs(i, "idletime") && hasValue && frequency === -1) {
       const value = call.needInteger(++i);
       if (value === undefined) return undefined;
       if (value < 0n) {
@@ -171,9 +172,9 @@ function restoreOptionsOrReply(call: Call): RestoreOptions | undefined {
       }
       idleSeconds = value;
     } else if (call.argIs(i, "freq") && hasValue && idleSeconds === -1n) {
-      const value = call.needInteger(++i);
+      const value = needRounded(call, ++i);
       if (value === undefined) return undefined;
-      if (value < 0n || value > 255n) {
+      if (value < 0 || value > 255) {
         reply.error("ERR Invalid FREQ value, must be >= 0 and <= 255");
         return undefined;
       }
@@ -183,7 +184,7 @@ function restoreOptionsOrReply(call: Call): RestoreOptions | undefined {
       return undefined;
     }
   }
-  return { replace, isAbsolute, idleSeconds, frequency: Number(frequency) };
+  return { replace, isAbsolute, idleSeconds, frequency };
 }
 
 function restoreHandler(call: Call): void {
@@ -209,9 +210,9 @@ function restoreHandler(call: Call): void {
   }
   const whenMs = ttl === 0n || options.isAbsolute
     ? ttl
-    : BigInt.asIntN(64, ttl + BigInt(call.nowMs));
+    : BigInt.asIntN(64, ttl + bigNowMs(call));
   // Later commands of a log or a master's stream may need the key.
-  if (ttl !== 0n && whenMs <= BigInt(call.nowMs) && !call.isReplay) {
+  if (ttl !== 0n && whenMs <= bigNowMs(call) && !call.isReplay) {
     call.x.restoreDrop();
     if (old !== 0) dropExpired(call, old);
     keyspace.stats.expiredKeys++;

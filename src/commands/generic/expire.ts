@@ -1,6 +1,7 @@
 /** Setting and removing the time a key expires. */
 
 import { INT64_MAX, INT64_MIN } from "../../base/int64.ts";
+import { bigNowMs } from "../_integers.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import {
@@ -179,7 +180,7 @@ function expireGeneric(call: Call, baseMs: bigint, unitMs: bigint): void {
     call.reply.integer(0);
     return;
   }
-  if (whenMs <= BigInt(call.nowMs) && !call.isReplay) deleteNow(call, entry);
+  if (whenMs <= bigNowMs(call) && !call.isReplay) deleteNow(call, entry);
   else setExpiry(call, entry, whenMs);
 }
 
@@ -209,11 +210,11 @@ function setExpiry(call: Call, entry: number, whenMs: bigint): void {
 }
 
 function expireHandler(call: Call): void {
-  expireGeneric(call, BigInt(call.nowMs), 1000n);
+  expireGeneric(call, bigNowMs(call), 1000n);
 }
 
 function pexpireHandler(call: Call): void {
-  expireGeneric(call, BigInt(call.nowMs), 1n);
+  expireGeneric(call, bigNowMs(call), 1n);
 }
 
 function expireatHandler(call: Call): void {

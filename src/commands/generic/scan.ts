@@ -283,8 +283,9 @@ function randomEntry(call: Call): number {
 /** One that is in the store only, if the lot falls on those. */
 function randomColdKey(call: Call): Uint8Array | undefined {
   const { x, db, services: { lsm, random } } = call;
+  if (lsm === undefined) return undefined;
   const share = x.coldKeys(db) / call.keyspace.size(db);
-  return lsm !== undefined && random.fraction() < share
+  return random.fraction() < share
     ? lsm.stored.random(db, () => random.fraction())
     : undefined;
 }

@@ -8,6 +8,7 @@ import {
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { allOrNone } from "../_all_or_none.ts";
+import { needRounded } from "../_integers.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { optionPositions } from "../key_positions.ts";
@@ -129,8 +130,8 @@ const OPTION_ARGUMENTS = { limit: 2, get: 1, by: 1, store: 1 };
 interface SortOptions {
   isDescending: boolean;
   isAlpha: boolean;
-  offset: bigint;
-  count: bigint;
+  offset: number;
+  count: number;
   by: SortPattern | undefined;
   /** BY gave a pattern that names no key. */
   isUnsorted: boolean;
@@ -143,8 +144,8 @@ function readOptions(call: Call, mayStore: boolean): SortOptions | undefined {
   const options: SortOptions = {
     isDescending: false,
     isAlpha: false,
-    offset: 0n,
-    count: -1n,
+    offset: 0,
+    count: -1,
     by: undefined,
     isUnsorted: false,
     gets: [],
@@ -156,9 +157,9 @@ function readOptions(call: Call, mayStore: boolean): SortOptions | undefined {
     else if (call.argIs(index, "desc")) options.isDescending = true;
     else if (call.argIs(index, "alpha")) options.isAlpha = true;
     else if (call.argIs(index, "limit") && left >= 2) {
-      const offset = call.needInteger(index + 1);
+      const offset = needRounded(call, index + 1);
       if (offset === undefined) return undefined;
-      const count = call.needInteger(index + 2);
+      const count = needRounded(call, index + 2);
       if (count === undefined) return undefined;
       options.offset = offset;
       options.count = count;
@@ -297,10 +298,9 @@ function chosenPlaces(
   options: SortOptions,
   isOrdered: boolean,
 ): Places {
-  const clamp = (value: bigint) =>
-    Number(value < 0n ? 0n : value > BigInt(total) ? BigInt(total) : value);
+  const clamp = (value: number) => Math.min(Math.max(value, 0), total);
   const first = clamp(options.offset);
-  const end = options.count < 0n
+  const end = options.count < 0
     ? total
     : Math.min(first + clamp(options.count), total);
   const isReversed = options.isUnsorted && options.isDescending &&

@@ -1,5 +1,6 @@
 /** Reading the time a key expires. */
 
+import { bigNowMs } from "../_integers.ts";
 import type { Call } from "../call.ts";
 import { type CommandSpec, key, keyAt } from "../spec.ts";
 
@@ -100,7 +101,7 @@ function roundToSeconds(milliseconds: bigint): bigint {
 
 /** Milliseconds until then. */
 function left(call: Call, whenMs: bigint): bigint {
-  const milliseconds = whenMs - BigInt(call.nowMs);
+  const milliseconds = whenMs - bigNowMs(call);
   return milliseconds < 0n ? 0n : milliseconds;
 }
 

@@ -299,7 +299,7 @@ Deno.test("HGET leaves a field past its time to its handler", () => {
   assert.equal(call.hashAllowExpiry(entry), 1);
   const field = lane.put("f");
   assert.equal(
-    call.hashExpireField(0, entry, field, 1, 1_000_005n, 0),
+    call.hashExpireField(0, entry, field, 1, 1_000_005, 0),
     1,
   );
   assert.equal(lane.run("HGET", "h", "f"), "$1\r\nv\r\n");

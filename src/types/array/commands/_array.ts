@@ -14,9 +14,16 @@ export function needIndexes(call: Call, first: number, step = 1): boolean {
   return false;
 }
 
-/** Whether these arguments are indexes; if not, replies so. */
-export function needIndexesAt(call: Call, ...places: number[]): boolean {
-  if (places.every((place) => call.x.arrayIndexIsValid(place))) return true;
+/** Whether one or two arguments are indexes; if not, replies so. */
+export function needIndexesAt(
+  call: Call,
+  first: number,
+  second?: number,
+): boolean {
+  const { x } = call;
+  const areValid = x.arrayIndexIsValid(first) &&
+    (second === undefined || x.arrayIndexIsValid(second));
+  if (areValid) return true;
   call.reply.error(INVALID_INDEX);
   return false;
 }

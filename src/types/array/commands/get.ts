@@ -1,5 +1,6 @@
 /** Reading arrays by index. */
 
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -128,9 +129,9 @@ function argetrangeHandler(call: Call): void {
 
 /** The limit in an argument, which must be positive; else replies so. */
 export function needLimit(call: Call, index: number): number | undefined {
-  const limit = call.needInteger(index);
+  const limit = needRounded(call, index);
   if (limit === undefined) return undefined;
-  if (limit > 0n) return Number(limit);
+  if (limit > 0) return limit;
   call.reply.error("ERR LIMIT must be positive");
   return undefined;
 }
@@ -152,14 +153,14 @@ function arscanHandler(call: Call): void {
 
 function arlastitemsHandler(call: Call): void {
   const { argc, reply } = call;
-  const count = call.needInteger(2, "ERR invalid COUNT");
+  const count = needRounded(call, 2, "ERR invalid COUNT");
   if (count === undefined) return;
-  if (count <= 0n) return reply.array(0);
+  if (count <= 0) return reply.array(0);
   if (argc > 4) return reply.error(errors.wrongArity("arlastitems"));
   const isReversed = argc === 4;
   if (isReversed && !call.argIs(3, "rev")) return reply.error(errors.SYNTAX);
   const entry = call.lookupReadOf(1, TYPE_ARRAY);
   if (entry === WRONG) return;
   if (entry === 0) reply.array(0);
-  else call.x.arrayLastReply(entry, Number(count), isReversed ? 1 : 0);
+  else call.x.arrayLastReply(entry, count, isReversed ? 1 : 0);
 }

@@ -3,6 +3,7 @@
  * has it, and SEXPIRE with MEMBERS.
  */
 
+import { roundedInteger } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import type { FieldList } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
@@ -53,7 +54,7 @@ export function readConditionedFields(
         } argument`,
       );
     }
-    const count = Number(call.argInteger(index + 1) ?? 0);
+    const count = roundedInteger(call, index + 1) ?? 0;
     if (count < 1 || count > COUNT_MAX) {
       return fail(countError);
     }

@@ -1,6 +1,6 @@
 /** `FIELDS numfields field [field ...]`, as the commands on expiries of fields have it. */
 
-import { INT64_MAX } from "../../../base/int64.ts";
+import { roundedInteger } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
   type ArgumentSpec,
@@ -59,13 +59,13 @@ export function readFieldList(
     );
     return undefined;
   }
-  const count = call.argInteger(index + 1);
-  if (count === undefined || count < 1n || count > INT64_MAX) {
+  const count = roundedInteger(call, index + 1);
+  if (count === undefined || count < 1) {
     call.reply.error(countError);
     return undefined;
   }
   const first = index + 2;
-  if (Number(count) !== call.argc - first) {
+  if (count !== call.argc - first) {
     call.reply.error(
       `ERR The \`num${word}\` parameter must match the number of arguments`,
     );

@@ -3,6 +3,7 @@
  * the fields.
  */
 
+import { roundedInteger } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -37,17 +38,17 @@ export interface FieldOptions {
   /** The words, without those that give a time. */
   readonly words: ReadonlySet<string>;
   /** When the fields are to expire, in milliseconds of Unix time; undefined if that was not given. */
-  readonly whenMs: bigint | undefined;
+  readonly whenMs: number | undefined;
 }
 
 /** Words that a time follows: how much it counts, and whether from now on. */
 const TIMES: Readonly<
-  Record<string, readonly [unitMs: bigint, isRelative: boolean]>
+  Record<string, readonly [unitMs: number, isRelative: boolean]>
 > = {
-  ex: [1000n, true],
-  px: [1n, true],
-  exat: [1000n, false],
-  pxat: [1n, false],
+  ex: [1000, true],
+  px: [1, true],
+  exat: [1000, false],
+  pxat: [1, false],
 };
 
 const COUNT_MAX = 2 ** 31 - 1;
@@ -84,9 +85,10 @@ export function readFieldOptions(
   /** A bit for each choice that has been made. */
   let made = 0;
   let fields: FieldList | undefined;
-  let whenMs: bigint | undefined;
+  let whenMs: number | undefined;
   for (let index = 2; index < call.argc; index++) {
-    if (call.argIs(index, elements)) {
+    const word = call.argWord(index);
+    if (word === elements) {
       if (fields !== undefined) {
         const name = elements.toUpperCase();
         return fail(`ERR ${name} keyword specified multiple times`);
@@ -96,11 +98,10 @@ export function readFieldOptions(
       index += 1 + fields.count * rules.step;
       continue;
     }
-    const word = optionAt(call, index, rules);
-    if (word === undefined) {
+    const choice = rules.choices.findIndex((one) => one.words.includes(word));
+    if (choice < 0) {
       return fail(`ERR unknown argument: ${call.argPrinted(index)}`);
     }
-    const choice = rules.choices.findIndex((one) => one.words.includes(word));
     if ((made & 1 << choice) !== 0) return fail(rules.choices[choice].error);
     made |= 1 << choice;
     const time = TIMES[word];
@@ -110,7 +111,7 @@ export function readFieldOptions(
     }
     if (++index === call.argc) return fail("ERR missing expire time");
     const [unitMs, isRelative] = time;
-    const baseMs = isRelative ? BigInt(call.nowMs) : 0n;
+    const baseMs = isRelative ? call.nowMs : 0;
     whenMs = readFieldTime(call, index, baseMs, unitMs);
     if (whenMs === undefined) return undefined;
   }
@@ -118,18 +119,6 @@ export function readFieldOptions(
     return fail(`ERR missing ${elements.toUpperCase()} argument`);
   }
   return { fields, words: words ?? NO_WORDS, whenMs };
-}
-
-/** The word of a choice that an argument is, if any. */
-function optionAt(
-  call: Call,
-  index: number,
-  { choices }: FieldOptionRules,
-): string | undefined {
-  for (const { words } of choices) {
-    for (const word of words) if (call.argIs(index, word)) return word;
-  }
-  return undefined;
 }
 
 /** The fields whose number is at an argument; there may be more arguments behind them. */
@@ -142,7 +131,7 @@ function readCountedFields(
     call.reply.error(errors.wrongArity(call.entry.fullName));
     return undefined;
   }
-  const count = Number(call.argInteger(index) ?? 0);
+  const count = roundedInteger(call, index) ?? 0;
   if (count < 1 || count > COUNT_MAX) {
     call.reply.error(`ERR invalid number of ${kindOf(call).word}`);
     return undefined;

@@ -1,10 +1,11 @@
 /** Times at which fields expire, as arguments give them. */
 
+import { needRounded } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 
 /** No field expires later than this (Redis: HFE_MAX_ABS_TIME_MSEC). */
-const TIME_MS_MAX = 2n ** 46n - 1n;
+const TIME_MS_MAX = 2 ** 46 - 1;
 
 /**
  * The time at an argument, which counts `unitMs` milliseconds each from `baseMs`
@@ -14,12 +15,12 @@ const TIME_MS_MAX = 2n ** 46n - 1n;
 export function readFieldTime(
   call: Call,
   index: number,
-  baseMs: bigint,
-  unitMs: bigint,
-): bigint | undefined {
-  const value = call.needInteger(index);
+  baseMs: number,
+  unitMs: number,
+): number | undefined {
+  const value = needRounded(call, index);
   if (value === undefined) return undefined;
-  if (value < 0n) {
+  if (value < 0) {
     call.reply.error("ERR invalid expire time, must be >= 0");
     return undefined;
   }

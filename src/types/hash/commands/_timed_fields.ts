@@ -12,12 +12,12 @@ import { kindOf } from "./_kinds.ts";
 /** The fields of one command; all get the same time, which is over for all or for none. */
 export class TimedFields {
   readonly #call: Call;
-  readonly #whenMs: bigint;
+  readonly #whenMs: number;
   /** Arguments that name them. */
   readonly #indexes: number[] = [];
   #isOver = false;
 
-  constructor(call: Call, whenMs: bigint) {
+  constructor(call: Call, whenMs: number) {
     this.#call = call;
     this.#whenMs = whenMs;
   }

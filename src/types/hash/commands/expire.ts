@@ -146,35 +146,35 @@ const CONDITIONS: Readonly<Record<string, number>> = {
 
 /** Request of `hexpireGeneric`. */
 interface Expiry extends ConditionedFields {
-  readonly whenMs: bigint;
+  readonly whenMs: number;
   /** Bits of CONDITIONS. */
   readonly conditions: number;
 }
 
 /** `HEXPIRE` and `SEXPIRE` */
 export function hexpireHandler(call: Call): void {
-  hexpireGeneric(call, BigInt(call.nowMs), 1000n);
+  hexpireGeneric(call, call.nowMs, 1000);
 }
 
 /** `HPEXPIRE` and `SPEXPIRE` */
 export function hpexpireHandler(call: Call): void {
-  hexpireGeneric(call, BigInt(call.nowMs), 1n);
+  hexpireGeneric(call, call.nowMs, 1);
 }
 
 /** `HEXPIREAT` and `SEXPIREAT` */
 export function hexpireatHandler(call: Call): void {
-  hexpireGeneric(call, 0n, 1000n);
+  hexpireGeneric(call, 0, 1000);
 }
 
 /** `HPEXPIREAT` and `SPEXPIREAT` */
 export function hpexpireatHandler(call: Call): void {
-  hexpireGeneric(call, 0n, 1n);
+  hexpireGeneric(call, 0, 1);
 }
 
 function expiryOrReply(
   call: Call,
-  baseMs: bigint,
-  unitMs: bigint,
+  baseMs: number,
+  unitMs: number,
 ): Expiry | undefined {
   const whenMs = readFieldTime(call, 2, baseMs, unitMs);
   if (whenMs === undefined) return undefined;
@@ -191,7 +191,7 @@ function expiryOrReply(
 }
 
 /** HEXPIRE and its kind: argument 2 counts `unitMs` milliseconds each from `baseMs` on. */
-function hexpireGeneric(call: Call, baseMs: bigint, unitMs: bigint): void {
+function hexpireGeneric(call: Call, baseMs: number, unitMs: number): void {
   const { effects, events, type } = kindOf(call);
   const found = call.lookupWriteOf(1, type);
   if (found === WRONG) return;

@@ -131,7 +131,7 @@ function getAndExpire(
   call: Call,
   entry: number,
   fields: FieldList,
-  whenMs: bigint,
+  whenMs: number,
 ): void {
   const timed = new TimedFields(call, whenMs);
   changeFields(call, entry, () => {

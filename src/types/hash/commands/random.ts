@@ -120,7 +120,7 @@ function replyDistinct(
 ): void {
   const { x } = call;
   const total = x.hashCount(entry) >>> 0;
-  const wanted = count < total ? Number(count) : total;
+  const wanted = Math.min(Number(count), total);
   call.reply.array(hasValues && x.replyProtocol() === 2 ? wanted * 2 : wanted);
   if (wanted === 1) x.hashRandomMany(entry, 1, hasValues);
   else call.keyspace.need(x.hashRandomDistinct(entry, wanted, hasValues));

@@ -8,8 +8,8 @@ import { type ArgumentSpec, oneOf, token } from "../../../commands/spec.ts";
 export const COUNT_MAX = 0xffffffff;
 
 /** How many a number means, its sign apart. */
-export function magnitude(value: bigint): number {
-  return Math.min(COUNT_MAX, Number(value < 0n ? -value : value));
+export function magnitude(value: number): number {
+  return Math.min(COUNT_MAX, Math.abs(value));
 }
 
 /** An end of a list in the arguments of a command's documentation. */

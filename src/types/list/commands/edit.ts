@@ -1,5 +1,9 @@
 /** Elements found by what they are, and changed where they are. */
 
+import {
+  needRounded,
+  needRoundedNegatable,
+} from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -74,7 +78,7 @@ function lsetHandler(call: Call): void {
   const entry = call.lookupWriteOf(1, TYPE_LIST);
   if (entry === WRONG) return;
   if (entry === 0) return reply.error(errors.NO_SUCH_KEY);
-  const given = call.needInteger(2);
+  const given = needRounded(call, 2);
   if (given === undefined) return;
   // As in Redis, a list may change its form for an element that is not set then.
   keyspace.need(x.listExpect(entry, x.argLength(3)));
@@ -113,7 +117,9 @@ function linsertHandler(call: Call): void {
 function lremHandler(call: Call): void {
   const { keyspace, reply, x } = call;
   // Redis 7.0 and AiKv's first release take the least integer, too.
-  const count = call.isReplay ? call.needInteger(2) : call.needNegatable(2);
+  const count = call.isReplay
+    ? needRounded(call, 2)
+    : needRoundedNegatable(call, 2);
   if (count === undefined) return;
   const entry = call.lookupWriteOf(1, TYPE_LIST);
   if (entry === WRONG) return;
@@ -123,8 +129,8 @@ function lremHandler(call: Call): void {
     x.listRemove(
       call.db,
       entry,
-      count < 0n ? 1 : 0,
-      count === 0n ? COUNT_MAX : magnitude(count),
+      count < 0 ? 1 : 0,
+      count === 0 ? COUNT_MAX : magnitude(count),
       x.argPtr(3),
       x.argLength(3),
     ),

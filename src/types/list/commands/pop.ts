@@ -177,7 +177,7 @@ export function popFromFirst(call: Call, { keys, isLeft, count }: ManyPop) {
     call.rewrite([
       isLeft ? "LPOP" : "RPOP",
       call.effectArg(index),
-      String(taken),
+      taken,
     ]);
     return true;
   }

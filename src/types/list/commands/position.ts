@@ -1,5 +1,6 @@
 /** Where elements are. */
 
+import { needRoundedNegatable } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -36,7 +37,7 @@ export const lpos: CommandSpec = {
 
 /** The options of LPOS. */
 interface PositionOptions {
-  rank: bigint;
+  rank: number;
   /** Undefined: the reply is a single index. 0: all matches. */
   count: number | undefined;
   /** 0: all elements. */
@@ -44,13 +45,13 @@ interface PositionOptions {
 }
 
 function readPositionOptions(call: Call): PositionOptions | undefined {
-  const options: PositionOptions = { rank: 1n, count: undefined, maxLength: 0 };
+  const options: PositionOptions = { rank: 1, count: undefined, maxLength: 0 };
   for (let index = 3; index < call.argc; index += 2) {
     const hasValue = index + 1 < call.argc;
     if (hasValue && call.argIs(index, "rank")) {
-      const rank = call.needNegatable(index + 1);
+      const rank = needRoundedNegatable(call, index + 1);
       if (rank === undefined) return undefined;
-      if (rank === 0n) {
+      if (rank === 0) {
         call.reply.error(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
         );
@@ -92,7 +93,7 @@ function lposHandler(call: Call): void {
       x.argPtr(2),
       x.argLength(2),
       magnitude(rank),
-      rank < 0n ? 1 : 0,
+      rank < 0 ? 1 : 0,
       count === undefined ? 0 : 1,
       Math.min(count ?? 0, COUNT_MAX),
       Math.min(maxLength, COUNT_MAX),

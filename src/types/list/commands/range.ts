@@ -1,5 +1,6 @@
 /** Parts of lists, and their length. */
 
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   type CommandSpec,
@@ -74,9 +75,9 @@ export const ltrim: CommandSpec = {
 };
 
 /** An index of a list, counted from the end if negative, or -1 if it is outside. */
-export function indexIn(index: bigint, length: number): number {
-  const value = index < 0n ? index + BigInt(length) : index;
-  return value < 0n || value >= length ? -1 : Number(value);
+export function indexIn(index: number, length: number): number {
+  const value = index < 0 ? index + length : index;
+  return value < 0 || value >= length ? -1 : value;
 }
 
 /** A range of a list. */
@@ -87,15 +88,12 @@ interface Range {
 }
 
 /** The part of a range of indexes that there is. */
-function rangeIn(first: bigint, last: bigint, length: number): Range {
-  const whole = BigInt(length);
-  let start = first < 0n ? first + whole : first;
-  let end = last < 0n ? last + whole : last;
-  if (start < 0n) start = 0n;
-  if (end >= whole) end = whole - 1n;
+function rangeIn(first: number, last: number, length: number): Range {
+  const start = first < 0 ? Math.max(first + length, 0) : first;
+  const end = Math.min(last < 0 ? last + length : last, length - 1);
   return start > end
     ? { start: 0, count: 0 }
-    : { start: Number(start), count: Number(end - start) + 1 };
+    : { start, count: end - start + 1 };
 }
 
 function llenHandler(call: Call): void {
@@ -109,7 +107,7 @@ function lindexHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_LIST);
   if (entry === WRONG) return;
   if (entry === 0) return reply.null();
-  const given = call.needInteger(2);
+  const given = needRounded(call, 2);
   if (given === undefined) return;
   const index = indexIn(given, x.listLengthOf(entry) >>> 0);
   if (index < 0) reply.null();
@@ -118,9 +116,9 @@ function lindexHandler(call: Call): void {
 
 function lrangeHandler(call: Call): void {
   const { keyspace, reply, x } = call;
-  const first = call.needInteger(2);
+  const first = needRounded(call, 2);
   if (first === undefined) return;
-  const last = call.needInteger(3);
+  const last = needRounded(call, 3);
   if (last === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_LIST);
   if (entry === WRONG) return;
@@ -132,9 +130,9 @@ function lrangeHandler(call: Call): void {
 
 function ltrimHandler(call: Call): void {
   const { keyspace, reply, x } = call;
-  const first = call.needInteger(2);
+  const first = needRounded(call, 2);
   if (first === undefined) return;
-  const last = call.needInteger(3);
+  const last = needRounded(call, 3);
   if (last === undefined) return;
   const entry = call.lookupWriteOf(1, TYPE_LIST);
   if (entry === WRONG) return;

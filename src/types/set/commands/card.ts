@@ -1,6 +1,7 @@
 /** How many members intersections, unions and differences have. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { roundedInteger } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -83,8 +84,8 @@ interface Request {
 
 /** Reads the arguments; replies with an error and returns undefined. */
 function readRequest(call: Call, mayApproximate = false): Request | undefined {
-  const keyCount = call.argInteger(1);
-  if (keyCount === undefined || keyCount < 1n) {
+  const keyCount = roundedInteger(call, 1);
+  if (keyCount === undefined || keyCount < 1) {
     call.reply.error("ERR numkeys should be greater than 0");
     return undefined;
   }
@@ -92,7 +93,7 @@ function readRequest(call: Call, mayApproximate = false): Request | undefined {
     call.reply.error("ERR Number of keys can't be greater than number of args");
     return undefined;
   }
-  const end = 2 + Number(keyCount);
+  const end = 2 + keyCount;
   let limit = 0;
   let isApproximate = false;
   for (let index = end; index < call.argc; index++) {
@@ -104,12 +105,12 @@ function readRequest(call: Call, mayApproximate = false): Request | undefined {
       call.reply.error(errors.SYNTAX);
       return undefined;
     }
-    const value = call.argInteger(index);
-    if (value === undefined || value < 0n) {
+    const value = roundedInteger(call, index);
+    if (value === undefined || value < 0) {
       call.reply.error("ERR LIMIT can't be negative");
       return undefined;
     }
-    limit = Number(value);
+    limit = value;
   }
   return { end, limit, isApproximate };
 }

@@ -2,6 +2,10 @@
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { writeLongReply } from "../../../commands/_long_reply.ts";
+import {
+  needRoundedNegatable,
+  roundedInteger,
+} from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -68,7 +72,7 @@ function lookup(call: Call, isWrite: boolean): number {
 }
 
 /** More members than this are more than the memory has room for. */
-const REPLY_MEMBERS_MAX = 2n ** 31n;
+const REPLY_MEMBERS_MAX = 2 ** 31;
 
 function spopHandler(call: Call): void {
   if (call.argc > 3) return call.reply.error(errors.SYNTAX);
@@ -91,13 +95,13 @@ function spopHandler(call: Call): void {
 
 function spopSome(call: Call): void {
   const { db, x } = call;
-  const count = call.argInteger(2);
-  if (count === undefined || count < 0n) {
+  const count = roundedInteger(call, 2);
+  if (count === undefined || count < 0) {
     return call.reply.error("ERR value is out of range, must be positive");
   }
   const entry = lookup(call, true);
   if (entry === WRONG) return;
-  if (entry === 0 || count === 0n) return call.reply.set(0);
+  if (entry === 0 || count === 0) return call.reply.set(0);
   if (count >= x.setCard(entry) >>> 0) {
     x.setMembersReply(entry, 0);
     if (call.services.effects.isRecording) {
@@ -110,7 +114,7 @@ function spopSome(call: Call): void {
   }
   // The core records an SREM for each member that goes.
   call.suppressEffect();
-  if (!x.setPopReply(db, entry, Number(count))) throw new OutOfMemory();
+  if (!x.setPopReply(db, entry, count)) throw new OutOfMemory();
   call.notify("set", "spop", 1);
 }
 
@@ -127,16 +131,16 @@ function srandmemberHandler(call: Call): void {
 
 function srandmemberSome(call: Call): void {
   const { x } = call;
-  const count = call.needNegatable(2);
+  const count = needRoundedNegatable(call, 2);
   if (count === undefined) return;
   const entry = lookup(call, false);
   if (entry === WRONG) return;
-  if (entry === 0 || count === 0n) return call.reply.array(0);
-  if (count < 0n) {
+  if (entry === 0 || count === 0) return call.reply.array(0);
+  if (count < 0) {
     if (-count > REPLY_MEMBERS_MAX) throw new OutOfMemory();
-    writeLongReply(call, () => x.setRandomReply(entry, Number(-count)));
+    writeLongReply(call, () => x.setRandomReply(entry, -count));
   } else if (count >= x.setCard(entry) >>> 0) x.setMembersReply(entry, 1);
-  else if (!x.setRandomDistinctReply(entry, Number(count))) {
+  else if (!x.setRandomDistinctReply(entry, count)) {
     throw new OutOfMemory();
   }
 }

@@ -1,5 +1,6 @@
 /** Helpers that the stream commands share: IDs, and looking streams up. */
 
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
@@ -69,8 +70,8 @@ export function idText(call: Call): string {
 
 /** A count of which any negative number means 0, or undefined after an error. */
 export function readCount(call: Call, index: number): number | undefined {
-  const count = call.needInteger(index);
-  return count === undefined ? undefined : Math.max(0, Number(count));
+  const count = needRounded(call, index);
+  return count === undefined ? undefined : Math.max(0, count);
 }
 
 /** A stream and a group in it, as the core's addresses. */

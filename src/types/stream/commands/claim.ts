@@ -1,5 +1,6 @@
 /** Taking over what is pending for another consumer. */
 
+import { bigNowMs } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -96,7 +97,7 @@ function readClaimOptions(call: Call): ClaimOptions | undefined {
   const { x } = call;
   let index = FIRST_ID + x.streamIdsValid(FIRST_ID, call.argc - 1);
   const lastId = index - 1;
-  const nowMs = BigInt(call.nowMs);
+  const nowMs = bigNowMs(call);
   let timeMs = -1n;
   let retryCount = -1n;
   let force = false;

@@ -1,6 +1,7 @@
 /** Deleting entries with a look at the groups that refer to them. */
 
 import { REFERENCES_KEEP, TYPE_STREAM } from "../../../core/mod.ts";
+import { roundedInteger } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -78,8 +79,8 @@ function readOptions(call: Call, first: number): DeleteOptions | undefined {
     const word = readReferences(call, index);
     if (word !== undefined && references === undefined) references = word;
     else if (call.argIs(index, "ids") && index + 1 < call.argc) {
-      const count = call.argInteger(index + 1);
-      if (count === undefined || count <= 0n) {
+      const count = roundedInteger(call, index + 1);
+      if (count === undefined || count <= 0) {
         call.reply.error("ERR Number of IDs must be a positive integer");
         return undefined;
       }
@@ -90,7 +91,7 @@ function readOptions(call: Call, first: number): DeleteOptions | undefined {
         );
         return undefined;
       }
-      ids = Number(count);
+      ids = count;
       index = firstId + ids - 1;
     } else {
       call.reply.error(errors.SYNTAX);

@@ -1,6 +1,7 @@
 /** Giving pending entries back to their group, for other consumers to claim. */
 
 import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { roundedInteger } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
   block,
@@ -44,7 +45,7 @@ export const xnack: CommandSpec = {
   handler: xnackHandler,
 };
 
-const COUNT_MAX = 2n ** 31n - 1n;
+const COUNT_MAX = 2 ** 31 - 1;
 
 /** How often an entry counts as delivered that is given back, as `streamGiveBack` has it. */
 const DELIVERIES: readonly (readonly [mode: string, deliveries: bigint])[] = [
@@ -81,15 +82,15 @@ function readOptions(call: Call): NackOptions | undefined {
       }
       deliveries = count;
     } else if (hasMore && call.argIs(index, "ids")) {
-      const count = call.argInteger(index + 1);
-      if (count === undefined || count <= 0n || count > COUNT_MAX) {
+      const count = roundedInteger(call, index + 1);
+      if (count === undefined || count <= 0 || count > COUNT_MAX) {
         return refuse(call, "ERR numids must be a positive integer");
       }
       firstId = index + 2;
       if (count > call.argc - firstId) {
         return refuse(call, "ERR number of IDs doesn't match numids");
       }
-      ids = Number(count);
+      ids = count;
       index = firstId + ids - 1;
     } else {
       const option = call.argPrinted(index);

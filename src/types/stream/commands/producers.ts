@@ -1,6 +1,7 @@
 /** Producers that may repeat what they add (XADD IDMP): how long that is known. */
 
 import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -56,8 +57,8 @@ export const xidmprecord: CommandSpec = {
 
 /** Options of XCFGSET, and what they may be. */
 const SETTINGS = [
-  { name: "idmp-duration", most: 86_400n, unit: "seconds" },
-  { name: "idmp-maxsize", most: 10_000n, unit: "entries" },
+  { name: "idmp-duration", most: 86_400, unit: "seconds" },
+  { name: "idmp-maxsize", most: 10_000, unit: "entries" },
 ] as const;
 
 /** The stream, which must be there; 0 after an error. */
@@ -78,17 +79,18 @@ function readSettings(call: Call): number[] | undefined {
   for (let index = 2; index < call.argc; index += 2) {
     const at = SETTINGS.findIndex(({ name }) => call.argIs(index, name));
     if (at < 0 || index + 1 === call.argc) return refuse(errors.SYNTAX);
-    const { most, unit } = SETTINGS[at];
-    const name = SETTINGS[at].name.toUpperCase();
+    const { most, name, unit } = SETTINGS[at];
     if (values[at] !== 0) {
-      return refuse(`ERR ${name} specified multiple times`);
+      return refuse(`ERR ${name.toUpperCase()} specified multiple times`);
     }
-    const value = call.needInteger(index + 1);
+    const value = needRounded(call, index + 1);
     if (value === undefined) return undefined;
-    if (value < 1n || value > most) {
-      return refuse(`ERR ${name} must be between 1 and ${most} ${unit}`);
+    if (value < 1 || value > most) {
+      return refuse(
+        `ERR ${name.toUpperCase()} must be between 1 and ${most} ${unit}`,
+      );
     }
-    values[at] = Number(value);
+    values[at] = value;
   }
   if (call.argc > 2) return values;
   return refuse("ERR At least one parameter must be specified");

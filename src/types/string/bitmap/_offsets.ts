@@ -1,5 +1,6 @@
 /** Helpers that the bitmap commands share: places of bits, and specs of ranges. */
 
+import { shortIntegerAt } from "../../../commands/argument_bytes.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import { type ArgumentSpec, oneOf, token } from "../../../commands/spec.ts";
@@ -30,13 +31,16 @@ export function readBitOffset(
   const isNumbered = bits > 0 && length > 0 &&
     core.u8[ptr >>> 0] === "#".charCodeAt(0);
   const skipped = isNumbered ? 1 : 0;
-  let offset = x.parseI64(ptr + skipped, length - skipped)
-    ? Number(x.parsedI64())
-    : -1;
+  let offset =
+    shortIntegerAt(core.u8, (ptr >>> 0) + skipped, length - skipped) ??
+      (x.parseI64(ptr + skipped, length - skipped)
+        ? Number(x.parsedI64())
+        : -1);
   if (isNumbered) {
     offset *= bits;
     if (!Number.isSafeInteger(offset)) {
       // The product wraps, as Redis's does.
+      x.parseI64(ptr + skipped, length - skipped);
       offset = Number(BigInt.asIntN(64, x.parsedI64() * BigInt(bits)));
     }
   }
@@ -73,8 +77,8 @@ export interface BitRange {
 
 /** The bits that a range of bits or bytes of a string covers. */
 export function bitRange(
-  start: bigint,
-  end: bigint,
+  start: number,
+  end: number,
   isBits: boolean,
   length: number,
 ): BitRange {
@@ -85,7 +89,6 @@ export function bitRange(
 }
 
 /** A position counted from the end if negative, at least 0. */
-function fromStart(index: bigint, total: number): number {
-  const value = Number(index);
-  return Math.max(0, value < 0 ? total + value : value);
+function fromStart(index: number, total: number): number {
+  return Math.max(0, index < 0 ? total + index : index);
 }

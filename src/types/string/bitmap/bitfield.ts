@@ -8,6 +8,7 @@ import {
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
+import { shortIntegerAt } from "../../../commands/argument_bytes.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -220,7 +221,6 @@ function readOperation(
 
 /** A type such as `u8`; if it is none, replies and returns undefined. */
 function readType(call: Call, index: number): IntegerType | undefined {
-  const { x } = call;
   const { u8 } = call.core;
   const ptr = call.argPtr(index) >>> 0;
   const end = ptr + call.argLength(index);
@@ -228,9 +228,8 @@ function readType(call: Call, index: number): IntegerType | undefined {
   let length = 0;
   while (ptr + length < end && u8[ptr + length] !== 0) length++;
   const isSigned = u8[ptr] === "i".charCodeAt(0);
-  const isType = length > 0 && (isSigned || u8[ptr] === "u".charCodeAt(0)) &&
-    x.parseI64(ptr + 1, length - 1);
-  const bits = isType ? Number(x.parsedI64()) : 0;
+  const isType = length > 0 && (isSigned || u8[ptr] === "u".charCodeAt(0));
+  const bits = isType ? shortIntegerAt(u8, ptr + 1, length - 1) ?? 0 : 0;
   if (bits < 1 || bits > (isSigned ? 64 : 63)) {
     call.reply.error(BAD_TYPE);
     return undefined;

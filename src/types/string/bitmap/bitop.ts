@@ -112,6 +112,9 @@ function bitopHandler(call: Call): void {
 function putEntries(call: Call, entries: readonly number[]): number {
   const { core } = call;
   const ptr = core.scratch(entries.length * 4);
-  if (ptr !== 0) core.i32.set(entries, (ptr >>> 0) >>> 2);
+  if (ptr === 0) return 0;
+  for (let i = 0; i < entries.length; i++) {
+    core.i32[(ptr >>> 2) + i] = entries[i];
+  }
   return ptr;
 }

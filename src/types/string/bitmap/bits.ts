@@ -2,6 +2,7 @@
 
 import { BIT_CHANGED, TYPE_STRING } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -139,15 +140,15 @@ function bitcountHandler(call: Call): void {
   const { argc, reply, x } = call;
   if (argc > 5) return reply.error(errors.SYNTAX);
   // Redis wants an end, too.
-  const start = argc > 2 ? call.needInteger(2) : 0n;
+  const start = argc > 2 ? needRounded(call, 2) : 0;
   if (start === undefined) return;
-  const end = argc > 3 ? call.needInteger(3) : -1n;
+  const end = argc > 3 ? needRounded(call, 3) : -1;
   if (end === undefined) return;
   const isBits = argc > 4 ? readIsBits(call, 4) : false;
   if (isBits === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_STRING);
   if (entry === WRONG) return;
-  if (entry === 0 || start < 0n && end < 0n && start > end) {
+  if (entry === 0 || start < 0 && end < 0 && isBackwards(call, start, end)) {
     reply.integer(0);
     return;
   }
@@ -158,32 +159,38 @@ function bitcountHandler(call: Call): void {
   );
 }
 
+/** Whether BITCOUNT's start is behind its end, even if both were rounded to one number. */
+function isBackwards(call: Call, start: number, end: number): boolean {
+  if (start !== end || Number.isSafeInteger(start)) return start > end;
+  return call.argInteger(2)! > call.argInteger(3)!;
+}
+
 function bitposHandler(call: Call): void {
   const { argc, reply, x } = call;
-  const bit = call.needInteger(2);
+  const bit = needRounded(call, 2);
   if (bit === undefined) return;
-  if (bit !== 0n && bit !== 1n) {
+  if (bit !== 0 && bit !== 1) {
     reply.error("ERR The bit argument must be 1 or 0.");
     return;
   }
   if (argc > 6) return reply.error(errors.SYNTAX);
-  const start = argc > 3 ? call.needInteger(3) : 0n;
+  const start = argc > 3 ? needRounded(call, 3) : 0;
   if (start === undefined) return;
   const isBits = argc > 5 ? readIsBits(call, 5) : false;
   if (isBits === undefined) return;
-  const end = argc > 4 ? call.needInteger(4) : -1n;
+  const end = argc > 4 ? needRounded(call, 4) : -1;
   if (end === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_STRING);
   if (entry === WRONG) return;
-  if (entry === 0) return reply.integer(bit === 1n ? -1 : 0);
+  if (entry === 0) return reply.integer(bit === 1 ? -1 : 0);
   const length = x.stringLength(entry) >>> 0;
   const { first, last } = bitRange(start, end, isBits, length);
   if (first > last) {
     reply.integer(-1);
     return;
   }
-  const found = x.stringFindBit(entry, first, last, Number(bit));
+  const found = x.stringFindBit(entry, first, last, bit);
   // Without an end, zeros follow the string.
-  const isOpen = bit === 0n && argc < 5;
+  const isOpen = bit === 0 && argc < 5;
   reply.integer(found < 0 && isOpen ? length * 8 : found);
 }

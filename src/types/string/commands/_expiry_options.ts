@@ -1,5 +1,6 @@
 /** The options of commands that write strings, and the times they give. */
 
+import { bigNowMs } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 
@@ -152,7 +153,7 @@ export function readExpiry(
   const value = call.needInteger(timeIndex);
   if (value === undefined) return undefined;
   let whenMs = (bits & (EX | EXAT)) !== 0 ? value * 1000n : value;
-  if ((bits & (EX | PX)) !== 0) whenMs += BigInt(call.nowMs);
+  if ((bits & (EX | PX)) !== 0) whenMs += bigNowMs(call);
   if (value <= 0n || whenMs > I64_MAX) {
     call.reply.error(errors.invalidExpire(call.entry.fullName));
     return undefined;

@@ -47,6 +47,9 @@ interface LcsOptions {
   readonly rangeBytesMin: number;
 }
 
+/** The first bytes of the first string, while the second is viewed. */
+const firstBytes = new Uint8Array(INTEGER_BYTES_MAX);
+
 function lcsHandler(call: Call): void {
   const { core, reply, x } = call;
   const first = call.lookupRead(1);
@@ -70,10 +73,13 @@ function lcsHandler(call: Call): void {
   }
   // Two integers would be viewed in the same place: one is copied.
   const firstPtr = viewed(call, first);
-  const start = core.bytes(firstPtr, Math.min(firstLength, INTEGER_BYTES_MAX));
+  const startBytes = Math.min(firstLength, INTEGER_BYTES_MAX);
+  for (let i = 0; i < startBytes; i++) {
+    firstBytes[i] = core.u8[(firstPtr >>> 0) + i];
+  }
   const secondPtr = viewed(call, second);
   const copyPtr = call.keyspace.need(x.alloc(INTEGER_BYTES_MAX));
-  core.u8.set(start, copyPtr >>> 0);
+  core.u8.set(firstBytes, copyPtr >>> 0);
   const state = x.lcsRun(
     firstLength <= INTEGER_BYTES_MAX ? copyPtr : firstPtr,
     firstLength,

@@ -3,6 +3,7 @@
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../commands/_all_or_none.ts";
 import { writeLongReply } from "../../../commands/_long_reply.ts";
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -100,16 +101,16 @@ function vismemberHandler(call: Call): void {
 }
 
 /** More members than this are more than the memory has room for. */
-const REPLY_MEMBERS_MAX = 2n ** 31n;
+const REPLY_MEMBERS_MAX = 2 ** 31;
 
 function vrandmemberHandler(call: Call): void {
   const { argc, reply, x } = call;
   if (argc > 3) return reply.error(errors.wrongArityOf(call.entry));
   const count = argc === 3
-    ? call.needInteger(2, "ERR COUNT value is not an integer")
-    : 1n;
+    ? needRounded(call, 2, "ERR COUNT value is not an integer")
+    : 1;
   if (count === undefined) return;
-  if (count === 0n) return reply.array(0);
+  if (count === 0) return reply.array(0);
   const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
   if (entry === WRONG) return;
   if (argc === 2) {
@@ -119,7 +120,7 @@ function vrandmemberHandler(call: Call): void {
   else if (-count > REPLY_MEMBERS_MAX) throw new OutOfMemory();
   else {
     writeLongReply(call, () => {
-      x.vectorSetRandomManyReply(entry, Number(count));
+      x.vectorSetRandomManyReply(entry, count);
     });
   }
 }
@@ -128,8 +129,8 @@ function vrangeHandler(call: Call): void {
   const { argc, reply, x } = call;
   if (argc > 5) return reply.error(errors.wrongArityOf(call.entry));
   const limit = argc === 5
-    ? call.needInteger(4, "ERR invalid COUNT value")
-    : -1n;
+    ? needRounded(call, 4, "ERR invalid COUNT value")
+    : -1;
   if (limit === undefined) return;
   if (!isBound(call, 2)) return reply.error("ERR invalid start range format");
   if (!isBound(call, 3)) return reply.error("ERR invalid end range format");
@@ -141,7 +142,7 @@ function vrangeHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
   if (entry === WRONG) return;
   if (entry === 0) reply.array(0);
-  else x.vectorSetRangeReply(entry, 2, 3, limit < 0n ? -1 : Number(limit));
+  else x.vectorSetRangeReply(entry, 2, 3, limit < 0 ? -1 : limit);
 }
 
 /** Whether an argument is `-`, `+`, or an element behind `[` or `(`. */

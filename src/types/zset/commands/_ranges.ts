@@ -1,5 +1,6 @@
 /** Ranges of a sorted set: how they are given, and which ranks they come down to. */
 
+import { needRounded } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 
@@ -30,16 +31,16 @@ export interface Range {
 
 /** A range by rank; replies an error and returns undefined if it is none. */
 function readRanks(call: Call, first: number, last: number): Range | undefined {
-  const min = call.needInteger(first);
+  const min = needRounded(call, first);
   if (min === undefined) return undefined;
-  const max = call.needInteger(last);
+  const max = needRounded(call, last);
   if (max === undefined) return undefined;
   return {
     kind: "rank",
     minIndex: first,
     maxIndex: last,
-    min: Number(min),
-    max: Number(max),
+    min,
+    max,
     isMinExcluded: false,
     isMaxExcluded: false,
   };

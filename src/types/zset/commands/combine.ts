@@ -8,6 +8,7 @@ import {
   RANGE_SCORES,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { needRounded } from "../../../commands/_integers.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -239,16 +240,16 @@ function zunionstoreHandler(call: Call): void {
 
 /** The number of keys; replies an error and returns undefined. */
 function readKeyCount(call: Call, index: number): number | undefined {
-  const count = call.needInteger(index);
+  const count = needRounded(call, index);
   if (count === undefined) return undefined;
-  if (count < 1n) {
+  if (count < 1) {
     call.reply.error(
       `ERR at least 1 input key is needed for '${call.entry.fullName}' command`,
     );
     return undefined;
   }
   if (count > call.argc - index - 1) return refuseSyntax(call);
-  return Number(count);
+  return count;
 }
 
 /** The entries of the keys, 0 where there is none; replies and returns undefined. */
@@ -338,9 +339,9 @@ function combine(call: Call, form: CombineForm): void {
   const options = readOptions(call, form, first + count, count);
   if (options === undefined) return;
   keyspace.need(x.combineReset());
-  entries.forEach((entry, i) =>
-    keyspace.need(x.combineAdd(entry, options.weights?.[i] ?? 1))
-  );
+  for (let i = 0; i < count; i++) {
+    keyspace.need(x.combineAdd(entries[i], options.weights?.[i] ?? 1));
+  }
   if (form.isCard) {
     const limit = Math.min(options.limit, 0xffffffff);
     call.reply.integer(x.combineCommon(limit) >>> 0);

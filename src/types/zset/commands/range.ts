@@ -1,6 +1,7 @@
 /** Members of sorted sets in order: ZRANGE, its older forms, and ZRANGESTORE. */
 
 import { RANGE_REVERSE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import {
   block,
@@ -289,12 +290,12 @@ function readOptions(
   for (let i = start; i < call.argc; i++) {
     if (!form.isStore && call.argIs(i, "withscores")) options.withScores = true;
     else if (i + 2 < call.argc && call.argIs(i, "limit")) {
-      const offset = call.needInteger(i + 1);
+      const offset = needRounded(call, i + 1);
       if (offset === undefined) return undefined;
-      const limit = call.needInteger(i + 2);
+      const limit = needRounded(call, i + 2);
       if (limit === undefined) return undefined;
-      options.offset = Number(offset);
-      options.limit = Number(limit);
+      options.offset = offset;
+      options.limit = limit;
       i += 2;
     } else if (options.isReverse === undefined && call.argIs(i, "rev")) {
       options.isReverse = true;

@@ -1,6 +1,7 @@
 /** Searching for places, in all its forms. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { needRounded } from "../../../commands/_integers.ts";
 import { type Call, WRONG } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
 import {
@@ -135,10 +136,10 @@ function readOption(
 ): number | undefined {
   const behind = call.argc - i - 1;
   if (behind >= 1 && call.argIs(i, "count")) {
-    const count = call.needInteger(i + 1);
+    const count = needRounded(call, i + 1);
     if (count === undefined) return undefined;
-    if (count <= 0n) return refuse(call, "ERR COUNT must be > 0");
-    options.count = Number(count);
+    if (count <= 0) return refuse(call, "ERR COUNT must be > 0");
+    options.count = count;
     return 2;
   }
   if (form.mayStore && behind >= 1) {

@@ -99,7 +99,7 @@ export class HashSpace extends KeySpace {
       entry,
       this.fieldAt(name),
       name.length,
-      BigInt(whenMs),
+      whenMs,
       conditions,
     );
     if (this.call.hashCount(entry) === 0) this.call.dropEntry(db, entry);

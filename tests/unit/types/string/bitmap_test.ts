@@ -124,3 +124,9 @@ checkFacts("BITCOUNT counts from a start to the end, as in Valkey", [
   ["BITCOUNT k x", "-ERR value is not an integer or out of range"],
   ["BITCOUNT none 5", ":0"],
 ], ["valkey"]);
+
+checkFacts("BITCOUNT tells apart ends that a double cannot", [
+  ["SET k abc", "+OK"],
+  ["BITCOUNT k -4611686018427387904 -4611686018427387905", ":0"],
+  ["BITCOUNT k -4611686018427387905 -4611686018427387904", ":3"],
+]);
