@@ -26,7 +26,7 @@ import {
   touchFound,
 } from "./lane_common";
 import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "./lane_words";
-import { addWritingKernel } from "./type_kernels";
+import { addReadingKernel, addWritingKernel } from "./type_kernels";
 import { tierOn } from "../tier/state";
 
 /** Whether none of the keys at arguments `first`, `first + step`… has expired; they are near then. */
@@ -159,8 +159,13 @@ function lanePersist(): bool {
   return true;
 }
 
-/** TTL and PTTL: the time left in units, rounded. */
+/** TTL and PTTL. */
 export function laneTtl(unitMs: i64): bool {
+  return laneExpiry(nowMs, unitMs);
+}
+
+/** Replies the time from `baseMs` until the key expires, in units, rounded. */
+function laneExpiry(baseMs: i64, unitMs: i64): bool {
   if (frameArgc != 2) return false;
   const entry = find(1);
   if (entry != 0 && isExpired(entry)) return false;
@@ -168,8 +173,8 @@ export function laneTtl(unitMs: i64): bool {
   if (entry == 0) replyInteger(-2);
   else {
     const whenMs = expiryOf(entry);
-    const leftMs = max<i64>(whenMs - nowMs, 0);
-    replyInteger(whenMs == -1 ? -1 : (leftMs + unitMs / 2) / unitMs);
+    const leftMs = <u64>max<i64>(whenMs - baseMs, 0);
+    replyInteger(whenMs == -1 ? -1 : <i64>((leftMs + <u64>unitMs / 2) / <u64>unitMs));
   }
   return true;
 }
@@ -178,6 +183,8 @@ export function laneTtl(unitMs: i64): bool {
 export function registerKeyKernels(): void {
   addWritingKernel("expireat", (): bool => laneExpireAt(1000));
   addWritingKernel("pexpireat", (): bool => laneExpireAt(1));
+  addReadingKernel("expiretime", (): bool => laneExpiry(0, 1000));
+  addReadingKernel("pexpiretime", (): bool => laneExpiry(0, 1));
   addWritingKernel("persist", lanePersist);
   // In a cluster, the lane checks only the slot of the first key.
   addWritingKernel("unlink", (): bool => (frameArgc == 2 || !hasSlots) && laneDel());

@@ -1,4 +1,5 @@
 /** Options of commands, as kernels of the fast lane read them. */
+import { parsedF64, parseF64 } from "../base/float_parse";
 import { argLength, argPtr } from "../resp/frame";
 
 // The bytes of words in lower case, the first one lowest.
@@ -22,6 +23,14 @@ export function argWord(index: u32): u64 {
   if (length == 0 || length > 8) return 0;
   const unused = 64 - (length << 3);
   return (load<u64>(argPtr(index)) | CASE) << <u64>unused >> <u64>unused;
+}
+
+/** Timeouts up to this are valid at any time. */
+const TIMEOUT_SECONDS_MAX: f64 = 1e9;
+
+/** Whether an argument is certainly a valid timeout in seconds. */
+export function isTimeout(index: u32): bool {
+  return parseF64(argPtr(index), argLength(index), 0) && parsedF64() >= 0 && parsedF64() <= TIMEOUT_SECONDS_MAX;
 }
 
 /** Whether an argument is one character. */

@@ -28,6 +28,7 @@ const KEYS = {
   hash: ["h1", "h2"],
   zset: ["z1", "z2"],
   stream: ["x1", "x2"],
+  array: ["a1", "a2"],
 };
 const ALL_KEYS = Object.values(KEYS).flat();
 
@@ -45,6 +46,7 @@ const hyperLogLog = keyOf("hyperLogLog");
 const hash = keyOf("hash");
 const zset = keyOf("zset");
 const stream = keyOf("stream");
+const array = keyOf("array");
 const any = (random: SeededRandom) => random.pick(ALL_KEYS);
 
 const LONG = "v".repeat(70);
@@ -182,7 +184,13 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   ) => [string(random), random.pick([score, integer])(random)],
   getbit: (random) => [bitmap(random), bit(random)],
   setbit: (random) => [bitmap(random), bit(random), random.pick([0, 1, 1, 2])],
-  bitcount: (random) => [bitmap(random)],
+  bitcount: (
+    random,
+  ) => [
+    bitmap(random),
+    ...random.chance(0.5) ? [integer(random), integer(random)] : [],
+  ],
+  bitpos: (random) => [bitmap(random), random.pick([0, 0, 1, 1, 2])],
   pfadd: (
     random,
   ) => [hyperLogLog(random), ...some(random, () => random.integer(0, 40))],
@@ -196,6 +204,8 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   pexpire: (random) => [any(random), integer(random), ...condition(random)],
   ttl: (random) => [any(random)],
   pttl: (random) => [any(random)],
+  expiretime: (random) => [any(random)],
+  pexpiretime: (random) => [any(random)],
   mget: (random) => some(random, () => string(random)),
   mset: (random) => some(random, () => [string(random), word(random)]).flat(),
   exists: (random) => some(random, () => any(random)),
@@ -206,10 +216,14 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   rpush: (random) => [list(random), ...some(random, () => word(random))],
   lpop: (random) => [list(random), ...popCount(random)],
   rpop: (random) => [list(random), ...popCount(random)],
+  blpop: (random) => [list(random), score(random)],
+  brpop: (random) => [list(random), integer(random)],
   llen: (random) => [list(random)],
   lrange: (random) => [list(random), integer(random), integer(random)],
   lpushx: (random) => [list(random), ...some(random, () => word(random))],
   rpushx: (random) => [list(random), ...some(random, () => word(random))],
+  lpos: (random) => [list(random), word(random)],
+  lset: (random) => [list(random), integer(random), word(random)],
   lindex: (random) => [list(random), integer(random)],
   ltrim: (
     random,
@@ -232,6 +246,8 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   hget: (random) => [hash(random), word(random)],
   hmget: (random) => [hash(random), ...some(random, () => word(random))],
   hgetall: (random) => [hash(random)],
+  hkeys: (random) => [hash(random)],
+  hvals: (random) => [hash(random)],
   hexists: (random) => [hash(random), word(random)],
   hlen: (random) => [hash(random)],
   hset: (random) => [
@@ -295,6 +311,12 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   ],
   geohash: members,
   geopos: members,
+  arget: (random) => [array(random), integer(random)],
+  armget: (random) => [array(random), ...some(random, () => integer(random))],
+  argetrange: (random) => [array(random), integer(random), integer(random)],
+  arcount: (random) => [array(random)],
+  arlen: (random) => [array(random)],
+  arnext: (random) => [array(random)],
   xlen: (random) => [stream(random)],
   xack: (random) => [
     random.chance(0.2) ? stream(random) : "queue",
@@ -331,6 +353,8 @@ const OTHERS: readonly Maker[] = [
     ...["spexpire", set(random), random.integer(1, 9)],
     ...["MEMBERS", 1, word(random)],
   ],
+  (random) => ["arset", array(random), integer(random), word(random)],
+  (random) => ["arinsert", array(random), word(random)],
   (random) => ["hello", random.pick([2, 3])],
   () => ["xgroup create queue group 0 MKSTREAM"],
   () => ["xadd queue 1-* field value"],
@@ -352,6 +376,7 @@ function commandOf(random: SeededRandom): string {
 /** A command, behind one that keeps it from blocking if it could. */
 function withoutBlocking(command: string): string[] {
   const [name, key] = command.split(" ");
+  if (/^b.pop$/.test(name)) return [`rpush ${key} c`, command];
   return name.startsWith("bz") ? [`zadd ${key} 1.5 c`, command] : [command];
 }
 

@@ -8,6 +8,7 @@ import { registerRdbType, registerType } from "../table";
 import { arrayCheck } from "./check";
 import { arrayDigest } from "./commands/digest";
 import { arrayDefrag } from "./defrag";
+import { addArrayKernels } from "./lane";
 import { arrayCopy, arrayFreeSome, arrayLengthOf, arrayUsage } from "./mod";
 import { pagedRewrite, pagedSaveFrom, pagedSavePiece } from "./paged_transfer";
 import {
@@ -81,4 +82,5 @@ export function registerArray(): void {
   paged.absorb = (value: u32, entry: u32): bool => pagedAbsorb(value, valuePtr(entry));
   paged.savePiece = pagedSavePiece;
   paged.loadRest = pagedArrayLoaded;
+  addArrayKernels();
 }

@@ -84,14 +84,20 @@ export function laneHmget(): bool {
 }
 
 export function laneHgetall(): bool {
+  return laneAll(REPLY_FIELDS | REPLY_VALUES);
+}
+
+/** HGETALL, HKEYS and HVALS; `what` is as for `hashAllReply`. */
+function laneAll(what: u32): bool {
   if (frameArgc != 2 || memoryNearLimit()) return false;
   const entry = peekLive(TYPE_HASH);
   if (entry == KEY_OTHER) return false;
   if (entry != KEY_ABSENT && hashCount(entry) > ELEMENTS_MAX) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
-  if (entry == KEY_ABSENT) replyMap(0);
-  else hashAllReply(entry, REPLY_FIELDS | REPLY_VALUES);
+  if (entry != KEY_ABSENT) hashAllReply(entry, what);
+  else if (what == (REPLY_FIELDS | REPLY_VALUES)) replyMap(0);
+  else replyArray(0);
   return true;
 }
 
@@ -229,6 +235,8 @@ export function addHashKernels(): void {
   addReadingKernel("hpexpiretime", (): bool => laneHttl(0, 1));
   addReadingKernel("hpttl", (): bool => laneHttl(nowMs, 1));
   addReadingKernel("httl", (): bool => laneHttl(nowMs, 1000));
+  addReadingKernel("hkeys", (): bool => laneAll(REPLY_FIELDS));
+  addReadingKernel("hvals", (): bool => laneAll(REPLY_VALUES));
   addReadingKernel("hrandfield", laneHrandfield);
   addWritingKernel("hsetnx", laneHsetnx);
   addReadingKernel("hstrlen", laneHstrlen);

@@ -2,6 +2,7 @@
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
 import { touch } from "../../keyspace/clock";
+import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../../keyspace/effects_log";
 import { entryIs, entryIsPaged } from "../../keyspace/entry";
 import { isExpired } from "../../keyspace/expiry";
 import { countLookup, deleteKey, dropEntry } from "../../keyspace/keyspace";
@@ -18,6 +19,7 @@ import {
 import {
   listCreate,
   listDrop,
+  listExpect,
   listHeld,
   listHeldLength,
   listHold,
@@ -25,6 +27,7 @@ import {
   listPush,
   listRelease,
   listRemove,
+  listSet,
   listTrim,
 } from "./list";
 import {
@@ -45,8 +48,8 @@ import {
   touchFound,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
-import { argWord, WORD_LEFT, WORD_RIGHT } from "../../commands/lane_words";
-import { listReply } from "./commands/lists";
+import { argWord, isTimeout, WORD_LEFT, WORD_RIGHT } from "../../commands/lane_words";
+import { listPositionsReply, listReply } from "./commands/lists";
 import { elementLength, elementPtr, pagedDropPinned, pagedHasRoom, pagedPinEnd } from "./paged";
 import { TYPE_LIST } from "./tag";
 
@@ -113,13 +116,39 @@ export function lanePop(atHead: bool): bool {
     return true;
   }
   if (entryIsPaged(entry)) return popPaged(entry, atHead);
+  if (!popOne(entry, atHead)) return false;
+  propagate();
+  return true;
+}
+
+const LPOP: u32 = <u32>memory.data<u8>([0x4c, 0x50, 0x4f, 0x50]);
+const RPOP: u32 = <u32>memory.data<u8>([0x52, 0x50, 0x4f, 0x50]);
+
+/** BLPOP and BRPOP of one list that exists and is not paged. */
+export function laneBlockingPop(atHead: bool): bool {
+  if (frameArgc != 3 || memoryNearLimit() || !isTimeout(2)) return false;
+  const entry = peekOf(TYPE_LIST);
+  if (entry <= KEY_OTHER || entryIsPaged(entry)) return false;
+  replyArray(2);
+  replyBulk(argPtr(1), argLength(1));
+  popOne(entry, atHead);
+  if (effectsRecording()) {
+    effectBegin(laneDb, 2);
+    effectArgument(atHead ? LPOP : RPOP, 4);
+    effectArgument(argPtr(1), argLength(1));
+    effectEnd();
+  }
+  return true;
+}
+
+/** Replies the element at an end of a list that is not paged, and removes it. */
+function popOne(entry: u32, atHead: bool): bool {
   touch(entry);
   const length = listLengthOf(entry);
   // Memory cannot run out here, nor below.
   if (!listReply(entry, atHead ? 0 : length - 1, 1, false)) return false;
   if (length == 1) deleteKey(laneDb, argPtr(1), argLength(1));
   else listDrop(laneDb, entry, atHead, 1);
-  propagate();
   return true;
 }
 
@@ -168,6 +197,37 @@ export function laneLindex(): bool {
   else if (!listReply(entry, <u32>index, 1, false)) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
+  return true;
+}
+
+/** `peekOf` that is the handler's also if the list is absent, paged or long. */
+function peekShortList(): u32 {
+  const entry = peekOf(TYPE_LIST);
+  return entry <= KEY_OTHER || entryIsPaged(entry) || listLengthOf(entry) > ELEMENTS_MAX ? KEY_OTHER : entry;
+}
+
+/** LPOS without options. */
+export function laneLpos(): bool {
+  if (frameArgc != 3 || memoryNearLimit() || !areShort()) return false;
+  const entry = peekShortList();
+  if (entry == KEY_OTHER || !listPositionsReply(entry, argPtr(2), argLength(2), 1, false, false, 0, 0)) return false;
+  touch(entry);
+  countLookup(true);
+  return true;
+}
+
+export function laneLset(): bool {
+  if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
+  const entry = peekShortList();
+  if (entry == KEY_OTHER || !parseI64(argPtr(2), argLength(2))) return false;
+  const given = parsedI64();
+  const length = <i64>listLengthOf(entry);
+  const index = given < 0 ? given + length : given;
+  if (index < 0 || index >= length) return false;
+  if (!listExpect(entry, argLength(3)) || !listSet(laneDb, entry, <u32>index, argPtr(3), argLength(3))) return false;
+  touch(entry);
+  propagate();
+  replyOk();
   return true;
 }
 

@@ -27,7 +27,7 @@ import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom, pagedSavePie
 import { decodeList, listEncoding } from "./rdb_decode";
 import { encodeList } from "./rdb_encode";
 import { writeList } from "./rewrite";
-import { laneLindex, laneLtrim, lanePushx } from "./lane";
+import { laneBlockingPop, laneLindex, laneLpos, laneLset, laneLtrim, lanePushx } from "./lane";
 import { TYPE_LIST } from "./tag";
 
 @unmanaged
@@ -109,6 +109,10 @@ export function registerList(): void {
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST);
   registerRdbType(TYPE_LIST, RDB_LIST_QUICKLIST_2);
   addReadingKernel("lindex", laneLindex);
+  addWritingKernel("blpop", (): bool => laneBlockingPop(true));
+  addWritingKernel("brpop", (): bool => laneBlockingPop(false));
+  addReadingKernel("lpos", laneLpos);
+  addWritingKernel("lset", laneLset);
   addWritingKernel("ltrim", laneLtrim);
   addWritingKernel("lpushx", (): bool => lanePushx(true));
   addWritingKernel("rpushx", (): bool => lanePushx(false));

@@ -2,6 +2,7 @@
 import { parsedI64, parseI64 } from "../../base/number";
 import {
   areShort,
+  countInRange,
   ELEMENTS_MAX,
   find,
   hasMemory,
@@ -9,6 +10,8 @@ import {
   KEY_OTHER,
   laneDb,
   propagate,
+  rangeStart,
+  readRange,
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
 import { isSign } from "../../commands/lane_words";
@@ -18,7 +21,7 @@ import { countLookup } from "../../keyspace/keyspace";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyInteger } from "../../resp/reply";
 import { isCached } from "../../structures/hyperloglog";
-import { BIT_CHANGED, bitmapSet, stringByte, stringCountBits } from "./bitmap";
+import { BIT_CHANGED, bitmapSet, stringByte, stringCountBits, stringFindBit } from "./bitmap";
 import { hllAdd, hllCheck, hllCount, hllCountReply } from "./commands/hyperloglog";
 import { findStringToRead, peekString } from "./lane";
 import { stringLength } from "./string";
@@ -69,13 +72,31 @@ export function laneSetbit(): bool {
   return true;
 }
 
-/** BITCOUNT of a whole string. */
+/** BITCOUNT of a whole string, or of a range of bytes whose end is not negative. */
 export function laneBitcount(): bool {
-  if (frameArgc != 2) return false;
+  const hasRange = frameArgc == 4;
+  if (hasRange ? !readRange() || parsedI64() < 0 : frameArgc != 2) return false;
   const entry = findStringToRead(VALUE_BYTES_MAX);
   if (entry == KEY_OTHER) return false;
-  const bits = entry == KEY_ABSENT ? 0 : stringLength(entry) << 3;
-  replyInteger(bits == 0 ? 0 : <i64>stringCountBits(entry, 0, <f64>(bits - 1)));
+  const length: i64 = entry == KEY_ABSENT ? 0 : <i64>stringLength(entry);
+  const bits = <f64>((hasRange ? countInRange(length) : length) << 3);
+  const first = hasRange ? <f64>rangeStart * 8 : 0;
+  replyInteger(bits == 0 ? 0 : <i64>stringCountBits(entry, first, first + bits - 1));
+  return true;
+}
+
+/** BITPOS in a whole string. */
+export function laneBitpos(): bool {
+  if (frameArgc != 3) return false;
+  const isSet = isSign(2, 0x31);
+  if (!isSet && !isSign(2, 0x30)) return false;
+  const entry = findStringToRead(VALUE_BYTES_MAX);
+  if (entry == KEY_OTHER) return false;
+  const bits = entry == KEY_ABSENT ? 0 : <f64>stringLength(entry) * 8;
+  const found = bits == 0 ? -1 : stringFindBit(entry, 0, bits - 1, isSet);
+  // Zeros follow the string, unless it is there and empty.
+  const isOpen = !isSet && (bits != 0 || entry == KEY_ABSENT);
+  replyInteger(<i64>(found < 0 && isOpen ? bits : found));
   return true;
 }
 

@@ -32,7 +32,7 @@ import {
   laneSetnx,
   laneSetrange,
 } from "./lane";
-import { laneBitcount, laneGetbit, lanePfadd, lanePfcount, laneSetbit } from "./lane_bits";
+import { laneBitcount, laneBitpos, laneGetbit, lanePfadd, lanePfcount, laneSetbit } from "./lane_bits";
 import {
   pagedStringCheck,
   pagedStringLength,
@@ -157,6 +157,7 @@ export function registerString(): void {
   addReadingKernel("getbit", laneGetbit);
   addWritingKernel("setbit", laneSetbit);
   addReadingKernel("bitcount", laneBitcount);
+  addReadingKernel("bitpos", laneBitpos);
   addWritingKernel("pfadd", lanePfadd);
   addReadingKernel("pfcount", lanePfcount);
 }

@@ -1,5 +1,5 @@
 /** Kernels of the fast lane for sorted sets. */
-import { parsedF64, parseF64 } from "../../base/float_parse";
+import { parsedF64 } from "../../base/float_parse";
 import { memoryNearLimit } from "../../base/memory";
 import { parsedI64, parseI64 } from "../../base/number";
 import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../../keyspace/effects_log";
@@ -20,7 +20,7 @@ import {
   propagate,
   touchFound,
 } from "../../commands/lane_common";
-import { argWord, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "../../commands/lane_words";
+import { argWord, isTimeout, WORD_GT, WORD_LT, WORD_NX, WORD_XX } from "../../commands/lane_words";
 import { addReadingKernel, addWritingKernel } from "../../commands/type_kernels";
 import {
   RANGE_BARE,
@@ -189,15 +189,12 @@ function pop(entry: u32, count: u32, isMax: bool, flags: u32): void {
   if (left == 0) deleteEntry(laneDb, entry);
 }
 
-/** Timeouts up to this are valid at any time. */
-const TIMEOUT_SECONDS_MAX: f64 = 1e9;
 const ZPOPMIN: u32 = <u32>memory.data<u8>([0x5a, 0x50, 0x4f, 0x50, 0x4d, 0x49, 0x4e]);
 const ZPOPMAX: u32 = <u32>memory.data<u8>([0x5a, 0x50, 0x4f, 0x50, 0x4d, 0x41, 0x58]);
 
 /** BZPOPMIN and BZPOPMAX of one key that exists. The effect is the command that does not block. */
 function laneBzpop(isMax: bool): bool {
-  if (frameArgc != 3 || memoryNearLimit() || !parseF64(argPtr(2), argLength(2), 0)) return false;
-  if (parsedF64() < 0 || parsedF64() > TIMEOUT_SECONDS_MAX) return false;
+  if (frameArgc != 3 || memoryNearLimit() || !isTimeout(2)) return false;
   const entry = findToWrite(false);
   if (entry <= KEY_OTHER) return false;
   replyArray(3);
