@@ -153,6 +153,8 @@ export const clusterSaveconfig: CommandSpec = {
   handler: inCluster(saveconfigHandler),
 };
 
+const HOST_NAME = /^[A-Za-z0-9][\w.-]{0,252}$/;
+
 function meetHandler(call: Call, cluster: ClusterControl): void {
   if (call.argc > 5) return replyUnknownSubcommand(call);
   const port = call.argInteger(3);
@@ -173,7 +175,10 @@ function meetHandler(call: Call, cluster: ClusterControl): void {
   const arePorts = [port, busPort].every((each) =>
     each > 0n && each <= PORT_MAX
   );
-  if (isIP(host) === 0 || !arePorts) {
+  // Redis takes only IP addresses. Nodes that go by names may have certificates only for those.
+  const own = call.services.config.values.clusterAnnounceIp;
+  const isName = !!own && isIP(own) === 0 && HOST_NAME.test(host);
+  if (isIP(host) === 0 && !isName || !arePorts) {
     return call.reply.error(
       `ERR Invalid node address specified: ${host}:${call.argPrinted(3)}`,
     );

@@ -30,6 +30,10 @@ export class Connections {
     this.#login = login;
   }
 
+  get isTls(): boolean {
+    return this.#login.isTls;
+  }
+
   /** The server at an address. It takes one call at a time. */
   at(address: Address): Server {
     const name = addressText(address);

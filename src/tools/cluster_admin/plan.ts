@@ -84,8 +84,15 @@ function joinCluster(layout: Layout): Step | undefined {
   const [node] = outsiders;
   if (node === undefined) return undefined;
   const { ip, port, busPort } = anchor.self;
-  // A node may announce a host name, which CLUSTER MEET does not take.
-  const place = [isIP(ip) ? ip : anchor.ip, `${port}`, `${busPort}`];
+  // Only a node that announces a host name takes one in CLUSTER MEET, and none of
+  // acacf855 does. So a name is used only where a certificate may need it.
+  const isByName = ip !== "" && node.self.ip !== "" && !isIP(node.self.ip) &&
+    node.isTls;
+  const place = [
+    isIP(ip) || isByName ? ip : anchor.ip,
+    `${port}`,
+    `${busPort}`,
+  ];
   return act(`Adding ${node.name} to the cluster`, node, "MEET", ...place);
 }
 

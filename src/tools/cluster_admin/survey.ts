@@ -25,6 +25,8 @@ export interface Report {
   readonly name: string;
   /** The IP address at which it answered. */
   readonly ip: string;
+  /** Whether it was asked over TLS. */
+  readonly isTls?: boolean;
   /** Its own line of `lines`. */
   readonly self: FullNodeLine;
   /** The cluster as it sees it. */
@@ -78,6 +80,7 @@ export async function ask(
       address,
       name,
       ip: connections.ipOf(address),
+      isTls: connections.isTls,
       self: lines.find(({ isAsked }) => isAsked)!,
       lines,
       info,
