@@ -36,7 +36,7 @@ deploymentTest(
   "helm",
   "one shard behind one Service is one server to clients, through an upgrade and a lost machine",
   async (engine) => {
-    const authority = await CertificateAuthority.create("shop");
+    const authority = await CertificateAuthority.create("authority");
     const own = await authority.issue("shop", [], { host: `*.${PODS}` });
     await using kubernetes = new Kubernetes(engine, [
       ...await externalEtcd(),
