@@ -30,6 +30,7 @@ export {
 export { describeOptions } from "./option_descriptions.ts";
 export * as option from "./option_types.ts";
 export type { Option } from "./option_types.ts";
+export { GENERATED_SECRET, SECRET_BYTES_MIN } from "./options_cluster.ts";
 export { OptionTable } from "./options.ts";
 export type {
   ConfigValues,

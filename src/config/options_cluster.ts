@@ -7,7 +7,9 @@ import {
 } from "./slot_statistics.ts";
 
 /** A shorter secret could be found by trying. */
-const SECRET_BYTES_MIN = 16;
+export const SECRET_BYTES_MIN = 16;
+/** The value of `cluster-secret-alternate` that stands for the secret beside a `file:` store. */
+export const GENERATED_SECRET = "generated";
 
 /** Longest host name, with its terminator. */
 const HOST_NAME_BYTES_MAX = 256;
@@ -272,11 +274,17 @@ export const CLUSTER_OPTIONS = [
     "cluster-secret",
     null,
     "Shared secret with which cluster nodes authenticate each other, at least 16 characters long. Nodes on one machine generate one if it is not set.",
+    { isSensitive: true, since: "aikv", validate: checkSecret },
+  ),
+  string(
+    "cluster-secret-alternate",
+    null,
+    "Second secret that this node accepts from other nodes while `cluster-secret` is being rotated; `generated` stands for the generated one.",
     {
-      isImmutable: true,
       isSensitive: true,
       since: "aikv",
-      validate: checkSecret,
+      validate: (secret) =>
+        secret === GENERATED_SECRET ? null : checkSecret(secret),
     },
   ),
 ] as const;

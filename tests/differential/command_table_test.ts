@@ -87,6 +87,7 @@ const NEWER_THAN_REFERENCE = [
   "cluster|migrateslots 9.0.0",
   "cluster|migration 8.4.0",
   "cluster|myshardid 7.2.0",
+  "cluster|preferred 0.1.0",
   "cluster|replicate history 9.0.0",
   "cluster|setslot argument timeout 8.0.0",
   "cluster|slot-stats 8.2.0",

@@ -49,11 +49,16 @@ export interface Caller extends Identity {
 /** In the place of a node's name where any will do. */
 export const ANYBODY = "*";
 
-/** Dependencies of both sides. */
-export interface GreetingParts {
-  readonly self: Identity;
-  /** Asked for at each greeting; may throw where it is kept in a file. */
+/** The secrets of a node. They are read at each handshake, which throws if their file cannot be. */
+export interface Secrets {
   secret(): Uint8Array;
+  /** Also accepted from a node that connects, so that the secret can be rotated. */
+  alternateSecret?(): Uint8Array | undefined;
+}
+
+/** Dependencies of both sides. */
+export interface GreetingParts extends Secrets {
+  readonly self: Identity;
   readonly random: Random;
 }
 
@@ -159,7 +164,7 @@ export async function admit(
       `unsupported cluster bus version ${offered} or connection type ${purposeWord}`,
     );
   }
-  const secret = parts.secret();
+  const accepted = [parts.secret(), parts.alternateSecret?.()];
   const number = randomId(random);
   wire.send("NUMBER", version, number);
   const [theirProof, node, run, target] = await expect(wire, "PROOF", 4);
@@ -170,9 +175,11 @@ export async function admit(
     initiator: { node, run },
     target,
   };
-  if (!equalsDigest(theirProof, proofOf(secret, "initiator", talk))) {
-    throw new GreetingError(STRANGER);
-  }
+  // The answer uses the initiator's secret, which is the only one that it checks.
+  const secret = accepted.find((one) =>
+    one && equalsDigest(theirProof, proofOf(one, "initiator", talk))
+  );
+  if (secret === undefined) throw new GreetingError(STRANGER);
   const isMeant = target === self.node ||
     (target === ANYBODY && purpose === "question");
   // A node that looks for another one is told, too: that has this address no more.

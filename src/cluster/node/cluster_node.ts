@@ -7,6 +7,7 @@ import { fromBytes } from "../../base/byte_string.ts";
 import type { Clock, Files, Network, Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
 import { FrameError } from "../bus/frame_reader.ts";
+import type { Secrets } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
 import { parseMessage } from "../election/messages.ts";
 import { StoreCompactor } from "../metadata_store/compactor.ts";
@@ -167,14 +168,14 @@ export class ClusterNode implements ClusterControl {
   #prepared: Answer[] = [];
 
   /**
-   * @param secret that of the cluster's nodes
+   * @param secrets those of the cluster's nodes
    * @param processes tells if a process has ended, where that can be known for certain
    */
   constructor(
     parts: ClusterNodeParts,
     identity: Identity,
     store: Store,
-    secret: () => Uint8Array,
+    secrets: Secrets,
     processes: { hasEnded(run: string): boolean } | undefined,
   ) {
     this.#parts = parts;
@@ -184,7 +185,7 @@ export class ClusterNode implements ClusterControl {
       ...parts,
       identity,
       store,
-      secret,
+      secrets,
       onChange: (node) => {
         this.#offsets.forget(node);
         this.#replies = this.#newReplies(this.view);
@@ -646,6 +647,10 @@ export class ClusterNode implements ClusterControl {
 
   failOver(mode: "force" | "takeover" | undefined): void {
     this.#shard.failOver(mode);
+  }
+
+  prefer(isPreferred: boolean): void {
+    this.#keeper.prefer(isPreferred);
   }
 
   saveConfig(): string | undefined {

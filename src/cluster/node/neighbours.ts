@@ -1,6 +1,7 @@
 /** The other nodes of the cluster: links to them, and the messages of PUBLISH that they get. */
 
 import type { Clock } from "../../base/interfaces.ts";
+import type { Secrets } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
 import type { Link } from "../bus/link.ts";
 import type { Store } from "../metadata_store/store.ts";
@@ -34,8 +35,7 @@ export interface NeighboursParts
   readonly lifecycle: { readonly runId: string };
   readonly identity: Identity;
   readonly store: Store;
-  /** That of the cluster; throws `FileError` where it cannot be read. */
-  readonly secret: () => Uint8Array;
+  readonly secrets: Secrets;
   /** Called when there is a link to a node, and when it is lost. */
   readonly onChange: (node: string) => void;
 }
@@ -66,7 +66,7 @@ export class Neighbours {
         },
         run: lifecycle.runId,
       },
-      secret: parts.secret,
+      ...parts.secrets,
       addressOf: (node) => this.#addresses.get(node),
       timeoutMs: () =>
         Math.max(config.values.clusterNodeTimeout, TIMEOUT_MS_MIN),

@@ -9,7 +9,7 @@ import {
 } from "../metadata_store/open_store.ts";
 import { StoreError } from "../metadata_store/store.ts";
 import type { Config } from "../../config/mod.ts";
-import { clusterSecret } from "../bus/node/cluster_secret.ts";
+import { clusterSecrets } from "../bus/node/cluster_secret.ts";
 import { ClusterNode, type ClusterNodeParts } from "./cluster_node.ts";
 import { Identity, IdentityError } from "./identity.ts";
 import { ProcessLocks } from "./process_locks.ts";
@@ -53,8 +53,8 @@ export async function openCluster(
     if (nodename) log.cluster.notice(`This node is named ${nodename}`);
     const { store, name, folder } = open();
     log.cluster.notice(`Using cluster store ${name}`);
-    const secret = clusterSecret(parts, folder);
-    if (secret === undefined) {
+    const secrets = clusterSecrets(parts, folder);
+    if (secrets === undefined) {
       log.cluster.warning(
         "cluster-secret is not set. Unless the nodes share a file: store on one machine, set the same secret on all of them so that they can authenticate each other.",
       );
@@ -73,7 +73,7 @@ export async function openCluster(
       parts,
       identity,
       store,
-      secret,
+      secrets,
       processes,
     );
     if (!await cluster.neighbours.open()) return undefined;

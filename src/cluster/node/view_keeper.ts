@@ -74,6 +74,8 @@ export class ViewKeeper {
   /** Leaders of shards, as far as the store has told, and the records that told it. */
   readonly #leaders = new Map<string, Leadership & { text: string }>();
   #view: ClusterView;
+  /** Overrides the published `preferredIn` once `CLUSTER PREFERRED` has been called. */
+  #preferredIn: string | undefined = undefined;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   /** Changes that others have made are looked at when it is time. */
   #nextLook: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -155,6 +157,12 @@ export class ViewKeeper {
     }
     await this.membership.moving;
     return this.membership.stored !== undefined;
+  }
+
+  /** Publishes whether this node is the preferred master of its present shard. */
+  prefer(isPreferred: boolean): void {
+    this.#preferredIn = isPreferred ? this.#view.myShard.id : "";
+    this.update();
   }
 
   /** Whether a node was in the cluster a moment ago. */
@@ -308,6 +316,9 @@ export class ViewKeeper {
       zone: values.availabilityZone,
       staysReplica: values.clusterReplicaNoFailover ||
         values.replicaPriority === 0,
+      // An entry without a run number is missing from the store.
+      preferredIn: this.#preferredIn ??
+        (known.run === "" ? met ?? known : known).preferredIn,
       run,
       release: AIKV_VERSION,
       formats: formatsText(FORMATS),

@@ -16,6 +16,8 @@ export interface NodeFacts {
   readonly zone: string;
   /** It only leads if it is told to (`cluster-replica-no-failover`). */
   readonly staysReplica: boolean;
+  /** ID of the shard whose preferred master it is; empty if there is none. Only tools use it. */
+  readonly preferredIn: string;
   /** Random number of the process: another one after each start. */
   readonly run: string;
   /** Its version of AiKv. Empty for a release that does not publish it, as the next. */
@@ -34,6 +36,7 @@ export const UNKNOWN_FACTS: NodeFacts = {
   nodename: "",
   zone: "",
   staysReplica: false,
+  preferredIn: "",
   run: "",
   release: "",
   formats: "",

@@ -105,7 +105,7 @@ function nodeReply(
 
 /** CLUSTER MEMBERS. Clients reject unknown fields in CLUSTER SHARDS, so these are not there. */
 export function membersReply(
-  { nodes }: ClusterView,
+  { nodes, shardsByNode }: ClusterView,
   approach: Approach,
 ): ReplyValue {
   return [...nodes.values()].map(({ id, facts }) =>
@@ -116,6 +116,7 @@ export function membersReply(
       ["port", portOf(facts, approach)],
       ["release", facts.release],
       ["formats", formatsText(parseFormats(facts.formats))],
+      ["preferred", Number(facts.preferredIn === shardsByNode.get(id)!.id)],
     ])
   );
 }

@@ -113,6 +113,19 @@ export const clusterFailover: CommandSpec = {
   handler: inCluster(failoverHandler),
 };
 
+/** `CLUSTER PREFERRED` */
+export const clusterPreferred: CommandSpec = {
+  name: "preferred",
+  summary: "Records whether a node is the preferred master of its shard.",
+  since: "0.1.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 3,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [oneOf("choice", [token("yes", "YES"), token("no", "NO")])],
+  handler: inCluster(preferredHandler),
+};
+
 /** `CLUSTER BUMPEPOCH` */
 export const clusterBumpepoch: CommandSpec = {
   name: "bumpepoch",
@@ -200,6 +213,15 @@ function readReset(call: Call): ClusterRequest | string {
   return call.argc === 3 && !isHard && !call.argIs(2, "soft")
     ? errors.SYNTAX
     : { kind: "reset", isHard };
+}
+
+function preferredHandler(call: Call, cluster: ClusterControl): void {
+  const choice = call.argWord(2);
+  if (choice !== "yes" && choice !== "no") {
+    return call.reply.error(errors.SYNTAX);
+  }
+  cluster.prefer(choice === "yes");
+  call.reply.ok();
 }
 
 function failoverHandler(call: Call, cluster: ClusterControl): void {

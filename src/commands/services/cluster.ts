@@ -159,6 +159,8 @@ export interface ClusterControl<Call> {
   readonly awaitsTakeover: boolean;
   /** Begins to put this replica in the place of its master. */
   failOver(mode: "force" | "takeover" | undefined): void;
+  /** Publishes whether this node is the preferred master of its shard. */
+  prefer(isPreferred: boolean): void;
   /** Writes the file that tells which node this is; what is wrong, if it cannot. */
   saveConfig(): string | undefined;
 }

@@ -1,12 +1,14 @@
 /** Addresses of nodes, as users write them. */
 
 import { PORT_MAX } from "../../base/address.ts";
-import { UsageError } from "../local_cluster/options.ts";
+import { UsageError } from "../local_cluster/mod.ts";
 
 /** A host name or IP address, and a port for clients. */
 export interface Address {
   readonly host: string;
   readonly port: number;
+  /** The name of a node of a local cluster, such as `node2`. */
+  readonly name?: string;
 }
 
 const HOST = String.raw`\[[\da-fA-F:.]+\]|\w[\w.-]*`;

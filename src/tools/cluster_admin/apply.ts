@@ -1,20 +1,20 @@
 /** `aikv-cluster apply`: makes the cluster match a list of shards. */
 
-import { UsageError } from "../local_cluster/options.ts";
 import type { Options } from "./options.ts";
-import { type AdminParts, reconcile } from "./reconcile.ts";
+import type { AdminParts } from "./parts.ts";
+import { reconcile } from "./reconcile.ts";
 
 /** Forms, extends or shrinks the cluster. Rejects with `AdminError` or `UsageError`. */
 export async function apply(
   parts: AdminParts,
   options: Options,
 ): Promise<void> {
-  const shards = options.addressLists("shard");
-  if (shards.length === 0) throw new UsageError("apply requires --shard");
+  const shards = options.addressLists("shard", parts.local?.addresses);
+  parts.local?.checkFirstStays(shards.flat());
   const isRemoving = options.isYes("remove");
-  const isFirstPreferred = !options.isYes("keep-masters");
+  const first = options.isYes("keep-masters") ? "recorded" : "preferred";
   const unlisted = await reconcile(parts, {
-    shards: shards.map((nodes) => ({ nodes, isFirstPreferred })),
+    shards: shards.map((nodes) => ({ nodes, first })),
     isBalanced: true,
     acceptsDataLoss: options.isYes("accept-data-loss"),
     // A node that came back empty has left its former identity behind as a failed node.

@@ -3,9 +3,8 @@
 import { hostOf } from "../../base/address.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { RespClient } from "../../base/resp_client.ts";
-import type { Endpoint } from "../follow/options.ts";
-import { Server } from "../follow/server.ts";
-import type { FullNodeLine } from "../local_cluster/node_lines.ts";
+import { type Endpoint, Server } from "../follow/mod.ts";
+import type { FullNodeLine } from "../local_cluster/mod.ts";
 import { type Address, addressText } from "./address.ts";
 
 /** How to authenticate with every node. */

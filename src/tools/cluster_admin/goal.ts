@@ -1,6 +1,6 @@
 /** The layout that a command wants, and the steps that lead there. */
 
-import type { FullNodeLine } from "../local_cluster/node_lines.ts";
+import type { FullNodeLine } from "../local_cluster/mod.ts";
 import type { Address } from "./address.ts";
 import type { Report } from "./survey.ts";
 
@@ -8,8 +8,11 @@ import type { Report } from "./survey.ts";
 export interface WantedShard {
   /** Its nodes. The first one founds the shard if it is new. */
   readonly nodes: readonly Address[];
-  /** The first node is the preferred master, and is made the master. */
-  readonly isFirstPreferred: boolean;
+  /**
+   * `preferred`: the first node is recorded as the preferred master, and is promoted.
+   * `recorded` and `master`: only the former or the latter. `any`: the shard keeps its master.
+   */
+  readonly first: "preferred" | "recorded" | "master" | "any";
 }
 
 /** The cluster as it should be. */
@@ -21,6 +24,8 @@ export interface Goal {
   readonly acceptsDataLoss: boolean;
   /** Whether a node that is in none of `shards` is to leave the cluster. */
   removes(node: FullNodeLine): boolean;
+  /** ID of the node that leaves last, so that a command that names it can be run again. */
+  readonly lastToLeave?: string;
   /** Whether a shard that is not among `shards` is to give its slots away. */
   drains(nodes: readonly FullNodeLine[]): boolean;
 }
@@ -28,10 +33,12 @@ export interface Goal {
 /** A command for one node. */
 export interface Action {
   readonly kind: "act";
-  /** What it does, for people. */
+  /** A description for people. */
   readonly text: string;
   readonly node: Report;
   readonly command: readonly string[];
+  /** Set when a node is removed. */
+  readonly removed?: FullNodeLine;
   /** Set for a slot migration. */
   readonly migration?: {
     /** Slots that remain to be moved, including these. */
@@ -41,7 +48,7 @@ export interface Action {
   };
 }
 
-/** What to do next. */
+/** The next thing to do. */
 export type Step =
   | Action
   /** `copy` waits for data that are being copied, which may take any time. */

@@ -1,8 +1,7 @@
 /** Matches the shards that are wanted with the shards that a cluster has. */
 
-import type { FullNodeLine } from "../local_cluster/node_lines.ts";
-import { addressText } from "./address.ts";
-import { type Report, type Shard, shardsOf } from "./survey.ts";
+import type { FullNodeLine } from "../local_cluster/mod.ts";
+import { nameOf, type Report, type Shard, shardsOf } from "./survey.ts";
 
 /** The reports of one round. */
 export interface Survey {
@@ -85,13 +84,7 @@ export class Layout {
     return this.listed.some(({ self }) => self.id === id);
   }
 
-  /** The address by which the user knows a node, or else its ID. */
   nameOf(line: FullNodeLine): string {
-    const { id, ip, port, isFailed } = line;
-    const report = this.reportOf(line);
-    if (report !== undefined) return report.name;
-    if (ip === "") return `node ${id}`;
-    const address = addressText({ host: ip, port });
-    return isFailed ? `${address} (node ${id})` : address;
+    return nameOf(line, this.reportOf(line));
   }
 }

@@ -5,18 +5,46 @@
  * @module
  */
 
+import { fromText, toText } from "../../base/byte_string.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { FileError } from "../../base/file_error.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
-import { makeOpen } from "../follow/connecting.ts";
-import { UsageError as PemError } from "../follow/options.ts";
-import { Screen } from "../follow/screen.ts";
-import { runLocalCluster } from "../local_cluster/main.ts";
-import { UsageError } from "../local_cluster/options.ts";
+import { absolutePath } from "../../config/mod.ts";
+import {
+  makeOpen,
+  Screen,
+  ServerError,
+  UsageError as PemError,
+} from "../follow/mod.ts";
+import {
+  ClusterFolder,
+  ConfigurationError,
+  DIRECTORY,
+  FolderError,
+  UsageError,
+} from "../local_cluster/mod.ts";
+import { connectLocally, runLocalCluster } from "../local_cluster/main.ts";
 import { apply } from "./apply.ts";
 import { Connections } from "./connections.ts";
+import { LocalCluster } from "./local.ts";
+import { restoreMasters } from "./masters.ts";
 import { isCommand, Options } from "./options.ts";
-import { AdminError } from "./reconcile.ts";
+import { AdminError, type AdminParts } from "./parts.ts";
+import { replace } from "./replace.ts";
+import { addShard, rebalance, removeShard } from "./resharding.ts";
+import { rotateSecret } from "./rotate_secret.ts";
+import { status } from "./status.ts";
 
+const CHANGES = {
+  "apply": apply,
+  "add-shard": addShard,
+  "remove-shard": removeShard,
+  "rebalance": rebalance,
+  "replace": replace,
+  "restore-masters": restoreMasters,
+  "rotate-secret": rotateSecret,
+};
+const EXPECTED = [AdminError, ConfigurationError, FolderError, ServerError];
 const encoder = new TextEncoder();
 
 /** Runs `aikv-cluster` with these arguments, and exits. */
@@ -28,7 +56,6 @@ export async function runCluster(
   if (!isCommand(command) || args.includes("--help") || args.includes("-h")) {
     return await runLocalCluster(platform, args);
   }
-  const { clock, environment, terminalColumns: columns } = platform;
   const write = (text: string) => {
     try {
       platform.writeStandardOutput(encoder.encode(text));
@@ -36,26 +63,85 @@ export async function runCluster(
       // A closed pipe is no reason to leave a change half done.
     }
   };
+  const { clock, terminalColumns: columns } = platform;
   const screen = new Screen({ columns, write }, clock);
+  let isSuccess = false;
   try {
-    const options = new Options(command, rest);
-    const open = makeOpen(platform, options.tls);
-    await apply({
-      connections: new Connections(open, options.login(environment)),
-      clock,
-      screen,
-      waitMs: options.waitMs,
-      sleep: (durationMs) =>
-        new Promise((resolve) => setTimeout(resolve, durationMs)),
-    }, options);
+    isSuccess = await run(platform, screen, new Options(command, rest));
   } catch (error) {
-    const isUsage = error instanceof UsageError || error instanceof PemError;
-    if (!isUsage && !(error instanceof AdminError)) throw error;
-    const hint = isUsage ? "aikv-cluster --help lists all options.\n" : "";
-    const start = columns() === undefined ? "" : "\r\x1b[K";
-    write(start);
-    platform.writeStandardError(encoder.encode(`${error.message}\n${hint}`));
-    platform.exit(EXIT_ENVIRONMENT);
+    const message = messageOf(error);
+    // A line of progress may be standing there.
+    if (columns() !== undefined) write("\r\x1b[K");
+    platform.writeStandardError(encoder.encode(`${message}\n`));
   }
-  platform.exit(EXIT_OK);
+  platform.exit(isSuccess ? EXIT_OK : EXIT_ENVIRONMENT);
+}
+
+/** The text for an error that is not a bug; throws any other. */
+function messageOf(error: unknown): string {
+  if (error instanceof UsageError || error instanceof PemError) {
+    return `${error.message}\naikv-cluster --help lists all options.`;
+  }
+  if (error instanceof FileError) return `${error.path}: ${error.message}`;
+  if (!EXPECTED.some((kind) => error instanceof kind)) throw error;
+  return (error as Error).message;
+}
+
+async function run(
+  platform: ToolPlatform,
+  screen: Screen,
+  options: Options,
+): Promise<boolean> {
+  const { clock, environment, files } = platform;
+  const { command, tls, waitMs } = options;
+  const local = options.isLocal ? openLocal(platform, options) : undefined;
+  const login = local?.login ?? options.login(environment);
+  const parts: AdminParts = {
+    connections: new Connections(makeOpen(platform, tls), login),
+    seeds: local?.addresses ??
+      (command === "apply" ? [] : options.addressLists("node").flat()),
+    local,
+    clock,
+    files,
+    screen,
+    waitMs,
+    sleep: (durationMs) =>
+      new Promise((resolve) => setTimeout(resolve, durationMs)),
+  };
+  if (command === "status") {
+    return await status(parts, connectLocally(platform));
+  }
+  if (command === "add-shard" && local && options.text("shard") === undefined) {
+    await startLocalShard(platform, local, options);
+  } else await CHANGES[command](parts, options);
+  return true;
+}
+
+function openLocal({ files }: ToolPlatform, options: Options): LocalCluster {
+  const path = absolutePath(
+    fromText(options.text("dir") ?? DIRECTORY),
+    fromText(files.currentDirectory()),
+  );
+  return new LocalCluster(new ClusterFolder(files, toText(path)));
+}
+
+/** Has the supervisor start the nodes of one more shard and move slots to them. */
+async function startLocalShard(
+  platform: ToolPlatform,
+  local: LocalCluster,
+  options: Options,
+): Promise<void> {
+  const { folder } = local;
+  if (options.text("wait") !== undefined) {
+    throw new UsageError("add-shard takes --wait only together with --shard");
+  }
+  if (!folder.isLocked()) {
+    throw new FolderError(`The cluster in ${folder.path} is not running.`);
+  }
+  local.checkSettled();
+  const { nodes, replicas } = folder.facts;
+  const count = `${nodes + replicas + 1}`;
+  await runLocalCluster(platform, [
+    ...["start", "--dir", folder.path, "--nodes", count],
+  ]);
 }

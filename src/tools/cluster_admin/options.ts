@@ -1,28 +1,34 @@
 /** The command line of the commands that administer a running cluster. */
 
 import { didYouMean } from "../../base/suggestion.ts";
-import type { TlsPaths } from "../follow/options.ts";
-import { UsageError } from "../local_cluster/options.ts";
+import type { TlsPaths } from "../follow/mod.ts";
+import { UsageError } from "../local_cluster/mod.ts";
 import { type Address, addressText, parseAddress } from "./address.ts";
 import type { Login } from "./connections.ts";
 
-const CONNECTION = ["user", "tls", "cacert", "cert", "key"];
+/** Options that say how to log in. A local cluster's directory has all that. */
+const LOGIN = ["user", "tls", "cacert", "cert", "key"];
+const TARGET = ["dir", "node", ...LOGIN];
 
 /** The options of each command. */
 const COMMANDS = {
+  "status": TARGET,
   "apply": [
-    "shard",
-    "remove",
-    "keep-masters",
-    "accept-data-loss",
-    "wait",
-    ...CONNECTION,
+    ...["shard", "remove", "keep-masters", "accept-data-loss", "wait", "dir"],
+    ...LOGIN,
   ],
+  "add-shard": ["shard", "wait", ...TARGET],
+  "remove-shard": ["shard", "wait", ...TARGET],
+  "rebalance": ["wait", ...TARGET],
+  "replace": ["old", "new", "accept-data-loss", "wait", ...TARGET],
+  "restore-masters": ["wait", ...TARGET],
+  "rotate-secret": ["secret-file", "persist", "wait", ...TARGET],
 } as const satisfies Record<string, readonly string[]>;
 
 export type Command = keyof typeof COMMANDS;
 
-const REPEATABLE = ["shard"];
+/** Commands that take `--shard` more than once. */
+const OF_SEVERAL_SHARDS = ["apply", "add-shard"];
 const WAIT_SECONDS_DEFAULT = 300;
 const WAIT_SECONDS_MAX = 86_400;
 
@@ -53,28 +59,62 @@ export class Options {
         throw new UsageError(`${word} requires a value`);
       }
       const name = word.slice(2);
-      if (this.#values.has(name) && !REPEATABLE.includes(name)) {
+      // As for `start`, the last `--dir` counts.
+      const isRepeatable = name === "dir" || name === "shard" &&
+          OF_SEVERAL_SHARDS.includes(command);
+      if (this.#values.has(name) && !isRepeatable) {
         throw new UsageError(`${word} is given twice`);
       }
       this.#values.set(name, [...this.#values.get(name) ?? [], value]);
     }
   }
 
-  text(name: string): string | undefined {
-    return this.#values.get(name)?.[0];
+  /** Whether the command is for a local cluster, as it is without `--node`. */
+  get isLocal(): boolean {
+    const hasDirectory = this.#values.has("dir");
+    const isLocal = this.command === "apply"
+      ? hasDirectory
+      : !this.#values.has("node");
+    if (hasDirectory && !isLocal) {
+      throw new UsageError("--dir and --node cannot be combined");
+    }
+    const login = LOGIN.find((name) => this.#values.has(name));
+    if (isLocal && login !== undefined) {
+      throw new UsageError(
+        `--${login} is not for a local cluster, whose directory has the credentials`,
+      );
+    }
+    return isLocal;
   }
 
-  /** The value of an option that is `yes` or `no`; no by default. */
-  isYes(name: string): boolean {
-    const text = this.text(name) ?? "no";
+  required(name: string): string {
+    const text = this.text(name);
+    if (text !== undefined) return text;
+    throw new UsageError(`${this.command} requires --${name}`);
+  }
+
+  text(name: string): string | undefined {
+    return this.#values.get(name)?.at(-1);
+  }
+
+  /** The value of an option that is `yes` or `no`. */
+  isYes(name: string, byDefault = "no"): boolean {
+    const text = this.text(name) ?? byDefault;
     if (text === "yes" || text === "no") return text === "yes";
     throw new UsageError(`--${name} must be yes or no`);
   }
 
-  /** One list of addresses for each time that the option is given. */
-  addressLists(name: string): Address[][] {
-    const lists = (this.#values.get(name) ?? []).map((list) =>
-      list.split(",").map((text) => parseAddress(`--${name}`, text))
+  /**
+   * One list of addresses for each time that a required option is given.
+   * @param named local nodes, which may be given by name
+   */
+  addressLists(name: string, named: readonly Address[] = []): Address[][] {
+    this.required(name);
+    const lists = this.#values.get(name)!.map((list) =>
+      list.split(",").map((text) =>
+        named.find((one) => [one.name, addressText(one)].includes(text)) ??
+          parseAddress(`--${name}`, text)
+      )
     );
     const seen = new Set<string>();
     for (const text of lists.flat().map(addressText)) {

@@ -5,11 +5,11 @@
 
 import { isIP } from "node:net";
 import { rangesText, type SlotRange } from "../../cluster/topology/slots.ts";
-import { countOf, takeLast } from "../local_cluster/shares.ts";
+import { countOf, takeLast } from "../local_cluster/mod.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { Layout, type Survey } from "./layout.ts";
-import { isSyncing, type Report, type Shard } from "./survey.ts";
+import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
 
 /** Slots of one migration. A failure repeats no more than these, and progress is visible. */
 const BATCH_SLOTS = 512;
@@ -25,6 +25,7 @@ const PHASES: readonly Phase[] = [
   joinShards,
   assignSlots,
   awaitReplicas,
+  recordPreferences,
   promotePreferred,
   migrateSlots,
   removeNodes,
@@ -127,11 +128,11 @@ function awaitMasters(layout: Layout, goal: Goal): Step | undefined {
     const text = `Removing ${
       layout.nameOf(node)
     } and giving up the keys of ${slots}`;
-    return act(text, layout.anchor, "FORGET", node.id);
+    return { ...act(text, layout.anchor, "FORGET", node.id), removed: node };
   }
 }
 
-function joinShards(layout: Layout, goal: Goal): Step | undefined {
+function joinShards(layout: Layout): Step | undefined {
   for (const [index, reports] of layout.wanted.entries()) {
     const home = layout.homes[index];
     for (const node of home === undefined ? reports.slice(0, 1) : reports) {
@@ -155,7 +156,6 @@ function joinShards(layout: Layout, goal: Goal): Step | undefined {
       return act(text, node, "REPLICATE", home.master.id);
     }
   }
-  return goal.shards.length === 0 ? refuse("No shard would remain") : undefined;
 }
 
 /** The shards that take part in balancing, the wanted ones first, and their transfers. */
@@ -213,18 +213,32 @@ function awaitReplicas(layout: Layout): Step | undefined {
       return wait(`${name} has not been elected master yet`);
     }
   }
-  for (const { info, name, self } of layout.listed) {
+  for (const node of layout.listed) {
+    const { name, self } = node;
     const { nodes } = layout.shardOf(self.id)!;
     const running = nodes.filter(({ isFailed }) => !isFailed).length;
-    let inSync = info.number("cluster_shard_nodes_in_sync");
-    if (self.master === undefined) {
-      // The in-sync set may be that of before a restart.
-      inSync = Math.min(inSync, info.number("connected_slaves") + 1);
-    }
+    const inSync = inSyncCount(node);
     if (inSync < running) {
       return wait(
         `the shard of ${name} has ${inSync} of ${running} nodes in sync`,
       );
+    }
+  }
+}
+
+function recordPreferences(layout: Layout, goal: Goal): Step | undefined {
+  for (const [index, reports] of layout.wanted.entries()) {
+    const { first } = goal.shards[index];
+    if (first !== "preferred" && first !== "recorded") continue;
+    for (const node of reports) {
+      const isPreferred = node.members?.get(node.self.id)?.isPreferred;
+      const isFirst = node === reports[0];
+      // A release without the command has no preference.
+      if (isPreferred === undefined || isPreferred === isFirst) continue;
+      const text = isFirst
+        ? `Recording ${node.name} as a preferred master`
+        : `Recording that ${node.name} is no longer a preferred master`;
+      return act(text, node, "PREFERRED", isFirst ? "YES" : "NO");
     }
   }
 }
@@ -241,7 +255,8 @@ function promotePreferred(layout: Layout, goal: Goal): Step | undefined {
     const mustLeave = layout.isListed(home.master)
       ? !members.some(({ self }) => self.id === home.master.id)
       : goal.removes(home.master);
-    const isPreferred = goal.shards[index].isFirstPreferred &&
+    const { first } = goal.shards[index];
+    const isPreferred = (first === "preferred" || first === "master") &&
       node === reports[0];
     if (!mustLeave && !isPreferred) continue;
     const master = layout.nameOf(home.master);
@@ -303,11 +318,17 @@ function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
 function removeNodes(layout: Layout, goal: Goal): Step | undefined {
   for (const shard of layout.shards) {
     const { master, nodes, slotCount } = shard;
-    // The master goes last, so that nobody has to be elected.
-    const node = nodes.findLast((one) =>
+    const leaving = nodes.filter((one) =>
       !layout.isListed(one) && goal.removes(one)
     );
+    // Replicas go before their master, so that nobody has to be elected.
+    const node = leaving.findLast(({ id }) => id !== goal.lastToLeave) ??
+      leaving.at(0);
     if (node === undefined || node === master && slotCount > 0) continue;
+    // The replica may have the only copy that is left.
+    if (slotCount > 0 && !layout.reportOf(master)) {
+      return unreachable(layout, shard);
+    }
     const keys = slotCount > 0 ? 0 : layout.reportOf(master)?.info.keys ?? 0;
     if (keys > 0) {
       return {
@@ -317,9 +338,10 @@ function removeNodes(layout: Layout, goal: Goal): Step | undefined {
       };
     }
     // A node refuses to forget its own master.
-    const asked = layout.listed.find(({ self }) => self.master !== node.id)!;
+    const asked = layout.listed.find(({ self }) => self.master !== node.id) ??
+      layout.anchor;
     const text = `Removing ${layout.nameOf(node)} from the cluster`;
-    return act(text, asked, "FORGET", node.id);
+    return { ...act(text, asked, "FORGET", node.id), removed: node };
   }
 }
 

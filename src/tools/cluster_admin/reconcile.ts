@@ -1,29 +1,13 @@
 /** The reconciliation loop: survey the nodes, take one step towards the goal, and repeat. */
 
-import type { Screen } from "../follow/screen.ts";
-import { ServerError, textOf } from "../follow/server.ts";
+import { ServerError, textOf } from "../follow/mod.ts";
 import type { RespReply } from "../../base/resp_client.ts";
-import type { Clock } from "../../base/interfaces.ts";
-import type { Connections } from "./connections.ts";
+import type { FullNodeLine } from "../local_cluster/mod.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { anchorOf } from "./layout.ts";
+import { addressOf, AdminError, type AdminParts } from "./parts.ts";
 import { nextStep } from "./plan.ts";
 import { ask, isReport, type Report, type Silence } from "./survey.ts";
-
-/** What every command needs. */
-export interface AdminParts {
-  readonly connections: Connections;
-  readonly clock: Clock;
-  readonly screen: Screen;
-  /** How long to wait for progress. Time in which data are being copied does not count. */
-  readonly waitMs: number;
-  sleep(durationMs: number): Promise<void>;
-}
-
-/** A command cannot reach its goal; the message says why. */
-export class AdminError extends Error {
-  override readonly name = "AdminError";
-}
 
 const POLL_MS_MIN = 20;
 const POLL_MS_MAX = 500;
@@ -47,6 +31,9 @@ export function reconcile(
   parts: AdminParts,
   goal: Goal,
 ): Promise<readonly string[]> {
+  if (goal.shards.length === 0) {
+    return Promise.reject(new AdminError("No shard has a running node."));
+  }
   return new Reconciler(parts, goal).run();
 }
 
@@ -131,7 +118,7 @@ class Reconciler {
     const others: Report[] = [];
     // One at a time, because two of them may claim the same address.
     for (const line of unlisted) {
-      const answer = await ask(connections, connections.advertised(line));
+      const answer = await ask(connections, addressOf(this.#parts, line));
       if (isReport(answer) && answer.self.id === line.id) others.push(answer);
     }
     return nextStep({ wanted, others }, this.#goal);
@@ -139,12 +126,12 @@ class Reconciler {
 
   /** Sends an action's command; resolves to what is in the way, if anything. */
   async #act(
-    { text, node, command, migration }: Action,
+    { text, node, command, migration, removed }: Action,
   ): Promise<{ kind: "wait"; text: string } | undefined> {
     const { clock, connections, screen, sleep } = this.#parts;
     const nowMs = clock.monotonicMs();
     const sentMs = this.#sentMs.get(text);
-    if (command[1] === "FORGET" && this.#hasJustDrained) {
+    if (removed !== undefined && this.#hasJustDrained) {
       this.#hasJustDrained = false;
       await sleep(REDIRECT_MS);
       return undefined;
@@ -159,6 +146,7 @@ class Reconciler {
         for (const leaving of migration?.leaving ?? []) {
           await this.#pin(leaving);
         }
+        if (removed !== undefined) this.#noteRemoval(removed);
         await connections.at(node.address).call(...command);
         this.#lastError = "";
         if (sentMs === undefined) return undefined;
@@ -172,6 +160,16 @@ class Reconciler {
       command[1]
     }, but it has had no effect; the node's log says why`;
     return { kind: "wait", text: this.#lastError || noEffect };
+  }
+
+  /** A local cluster must not start the node again, unless it has returned under another ID. */
+  #noteRemoval(line: FullNodeLine): void {
+    const { local } = this.#parts;
+    const node = local?.nodeOf(line);
+    const isWanted = this.#goal.shards.some(({ nodes }) =>
+      nodes.some(({ name }) => name === node?.name)
+    );
+    if (node !== undefined && !isWanted) local!.remove(node);
   }
 
   #progress(slotsLeft: number | undefined): string {

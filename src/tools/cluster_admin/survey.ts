@@ -1,12 +1,12 @@
 /** Collects what the nodes of a cluster report about themselves and each other. */
 
 import type { RespReply } from "../../base/resp_client.ts";
-import { Info, type Server, ServerError, textOf } from "../follow/server.ts";
+import { Info, type Server, ServerError, textOf } from "../follow/mod.ts";
 import {
+  countOf,
   type FullNodeLine,
   parseNodeLines,
-} from "../local_cluster/node_lines.ts";
-import { countOf } from "../local_cluster/shares.ts";
+} from "../local_cluster/mod.ts";
 import { type Address, addressText } from "./address.ts";
 import type { Connections } from "./connections.ts";
 
@@ -18,10 +18,18 @@ export interface Migration {
   readonly lastError: string;
 }
 
+/** The facts that a node has published, from `CLUSTER MEMBERS`. */
+export interface Member {
+  /** Empty for a release that does not publish it. */
+  readonly release: string;
+  readonly formats: string;
+  readonly isPreferred: boolean;
+}
+
 /** The answers of one node. */
 export interface Report {
   readonly address: Address;
-  /** The address as text. */
+  /** The name of a local node, or else the address as text. */
   readonly name: string;
   /** The IP address at which it answered. */
   readonly ip: string;
@@ -31,6 +39,8 @@ export interface Report {
   readonly self: FullNodeLine;
   /** The cluster as it sees it. */
   readonly lines: readonly FullNodeLine[];
+  /** By ID; undefined if its release does not have the command. */
+  readonly members: ReadonlyMap<string, Member> | undefined;
   readonly info: Info;
   readonly isClusterOk: boolean;
   /** It is deleting the keys of slots that it has given away. */
@@ -63,7 +73,7 @@ export async function ask(
   address: Address,
 ): Promise<Report | Silence> {
   const server = connections.at(address);
-  const name = addressText(address);
+  const name = address.name ?? addressText(address);
   try {
     const info = new Info(textOf(await server.call("INFO")));
     if (!info.isAikv || info.get("cluster_enabled") !== "1") {
@@ -83,6 +93,9 @@ export async function ask(
       isTls: connections.isTls,
       self: lines.find(({ isAsked }) => isAsked)!,
       lines,
+      members: info.get("cluster_formats") === ""
+        ? undefined
+        : await membersOf(server),
       info,
       isClusterOk: state.includes("cluster_state:ok"),
       isTrimming: state.includes("active_trim_running:1"),
@@ -99,15 +112,32 @@ export async function ask(
 
 async function migrationsOf(server: Server): Promise<Migration[]> {
   const tasks = await server.call("CLUSTER", "MIGRATION", "STATUS", "ALL");
-  return (tasks as readonly (readonly RespReply[])[]).flatMap((task) => {
-    const words = task.map(textOf);
-    const field = (name: string) => words[words.indexOf(name) + 1];
-    return ENDED.includes(field("state")) ? [] : [{
-      slots: field("slots"),
-      isCopying: field("state") !== "connecting",
-      lastError: field("last_error"),
-    }];
-  });
+  return recordsOf(tasks).filter(({ state }) => !ENDED.includes(state))
+    .map(({ slots, state, last_error: lastError }) => ({
+      slots,
+      isCopying: state !== "connecting",
+      lastError,
+    }));
+}
+
+async function membersOf(server: Server): Promise<Map<string, Member>> {
+  const members = recordsOf(await server.call("CLUSTER", "MEMBERS"));
+  return new Map(members.map(({ id, release, formats, preferred }) => [
+    id,
+    { release, formats, isPreferred: preferred === "1" },
+  ]));
+}
+
+/** Converts a map, which RESP2 sends as alternating names and values. */
+export function recordOf(reply: RespReply): Record<string, string> {
+  const words = (reply as readonly RespReply[]).map(textOf);
+  return Object.fromEntries(
+    words.flatMap((name, at) => at % 2 === 0 ? [[name, words[at + 1]]] : []),
+  );
+}
+
+function recordsOf(reply: RespReply): Record<string, string>[] {
+  return (reply as readonly RespReply[]).map(recordOf);
 }
 
 export function isReport(answer: Report | Silence): answer is Report {
@@ -123,6 +153,24 @@ export function shardsOf(lines: readonly FullNodeLine[]): Shard[] {
     nodes: [master, ...lines.filter((line) => line.master === master.id)],
     slotCount: countOf(master.slots),
   })).sort((one, other) => start(one) - start(other));
+}
+
+/** The number of nodes that are in sync in a node's shard, its master included. */
+export function inSyncCount({ info, self }: Report): number {
+  const recorded = info.number("cluster_shard_nodes_in_sync");
+  // The recorded set may be that of before a restart.
+  return self.master === undefined
+    ? Math.min(recorded, info.number("connected_slaves") + 1)
+    : recorded;
+}
+
+/** The address by which the user knows a node, with the ID of one that has failed. */
+export function nameOf(line: FullNodeLine, report: Report | undefined): string {
+  const { id, ip, port, isFailed } = line;
+  if (report !== undefined) return report.name;
+  if (ip === "") return `node ${id}`;
+  const address = addressText({ host: ip, port });
+  return isFailed ? `${address} (node ${id})` : address;
 }
 
 /** Whether a node is loading its data or receiving a full sync. */

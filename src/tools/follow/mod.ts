@@ -36,7 +36,7 @@ export { EXIT } from "./parts.ts";
 export type { MovingParts } from "./parts.ts";
 export { Screen } from "./screen.ts";
 export type { Connect } from "./server.ts";
-// For aikv-backup.
+// For aikv-backup and aikv-cluster.
 export { count, duration, megabytes } from "./_words.ts";
 export { Cluster } from "./cluster/cluster.ts";
 export { ClusterMap, type ClusterNode } from "./cluster/cluster_map.ts";
@@ -50,7 +50,7 @@ export {
 export { CommandSplitter } from "./cluster/source/stream_command.ts";
 export { makeOpen } from "./connecting.ts";
 export { type Endpoint, parseEndpoint, type TlsPaths } from "./options.ts";
-export { addressOf, type Info, Server, ServerError, textOf } from "./server.ts";
+export { addressOf, Info, Server, ServerError, textOf } from "./server.ts";
 
 const POLL_MS = 500;
 /** A server that was there may be gone for this long, as for a restart. */

@@ -39,6 +39,8 @@ interface ClusterFacts {
   readonly replicas: number;
   /** So many of the nodes, the first ones, are in the cluster with their slots and roles. */
   readonly joined: number;
+  /** Numbers of the nodes that have left; the counts above exclude them. Absent if none has. */
+  readonly removed?: readonly number[];
 }
 
 /** A node and its settings. */
@@ -51,6 +53,8 @@ export interface LocalNode {
 }
 
 const FORMAT = 1;
+/** Has `removed`. A reader of format 1 would start those nodes, and wait for them to serve. */
+const FORMAT_WITH_REMOVED = 2;
 const NEW_LINE = 10;
 /** Only the user may read it: it may hold passwords. */
 const PRIVATE = 0o600;
@@ -94,10 +98,12 @@ export class ClusterFolder {
       );
     }
     const text = toText(fromBytes(this.#files.readFile(this.#factsPath)));
-    const { format, nodes, replicas, joined } = parseObject(text);
-    const isSound = format === FORMAT &&
-      [nodes, replicas, joined].every(Number.isInteger);
-    if (isSound) return { nodes, replicas, joined };
+    const { format, nodes, replicas, joined, removed } = parseObject(text);
+    const isSound = [nodes, replicas, joined].every(Number.isInteger);
+    if (isSound && format === FORMAT) return { nodes, replicas, joined };
+    const hasRemoved = format === FORMAT_WITH_REMOVED &&
+      Array.isArray(removed) && removed.every(Number.isInteger);
+    if (isSound && hasRemoved) return { nodes, replicas, joined, removed };
     throw new FolderError(
       `${this.#factsPath} is corrupt or was written by a newer version of AiKv.`,
     );
@@ -105,7 +111,7 @@ export class ClusterFolder {
 
   /** The nodes with their present settings. Throws `ConfigurationError`. */
   get nodes(): readonly LocalNode[] {
-    return Array.from({ length: this.facts.nodes }, (_, index) => {
+    return indexesOf(this.facts).map((index) => {
       const directory = this.#directoryOf(index);
       const configurationPath = `${directory}/redis.conf`;
       const text = fromBytes(this.#files.readFile(configurationPath));
@@ -191,7 +197,7 @@ export class ClusterFolder {
       ? changedFacts(this.facts, options)
       : newFacts(options, cores);
     this.#files.makeDirectory(this.path);
-    for (let index = 0; index < facts.nodes; index++) {
+    for (const index of indexesOf(facts)) {
       this.#configureNode(index, directives);
     }
     this.#keepFacts(facts);
@@ -264,8 +270,23 @@ export class ClusterFolder {
     this.#keepFacts({ ...this.facts, joined });
   }
 
+  /** Remembers that a joined node leaves for good. Its directory stays, and its number is not used again. */
+  noteRemoved({ name }: LocalNode): void {
+    const { facts } = this;
+    const { nodes, joined, removed = [] } = facts;
+    const number = Number(name.slice("node".length));
+    if (removed.includes(number)) return;
+    this.#keepFacts({
+      ...facts,
+      nodes: nodes - 1,
+      joined: joined - 1,
+      removed: [...removed, number],
+    });
+  }
+
   #keepFacts(facts: ClusterFacts): void {
-    const text = JSON.stringify({ format: FORMAT, ...facts });
+    const format = facts.removed === undefined ? FORMAT : FORMAT_WITH_REMOVED;
+    const text = JSON.stringify({ format, ...facts });
     this.#write(this.#factsPath, `${text}\n`);
   }
 
@@ -294,6 +315,12 @@ function parseObject(text: string): any {
   }
 }
 
+/** The node numbers that are in use, counted from 0. */
+function indexesOf({ nodes, removed = [] }: ClusterFacts): number[] {
+  return Array.from({ length: nodes + removed.length }, (_, index) => index)
+    .filter((index) => !removed.includes(index + 1));
+}
+
 function newFacts(options: StartOptions, cores: number): ClusterFacts {
   const { replicas = 0 } = options;
   const nodes = options.nodes ?? Math.max(cores, replicas + 1);
@@ -320,7 +347,7 @@ function changedFacts(
   const added = nodes - facts.nodes;
   if (added < 0) {
     throw new FolderError(
-      `This cluster already has ${facts.nodes} nodes. Nodes can be added but not removed.`,
+      `This cluster already has ${facts.nodes} nodes. To remove some, use aikv-cluster remove-shard.`,
     );
   }
   if (added % (replicas + 1) !== 0) {

@@ -35,6 +35,9 @@ export async function form(
     }
     const masters = clients.slice(0, masterCount(clients.length, replicas));
     if (isNew) await giveSlots(masters);
+    for (const master of masters) {
+      await master.call("CLUSTER", "PREFERRED", "YES");
+    }
     for (const [index, replica] of clients.slice(masters.length).entries()) {
       const id = await masters[index % masters.length].call("CLUSTER", "MYID");
       await replica.call("CLUSTER", "REPLICATE", id);

@@ -1,11 +1,12 @@
 /**
- * `aikv-cluster start|status|stop`: runs a cluster of several nodes on this machine.
+ * `aikv-cluster start|stop`: runs a cluster of several nodes on this machine.
  *
  * @module
  */
 
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
+import type { Stream } from "../../base/interfaces.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import {
   ConfigurationError,
@@ -32,12 +33,20 @@ function writerTo(write: (bytes: Uint8Array) => void): (line: string) => void {
   };
 }
 
+/** Returns a function that connects to a port of this machine. */
+export function connectLocally(
+  { network }: ToolPlatform,
+): (port: number) => Promise<Stream> {
+  return (port) =>
+    network.connect({ kind: "tcp", host: "127.0.0.1", port }, CONNECT_MS_MAX);
+}
+
 /** Runs a command for the cluster on this machine, and exits. */
 export async function runLocalCluster(
   platform: ToolPlatform,
   args: readonly string[],
 ): Promise<void> {
-  const { clock, files, network, onSignal, programs } = platform;
+  const { clock, files, onSignal, programs } = platform;
   const print = writerTo(platform.writeStandardOutput);
   const printError = writerTo(platform.writeStandardError);
   if (args.length === 0 || args.includes("--help") || args.includes("-h")) {
@@ -53,8 +62,7 @@ export async function runLocalCluster(
     cores: platform.coreCount(),
     print,
     printError,
-    connect: (port: number) =>
-      network.connect({ kind: "tcp", host: "127.0.0.1", port }, CONNECT_MS_MAX),
+    connect: connectLocally(platform),
     sleep: (durationMs: number) =>
       new Promise<void>((resolve) => setTimeout(resolve, durationMs)),
     onInterrupt: (listener: () => void) => {

@@ -1,5 +1,5 @@
 /**
- * A cluster of several nodes on one machine: `aikv-cluster` starts, shows and stops it.
+ * A cluster of several nodes on one machine: `aikv-cluster` starts and stops it.
  * `src/bin/local_cluster.ts` is the program.
  *
  * @module
@@ -12,13 +12,15 @@ import { NodeClient, NodeError } from "./node_client.ts";
 import type { Request, StartOptions } from "./options.ts";
 import { awaitReplication } from "./replication.ts";
 import { Service, type ServiceParts } from "./service.ts";
-import { statusText } from "./status.ts";
 import { awaitNodes } from "./waiting.ts";
 
 export { ConfigurationError } from "./configuration.ts";
-export { FolderError } from "./folder.ts";
-export { NodeError } from "./node_client.ts";
-export { parseOptions, USAGE, UsageError } from "./options.ts";
+export { ClusterFolder, FolderError, type LocalNode } from "./folder.ts";
+export { type ClientParts, NodeError } from "./node_client.ts";
+export { type FullNodeLine, parseNodeLines } from "./node_lines.ts";
+export { DIRECTORY, parseOptions, USAGE, UsageError } from "./options.ts";
+export { countOf, takeLast } from "./shares.ts";
+export { statusText, tableOf } from "./status.ts";
 
 /** Parts of the world that the program takes. */
 export interface LocalClusterParts extends Omit<ServiceParts, "log"> {
@@ -47,11 +49,6 @@ export async function run(
       return await start(parts, folder, request.options);
     case "stop":
       return await stop(parts, folder);
-    case "status": {
-      const { text, isWell } = await statusText(parts, folder);
-      parts.print(text);
-      return isWell ? EXIT_OK : EXIT_ENVIRONMENT;
-    }
   }
 }
 

@@ -33,20 +33,17 @@ export type Request =
     readonly directory: string;
   }
   & (
-    | { readonly command: "status" | "stop" }
+    | { readonly command: "stop" }
     | { readonly command: "start"; readonly options: StartOptions }
   );
 
 export const USAGE =
   `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
-       aikv-cluster status [--dir DIRECTORY]
        aikv-cluster stop [--dir DIRECTORY]
-       aikv-cluster apply --shard HOST:PORT,HOST:PORT... [--shard ...]...
-                          [--remove yes] [--accept-data-loss yes] [--wait SECONDS]
-                          [--keep-masters yes]
+       aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [--OPTION VALUE]...
 
-Runs an AiKv cluster on this machine, to use more cores than one process can.
-Nodes that crash are restarted.
+start runs an AiKv cluster on this machine, to use more cores than one process
+can. Nodes that crash are restarted.
 
   --nodes N         total number of nodes (default: one per core)
   --replicas R      replicas per master, counted in --nodes (default 0)
@@ -60,11 +57,38 @@ Nodes that crash are restarted.
   -h, --help        print this help
 
 Any other server option, such as --maxmemory 3gb, applies to every node. Options
-are saved in the directory, so start without options restarts the same cluster.`;
+are saved in the directory, so start without options restarts the same cluster.
 
-const COMMANDS = ["start", "status", "stop"];
+These commands administer a running cluster: a local one by --dir, or any by
+--node, the address of one of its nodes. NODES is HOST:PORT,HOST:PORT...
+
+  status                     show the nodes, what is wrong, and what to do
+  apply --shard NODES...     create the cluster, or make it match these shards;
+        [--remove yes]       each lists its preferred master first. Takes no --node
+        [--keep-masters yes] leave the masters where they are
+  add-shard --shard NODES    add a shard and move slots to it; with --dir alone,
+                             start its nodes on this machine
+  remove-shard --shard NODE  move the slots of this node's shard away and remove it
+  rebalance                  give all shards the same number of slots
+  replace --new NODES        put new nodes in the place of the failed ones, or of
+        [--old HOST[:PORT]]  those of one machine
+  restore-masters            make the preferred nodes masters again
+  rotate-secret              change cluster-secret on all nodes, to the content of
+        --secret-file FILE   the file; with --persist no, without CONFIG REWRITE
+
+  --wait SECONDS             give up after this long without progress (default 300)
+  --accept-data-loss yes     let apply or replace drop a shard that has no node left
+  --user NAME                ACL user; the password is read from AIKV_PASSWORD or
+                             REDISCLI_AUTH
+  --tls yes                  connect with TLS, using --cacert, --cert and --key FILE`;
+
+const COMMANDS = [
+  ...["start", "stop", "status", "apply", "add-shard", "remove-shard"],
+  ...["rebalance", "replace", "restore-masters", "rotate-secret"],
+];
 const OWN_OPTIONS = ["nodes", "replicas", "dir", "daemonize"];
-const DIRECTORY = "aikv-cluster";
+/** The default of `--dir`. */
+export const DIRECTORY = "aikv-cluster";
 /** As many as Redis Cluster is made for. */
 const NODES_MAX = 1000;
 
@@ -82,13 +106,11 @@ export function parseOptions(
   const absolute = (path: string) =>
     absolutePath(path, fromText(currentDirectory));
   const [command, ...rest] = args;
-  if (command !== "start" && command !== "status" && command !== "stop") {
+  if (command !== "start" && command !== "stop") {
     throw new UsageError(
       command === undefined
-        ? "Missing command: expected start, status or stop"
-        : `Unknown command ${command}: expected start, status or stop${
-          didYouMean(command, COMMANDS, ". ")
-        }`,
+        ? "Missing command"
+        : `Unknown command ${command}${didYouMean(command, COMMANDS, ". ")}`,
     );
   }
   const own = new Map<string, string>();

@@ -21,7 +21,9 @@ const RETRY_MS = 2000;
 export class Service {
   readonly #parts: ServiceParts;
   readonly #folder: ClusterFolder;
-  readonly #keepers: NodeKeeper[] = [];
+  #keepers: NodeKeeper[] = [];
+  /** Those of removed nodes, whose processes may still be ending. */
+  readonly #retired: NodeKeeper[] = [];
   readonly #whenEnded: Promise<void>;
   #noteEnd = () => {};
   /** All nodes have served: what fails now may get better. */
@@ -83,7 +85,8 @@ export class Service {
       this.#fail(`${keeper.node.name} cannot start: ${reason}`);
       return true;
     });
-    if (this.#keepers.some(({ isRunning }) => isRunning)) return;
+    const keepers = [...this.#keepers, ...this.#retired];
+    if (keepers.some(({ isRunning }) => isRunning)) return;
     // One that is about to start again would be alone: all others were shut down.
     this.end();
     this.#noteEnd();
@@ -106,14 +109,28 @@ export class Service {
 
   /** The nodes that the folder has. Throws what is wrong with it, but not once nodes run. */
   #look(): readonly LocalNode[] {
-    const known = this.#keepers.map(({ node }) => node);
+    const known = () => this.#keepers.map(({ node }) => node);
     try {
-      const { facts } = this.#folder;
-      return facts.nodes > known.length ? this.#folder.nodes : known;
+      const { nodes, removed = [] } = this.#folder.facts;
+      this.#retire(removed);
+      return nodes > this.#keepers.length ? this.#folder.nodes : known();
     } catch (error) {
       // The process that adds nodes says it, too.
-      if (known.length > 0) return known;
+      if (this.#keepers.length > 0) return known();
       throw error;
+    }
+  }
+
+  /** Shuts down the nodes with these numbers, which have left the cluster. */
+  #retire(numbers: readonly number[]): void {
+    for (const number of numbers) {
+      const name = `node${number}`;
+      const keeper = this.#keepers.find(({ node }) => node.name === name);
+      if (keeper === undefined) continue;
+      this.#parts.log(`${name} was removed from the cluster; stopping it.`);
+      this.#keepers = this.#keepers.filter((one) => one !== keeper);
+      this.#retired.push(keeper);
+      keeper.end();
     }
   }
 

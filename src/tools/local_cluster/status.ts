@@ -87,9 +87,10 @@ async function ask(
 }
 
 /** Columns as wide as they need to be; a text in the third of a short row goes beyond its own. */
-function tableOf(rows: readonly (readonly string[])[]): string {
-  const whole = rows.filter(({ length }) => length >= HEADINGS.length);
-  const widths = HEADINGS.map((_, column) =>
+export function tableOf(rows: readonly (readonly string[])[]): string {
+  const [headings] = rows;
+  const whole = rows.filter(({ length }) => length >= headings.length);
+  const widths = headings.map((_, column) =>
     Math.max(...whole.map((row) => row[column].length))
   );
   return rows.map((row) =>

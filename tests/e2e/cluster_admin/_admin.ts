@@ -14,7 +14,7 @@ const KEYS = 2000;
 
 /** A loaded machine must not cause failovers, and any node serves every key. */
 export const NODE_OPTIONS = [
-  ...["--cluster-forward", "yes", "--cluster-failover-timeout", "3000"],
+  ...["--cluster-forward", "yes", "--cluster-failover-timeout", "10000"],
   ...["--repl-diskless-sync-delay", "0"],
 ];
 
@@ -102,7 +102,9 @@ export async function call(
   node: { port: number },
   ...command: (string | number)[]
 ): Promise<string> {
-  using client = await RespClient.connect({ port: node.port });
+  using client = await RespClient.connect({ port: node.port }, {
+    timeoutMs: CONDITION_MS_MAX,
+  });
   return String(await client.call(...command));
 }
 
@@ -154,13 +156,13 @@ export async function assertLayout(
 export class Load implements AsyncDisposable {
   readonly #counts: number[] = new Array(KEYS).fill(0);
   readonly #client: RespClient;
-  readonly #running: Promise<void>;
+  #running: Promise<void>;
   #failure: unknown = undefined;
   #isStopped = false;
 
   private constructor(client: RespClient) {
     this.#client = client;
-    this.#running = this.#run().catch((error) => void (this.#failure = error));
+    this.#running = this.#run();
   }
 
   /** Resolves when every counter exists. */
@@ -178,10 +180,24 @@ export class Load implements AsyncDisposable {
   }
 
   async #run(): Promise<void> {
-    for (let first = 0; !this.#isStopped; first = (first + 50) % KEYS) {
-      await this.#increment(first, 50);
-      await sleep(5);
+    try {
+      for (let first = 0; !this.#isStopped; first = (first + 50) % KEYS) {
+        await this.#increment(first, 50);
+        await sleep(10);
+      }
+    } catch (error) {
+      this.#failure ??= error;
     }
+  }
+
+  /** Sends nothing during a crash, in which requests may fail. */
+  async whilePaused(crash: () => Promise<void>): Promise<void> {
+    this.#isStopped = true;
+    await this.#running;
+    this.assertNoFailure();
+    await crash();
+    this.#isStopped = false;
+    this.#running = this.#run();
   }
 
   async #increment(first: number, count: number): Promise<void> {
@@ -198,11 +214,19 @@ export class Load implements AsyncDisposable {
     }
   }
 
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
+  assertNoFailure(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
   /** Stops, and asserts that no request failed and that every counter is exact. */
   async verify(): Promise<void> {
     this.#isStopped = true;
     await this.#running;
-    if (this.#failure !== undefined) throw this.#failure;
+    this.assertNoFailure();
     await this.#increment(0, KEYS);
   }
 

@@ -1,6 +1,7 @@
 /** `aikv-cluster apply` against real nodes. */
 
 import { strict as assert } from "node:assert";
+import { writeTlsFiles } from "../../_support/certificates.ts";
 import { findFreePort, startServer } from "../../_support/server.ts";
 import {
   addressOf,
@@ -77,6 +78,48 @@ Deno.test("apply takes back a node that returns empty, but gives up no keys unle
   await succeeds([...args, "--accept-data-loss", "yes"]);
   await assertLayout(nodes.slice(0, 2), [nodes[2]]);
   assert.equal(await call(nodes[2], "GET", "b"), "kept");
+});
+
+Deno.test("apply and status use TLS and an ACL user", async () => {
+  const directory = await Deno.makeTempDir({ prefix: "aikv-tls-" });
+  await using stack = new AsyncDisposableStack();
+  stack.defer(() => Deno.remove(directory, { recursive: true }));
+  const options = [
+    ...await writeTlsFiles(directory),
+    ...[
+      "--cluster-enabled",
+      "yes",
+      "--cluster-store",
+      `file:${directory}/store`,
+    ],
+    ...["--tls-cluster", "yes", "--requirepass", "of the default user"],
+    ...["--user", "admin", "on", ">of the admin", "+@all"],
+  ];
+  const addresses: string[] = [];
+  for (const port of [findFreePort(), findFreePort()]) {
+    const ports = [
+      "--tls-port",
+      `${port}`,
+      "--cluster-port",
+      `${findFreePort()}`,
+    ];
+    stack.use(await startServer({ options: [...options, ...ports] }));
+    addresses.push(`localhost:${port}`);
+  }
+  const login = [
+    ...["--user", "admin", "--tls", "yes"],
+    ...["--cacert", `${directory}/tls-ca-cert-file`],
+    ...["--cert", `${directory}/tls-cert-file`],
+    ...["--key", `${directory}/tls-key-file`],
+  ];
+  const env = { AIKV_PASSWORD: "of the admin" };
+  const shards = addresses.flatMap((address) => ["--shard", address]);
+  await succeeds(["apply", ...shards, ...login], env);
+  const text = await succeeds(
+    ["status", "--node", addresses[0], ...login],
+    env,
+  );
+  assert.match(text, /0-8191[^]*8192-16383[^]*No problems found/);
 });
 
 Deno.test("apply refuses nodes that it cannot use, and changes nothing", async () => {

@@ -194,6 +194,28 @@ Deno.test("each tool has its own permissions, whatever a link to it is called", 
   }
 });
 
+Deno.test("aikv-cluster reaches other machines without running programs, and writes only to a local cluster", async () => {
+  const remote = [
+    "--allow-env=AIKV_CLUSTER_ARGUMENTS,AIKV_PASSWORD,REDISCLI_AUTH",
+    ...["--allow-net", "--allow-read"],
+  ];
+  const local = [...remote, "--allow-sys=uid", "--allow-write"];
+  for (
+    const [line, expected] of Object.entries({
+      "status": remote,
+      "apply --shard a:1": remote,
+      "remove-shard --node a:1 --shard a:2": remote,
+      "rotate-secret --dir here": remote,
+      "remove-shard --shard node2": local,
+      "apply --shard node1 --dir here": local,
+    })
+  ) {
+    const path = `${dirname(LAUNCHER)}/aikv-cluster`;
+    const text = await denoArguments(path, ...line.split(" "));
+    assert.deepEqual(permissionsIn(text), expected, line);
+  }
+});
+
 Deno.test("the compiled executable has the permissions of bin/aikv-server", async () => {
   const { tasks } = JSON.parse(
     await Deno.readTextFile(`${dirname(LAUNCHER)}/../deno.json`),

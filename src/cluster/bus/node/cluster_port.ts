@@ -13,7 +13,7 @@ import type {
   Random,
   Stream,
 } from "../../../base/interfaces.ts";
-import type { Identity } from "../greeting.ts";
+import type { Identity, Secrets } from "../greeting.ts";
 import { Links } from "../links.ts";
 import type { Config } from "../../../config/mod.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
@@ -55,9 +55,8 @@ export interface NodeAddress {
 }
 
 /** Facts that the links begin with. */
-export interface ClusterPortSettings {
+export interface ClusterPortSettings extends Secrets {
   readonly self: Identity;
-  secret(): Uint8Array;
   /** Where a node is; undefined if that is not known. */
   addressOf(node: string): NodeAddress | undefined;
   /** A link on which nothing is heard for so long is lost. */

@@ -2,8 +2,9 @@
 
 import { toBytes } from "../../../base/byte_string.ts";
 import type { Files, Random } from "../../../base/interfaces.ts";
+import type { Secrets } from "../greeting.ts";
 import { keptSecret } from "../secret.ts";
-import type { Config } from "../../../config/mod.ts";
+import { type Config, GENERATED_SECRET } from "../../../config/mod.ts";
 
 /** Parts of the server that know of the secret. */
 export interface SecretParts {
@@ -25,11 +26,39 @@ export function clusterSecret(
   { config, files, random }: SecretParts,
   folder: string | undefined,
 ): (() => Uint8Array) | undefined {
-  const { clusterSecret } = config.values;
-  if (clusterSecret) {
-    const bytes = toBytes(clusterSecret);
-    return () => bytes;
-  }
-  if (folder === undefined) return undefined;
-  return () => keptSecret(files, folder, random);
+  const { values } = config;
+  if (!values.clusterSecret && folder === undefined) return undefined;
+  return () =>
+    values.clusterSecret
+      ? toBytes(values.clusterSecret)
+      : keptSecret(files, folder!, random);
+}
+
+/**
+ * The secret and the alternate one, which follow `CONFIG SET`. Undefined if there is no
+ * secret. `folder` is as for {@linkcode clusterSecret}.
+ */
+export function clusterSecrets(
+  parts: SecretParts,
+  folder: string | undefined,
+): Secrets | undefined {
+  const { config, files, random } = parts;
+  const { values } = config;
+  const secret = clusterSecret(parts, folder);
+  if (secret === undefined) return undefined;
+  config.onChange(
+    ["cluster-secret", "cluster-secret-alternate"],
+    () =>
+      folder === undefined &&
+        (!values.clusterSecret ||
+          values.clusterSecretAlternate === GENERATED_SECRET)
+        ? "only nodes with a file: store have a generated secret"
+        : null,
+  );
+  const alternateSecret = () => {
+    const text = values.clusterSecretAlternate;
+    if (text !== GENERATED_SECRET) return text ? toBytes(text) : undefined;
+    return folder === undefined ? undefined : keptSecret(files, folder, random);
+  };
+  return { secret, alternateSecret };
 }

@@ -33,6 +33,7 @@ const FOLLOWED_OPTIONS = [
   "cluster-busy-timeout",
   "cluster-failover-timeout",
   "cluster-node-timeout",
+  "cluster-secret",
   "tls-cluster",
   "tls-cert-file",
   "tls-key-file",

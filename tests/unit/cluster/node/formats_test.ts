@@ -107,7 +107,7 @@ Deno.test("nodes publish their name, release and formats", async () => {
     assert.equal(members.length, 2);
     assert.deepEqual(members.find((one) => one[1] === id), [
       ...["id", id, "name", "two", "endpoint", second.host, "port", 6379],
-      ...["release", AIKV_VERSION, "formats", OWN],
+      ...["release", AIKV_VERSION, "formats", OWN, "preferred", 0],
     ]);
     assert.equal(await second.info("cluster_node_name"), "two");
     assert.equal(await first.info("cluster_node_formats"), OWN);

@@ -6,11 +6,14 @@ import {
   type SimulatedServer,
 } from "../../../_support/simulation/mod.ts";
 import {
+  addReplicas,
   lineOf,
   nodeIdOf,
+  shutDown,
   startCluster,
   startNode,
   untilAgreed,
+  untilInSync,
 } from "./_nodes.ts";
 
 /** `to ID` and `from ID`, in order, with when each link was made. */
@@ -134,6 +137,52 @@ Deno.test("a node that leaves has no links, and others know it by its new name",
     const names = [...(await linksOf(first)).keys()];
     assert(names.includes(`from ${newId}`), names.join());
     assert(names.includes(`to ${newId}`), names.join());
+  });
+});
+
+Deno.test("a node accepts its alternate secret from others, until it is dropped", async () => {
+  await simulate(async (world) => {
+    const [own, other] = ["the node's own secret", "the secret of the others"];
+    const node = await startNode(world, "node", `cluster-secret "${own}"`);
+    const peer = await startNode(world, "peer", `cluster-secret "${other}"`);
+    const meet = () => peer.call("CLUSTER", "MEET", node.host, 6379);
+    const set = (name: string, value: string) =>
+      node.call("CONFIG", "SET", name, value);
+    await assert.rejects(meet(), /different cluster secret/);
+    await set("cluster-secret-alternate", other);
+    assert.equal(await meet(), "OK");
+    await set("cluster-secret-alternate", "");
+    await assert.rejects(meet(), /different cluster secret/);
+    await set("cluster-secret", other);
+    assert.equal(await meet(), "OK");
+    await assert.rejects(set("cluster-secret", ""), /only nodes with a file:/);
+    await assert.rejects(set("cluster-secret-alternate", "short"), /16 char/);
+    assert.equal(await meet(), "OK");
+  });
+});
+
+Deno.test("a preferred master is known to all, outlasts a restart, and holds for one shard", async () => {
+  await simulate(async (world) => {
+    const [first] = await startCluster(world, 1);
+    const [replica] = await addReplicas(world, first, 1);
+    const id = await nodeIdOf(replica);
+    const isPreferred = async (asked: SimulatedServer) => {
+      await world.run(2000);
+      const rows = await asked.call("CLUSTER", "MEMBERS") as unknown[][];
+      const row = rows.find((one) => one[1] === id)!;
+      return row[row.indexOf("preferred") + 1] === 1;
+    };
+    assert(!await isPreferred(first));
+    await assert.rejects(replica.call("CLUSTER", "PREFERRED", "1"), /syntax/);
+    await replica.call("CLUSTER", "PREFERRED", "YES");
+    assert(await isPreferred(first));
+    await shutDown(world, replica);
+    assert(await isPreferred(first));
+    await replica.start();
+    await untilInSync(world, first, 2);
+    assert(await isPreferred(first));
+    await replica.call("CLUSTER", "RESET", "SOFT");
+    assert(!await isPreferred(replica));
   });
 });
 

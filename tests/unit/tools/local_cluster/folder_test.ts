@@ -127,7 +127,7 @@ Deno.test("options that a cluster cannot have change nothing", () => {
   configure(files, { nodes: 4, replicas: 1 });
   const before = fromBytes(files.readFile("/c/node1/redis.conf"));
   refuse({ nodes: 5 }, /2 nodes at a time/);
-  refuse({ nodes: 3 }, /added but not removed/);
+  refuse({ nodes: 3 }, /use aikv-cluster remove-shard/);
   refuse({ replicas: 0 }, /created with --replicas 1,/);
   refuse({ directives: [["maxmemory", "lots"]] }, /memory value/);
   assert.equal(fromBytes(files.readFile("/c/node1/redis.conf")), before);

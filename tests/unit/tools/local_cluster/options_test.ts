@@ -21,7 +21,7 @@ Deno.test("a command is about a folder of the working directory, or the one that
   assert.deepEqual(parse("stop"), { command, directory: "/user/aikv-cluster" });
   assert.deepEqual(parse("stop --dir x"), { command, directory: "/user/x" });
   assert.deepEqual(parse("stop --dir /x"), { command, directory: "/x" });
-  assert.equal(parse("status --dir ../x").directory, "/x");
+  assert.equal(parse("stop --dir ../x").directory, "/x");
 });
 
 Deno.test("start keeps its own options, and has the others for the nodes", () => {
@@ -67,7 +67,7 @@ Deno.test("a command line that cannot be meant says what is wrong", () => {
     "start -": /from standard input/,
     "start --version": /does not support the option --version/,
     "stop --nodes 3": /^stop accepts only --dir, not nodes/,
-    "status --port 7000": /^status accepts only --dir, not port/,
+    "stop --port 7000": /^stop accepts only --dir, not port/,
   };
   for (const [line, message] of Object.entries(refused)) {
     assert.throws(() => parse(line), (error) => {

@@ -22,8 +22,14 @@ Deno.test("the lines of CLUSTER NODES tell roles and slots", () => {
       isAsked: true,
       master: undefined,
       slots: [{ first: 0, last: 10 }, { first: 12, last: 12 }],
+      ...{ ip: "127.0.0.1", port: 1, busPort: 2, hostname: "host" },
+      ...{ isFailed: false, openSlots: [13] },
     },
-    { id: "b", isAsked: false, master: "a", slots: [] },
+    {
+      ...{ id: "b", isAsked: false, master: "a", slots: [] },
+      ...{ ip: "127.0.0.1", port: 2, busPort: 3, hostname: "" },
+      ...{ isFailed: true, openSlots: [] },
+    },
   ]);
 });
 

@@ -1,0 +1,133 @@
+/** Finds and asks all nodes of a cluster, starting from the ones that the user has named. */
+
+import { BUS_PORT_DISTANCE } from "../../base/address.ts";
+import type { FullNodeLine } from "../local_cluster/mod.ts";
+import { anchorOf } from "./layout.ts";
+import { addressOf, AdminError, type AdminParts } from "./parts.ts";
+import {
+  ask,
+  isReport,
+  nameOf,
+  type Report,
+  type Shard,
+  shardsOf,
+  type Silence,
+} from "./survey.ts";
+
+const POLL_MS = 500;
+
+/** The nodes of a cluster, and what each has answered. */
+export class Census {
+  readonly lines: readonly FullNodeLine[];
+  readonly shards: readonly Shard[];
+  readonly #answers: ReadonlyMap<string, Report | Silence>;
+
+  constructor(
+    lines: readonly FullNodeLine[],
+    answers: ReadonlyMap<string, Report | Silence>,
+  ) {
+    this.lines = lines;
+    this.shards = shardsOf(lines);
+    this.#answers = answers;
+  }
+
+  /** The reports of those of the nodes that have answered. */
+  reportsOf(lines: readonly FullNodeLine[]): Report[] {
+    return lines.flatMap((line) => this.reportOf(line) ?? []);
+  }
+
+  reportOf({ id }: FullNodeLine): Report | undefined {
+    const answer = this.#answers.get(id)!;
+    return isReport(answer) ? answer : undefined;
+  }
+
+  silenceOf({ id }: FullNodeLine): Silence | undefined {
+    const answer = this.#answers.get(id)!;
+    return isReport(answer) ? undefined : answer;
+  }
+
+  nameOf(line: FullNodeLine): string {
+    return this.#answers.get(line.id)!.address.name ??
+      nameOf(line, this.reportOf(line));
+  }
+
+  /** The node that is recorded as a shard's preferred master; of several, one that runs. */
+  preferredOf({ nodes }: Shard): FullNodeLine | undefined {
+    const { members } = this.reportsOf(this.lines)
+      .find((report) => report.members !== undefined) ?? {};
+    const preferred = nodes.filter((line) =>
+      (this.reportOf(line)?.members ?? members)?.get(line.id)?.isPreferred
+    );
+    return preferred.find((line) => this.reportOf(line)) ?? preferred.at(0);
+  }
+}
+
+/** Asks every node once. Rejects with {@linkcode AdminError} if no seed answers. */
+export async function takeCensus(parts: AdminParts): Promise<Census> {
+  const { connections, seeds } = parts;
+  const ofSeeds = await Promise.all(seeds.map((one) => ask(connections, one)));
+  const reports = ofSeeds.filter(isReport);
+  if (reports.length === 0) {
+    throw new AdminError(`${(ofSeeds[0] as Silence).problem}.`);
+  }
+  const { lines } = anchorOf(reports);
+  // Two nodes may claim one address, and a connection takes one call at a time.
+  const asked = new Map<string, Promise<Report | Silence>>();
+  const answerOf = async (line: FullNodeLine): Promise<Report | Silence> => {
+    const known = reports.find(({ self }) => self.id === line.id);
+    if (known !== undefined) return known;
+    const address = addressOf(parts, line);
+    const problem = `node ${line.id} is no longer at its address`;
+    const { host, port } = address;
+    const gone = { address: { host, port }, problem, isTemporary: true };
+    if (host === "") return gone;
+    const key = `${host} ${port}`;
+    if (!asked.has(key)) asked.set(key, ask(connections, address));
+    const answer = await asked.get(key)!;
+    return isReport(answer) && answer.self.id !== line.id ? gone : answer;
+  };
+  const answers = await Promise.all(lines.map(answerOf));
+  return new Census(
+    lines,
+    new Map(lines.map(({ id }, index) => [id, answers[index]])),
+  );
+}
+
+/**
+ * A census in which every node has either answered or is considered failed by the
+ * cluster. Rejects with {@linkcode AdminError}.
+ */
+export async function settledCensus(parts: AdminParts): Promise<Census> {
+  const { clock, screen, sleep, waitMs } = parts;
+  const deadlineMs = clock.monotonicMs() + waitMs;
+  for (;; await sleep(POLL_MS)) {
+    const census = await takeCensus(parts);
+    const [silence] = census.lines.filter(({ isFailed }) => !isFailed)
+      .flatMap((line) => census.silenceOf(line) ?? []);
+    if (silence === undefined) return census;
+    if (!silence.isTemporary) throw new AdminError(`${silence.problem}.`);
+    const text =
+      `${silence.problem}, but the cluster does not consider it failed`;
+    if (clock.monotonicMs() > deadlineMs) throw new AdminError(`${text}.`);
+    screen.status("waiting", `Waiting: ${text}.`);
+  }
+}
+
+/** Whether a node is the one that the user means by an ID, a name, `HOST:PORT` or `HOST`. */
+export function isMeant(
+  census: Census,
+  line: FullNodeLine,
+  text: string,
+): boolean {
+  const report = census.reportOf(line);
+  const address = (report ?? census.silenceOf(line)!).address;
+  const hosts = [line.ip, `[${line.ip}]`, line.hostname, address.host];
+  // The advertised port may be the direct one, which users do not think of.
+  const ports = [
+    line.port,
+    address.port,
+    report?.info.number("tcp_port") ?? line.busPort - BUS_PORT_DISTANCE,
+  ];
+  return [line.id, address.name, ...hosts].includes(text) ||
+    hosts.some((host) => ports.some((port) => `${host}:${port}` === text));
+}

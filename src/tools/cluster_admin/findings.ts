@@ -1,0 +1,246 @@
+/** Diagnoses a cluster: what is wrong, and what to do about it. */
+
+import { rangesText } from "../../cluster/topology/slots.ts";
+import { uncovered } from "./balance.ts";
+import type { Census } from "./discovery.ts";
+import { chooseMasters } from "./masters.ts";
+import { inSyncCount, isSyncing, type Shard } from "./survey.ts";
+
+/** One diagnosis. */
+export interface Finding {
+  /** A problem affects service or redundancy now; a warning is about what may come. */
+  readonly level: "Problem" | "Warning";
+  readonly text: string;
+  readonly advice: string;
+}
+
+/** Shards may differ by this share of the average before it is reported, as in `redis-cli`. */
+const IMBALANCE_MAX = 0.02;
+
+/** All findings, problems first. */
+export function diagnose(census: Census): Finding[] {
+  const serving = census.shards.filter(({ slotCount }) => slotCount > 0);
+  const findings = [
+    ...ofNodes(census),
+    ...ofStore(census),
+    ...serving.flatMap((shard) => [...ofReplication(census, shard)]),
+    ...ofSlots(census),
+    ...ofPlacement(census, serving),
+    ...ofReleases(census),
+    ...ofBalance(census, serving),
+  ];
+  const problems = findings.filter(({ level }) => level === "Problem");
+  const down = census.reportsOf(census.lines).find((one) => !one.isClusterOk);
+  if (problems.length === 0 && down !== undefined) {
+    const text = `${down.name} reports cluster_state:fail`;
+    problems.push(problem(text, "Its log says why"));
+  }
+  return [...problems, ...findings.filter(({ level }) => level === "Warning")];
+}
+
+function problem(text: string, advice: string): Finding {
+  return { level: "Problem", text, advice };
+}
+
+function warning(text: string, advice: string): Finding {
+  return { level: "Warning", text, advice };
+}
+
+function describe({ master }: Shard): string {
+  const more = master.slots.length > 3 ? ",…" : "";
+  return `shard of slots ${rangesText(master.slots.slice(0, 3))}${more}`;
+}
+
+function* ofNodes(census: Census): Iterable<Finding> {
+  for (const line of census.lines) {
+    const name = census.nameOf(line);
+    const silence = census.silenceOf(line);
+    const formatError = census.reportOf(line)?.info.get("cluster_format_error");
+    if (formatError) {
+      yield problem(`${name}: ${formatError}`, "Upgrade this node");
+    }
+    if (silence === undefined) continue;
+    if (!silence.isTemporary) {
+      yield problem(silence.problem, "Check the node's settings and users");
+    } else if (line.isFailed) {
+      yield problem(
+        `${name} is down`,
+        "Start it or, if it is lost, run aikv-cluster replace --new HOST:PORT",
+      );
+    } else {
+      yield problem(
+        silence.problem,
+        "Check that it runs, and that this is its address",
+      );
+    }
+  }
+}
+
+function* ofStore(census: Census): Iterable<Finding> {
+  const cures = {
+    unreachable: "Check that it runs, and the nodes' cluster-store",
+    unwritable: "Check its free space, and etcd's alarms",
+  };
+  for (const [state, cure] of Object.entries(cures)) {
+    const names = census.reportsOf(census.lines)
+      .filter(({ info }) => info.get("cluster_store_state") === state)
+      .map(({ name }) => name);
+    if (names.length === 0) continue;
+    yield problem(
+      `The cluster store is ${state} for ${names.join(", ")}`,
+      `${cure}. Until then there is no failover, so restart no node`,
+    );
+  }
+}
+
+function* ofReplication(census: Census, shard: Shard): Iterable<Finding> {
+  const master = census.reportOf(shard.master);
+  const replicas = census.reportsOf(shard.nodes.slice(1));
+  const isLinked = replicas.some(({ info }) =>
+    info.get("master_link_status") === "up"
+  );
+  if (master === undefined ? !isLinked : master.info.get("role") !== "master") {
+    yield problem(
+      `The ${describe(shard)} has no master that answers`,
+      replicas.length === 0 && master === undefined
+        ? "Start one of its nodes with its data or, if they are lost, run aikv-cluster replace --accept-data-loss yes"
+        : "Start its other nodes. The logs of the running ones say why none is elected, and whether CLUSTER FAILOVER TAKEOVER is needed",
+    );
+    return;
+  }
+  const lagging = replicas.filter((replica) =>
+    isSyncing(replica) || replica.info.get("master_link_status") !== "up"
+  );
+  for (const replica of lagging) {
+    yield problem(
+      `The replica ${replica.name} is out of sync`,
+      isSyncing(replica)
+        ? "It is loading its master's data: wait for it"
+        : "It is not connected to its master. Its log says why; check masterauth and the network",
+    );
+  }
+  const expected = replicas.length - lagging.length + 1;
+  if (master !== undefined && inSyncCount(master) < expected) {
+    yield problem(
+      `The ${describe(shard)} has ${
+        inSyncCount(master)
+      } of ${shard.nodes.length} nodes in sync`,
+      `If that lasts, the log of ${master.name} says why`,
+    );
+  }
+}
+
+function* ofSlots(census: Census): Iterable<Finding> {
+  const gaps = uncovered(census.lines.flatMap(({ slots }) => slots));
+  if (gaps.length > 0) {
+    const hasSlots = census.shards.some(({ slotCount }) => slotCount > 0);
+    yield problem(
+      `Slots ${rangesText(gaps)} have no owner`,
+      `Run aikv-cluster ${hasSlots ? "rebalance" : "apply"}`,
+    );
+  }
+  for (const report of census.reportsOf(census.lines)) {
+    const { address, migrations, name, self: { openSlots } } = report;
+    if (openSlots.length > 0) {
+      yield problem(
+        `Slots ${openSlots} are open on ${name} for a key-by-key migration`,
+        `Unless that is still running, run redis-cli --cluster fix ${address.host}:${address.port}`,
+      );
+    }
+    for (const { slots, lastError } of migrations) {
+      if (lastError === "") continue;
+      yield warning(
+        `${name} is retrying the migration of slots ${slots}: ${lastError}`,
+        "Remove the cause, or send CLUSTER MIGRATION CANCEL ALL to the target",
+      );
+    }
+  }
+}
+
+function* ofPlacement(
+  census: Census,
+  serving: readonly Shard[],
+): Iterable<Finding> {
+  const machinesOf = (lines: Shard["nodes"]) =>
+    lines.map(({ ip }) => ip).filter((ip) => ip !== "");
+  // A cluster on one machine is that on purpose.
+  const isSpread = new Set(machinesOf(census.lines)).size > 1;
+  const hasReplicas = serving.some(({ nodes }) => nodes.length > 1);
+  const chosen = chooseMasters(census, serving);
+  for (const [index, shard] of serving.entries()) {
+    const machines = machinesOf(shard.nodes);
+    const shared = machines.find((ip, at) => machines.indexOf(ip) !== at);
+    if (isSpread && shared !== undefined) {
+      yield warning(
+        `Nodes of the ${describe(shard)} share the machine ${shared}`,
+        "Move one with aikv-cluster replace --old HOST:PORT --new HOST:PORT",
+      );
+    }
+    if (hasReplicas && shard.nodes.length === 1) {
+      yield warning(
+        `The ${describe(shard)} has no replica`,
+        "Add one with aikv-cluster apply",
+      );
+    }
+    if (chosen[index] === shard.master) continue;
+    const [master, better] = [shard.master, chosen[index]]
+      .map((line) => census.nameOf(line));
+    yield warning(
+      census.preferredOf(shard) === undefined
+        ? `The master ${master} is on a machine with more masters than that of its replica ${better}`
+        : `${master} is a master in place of the preferred node ${better}`,
+      "Run aikv-cluster restore-masters",
+    );
+  }
+}
+
+/** A node's release as people see it; undefined if it has not answered. */
+export function releaseOf(
+  census: Census,
+  line: Shard["master"],
+): string | undefined {
+  const { info, members } = census.reportOf(line) ?? {};
+  if (info === undefined) return undefined;
+  const version = info.get("aikv_version");
+  return members === undefined ? `${version} (earlier build)` : version;
+}
+
+function* ofReleases(census: Census): Iterable<Finding> {
+  const groups = new Map<string, string[]>();
+  for (const line of census.lines) {
+    const release = releaseOf(census, line);
+    if (release === undefined) continue;
+    const formats = census.reportOf(line)!.members?.get(line.id)?.formats;
+    const key = formats ? `${release} with formats ${formats}` : release;
+    groups.set(key, [...groups.get(key) ?? [], census.nameOf(line)]);
+  }
+  if (groups.size < 2) return;
+  const texts = [...groups].map(([key, names]) =>
+    `${key} on ${names.join(", ")}`
+  );
+  yield warning(
+    `The nodes run different releases: ${texts.join("; ")}`,
+    "Upgrade the remaining nodes one at a time; new formats stay off until then",
+  );
+}
+
+function* ofBalance(
+  census: Census,
+  serving: readonly Shard[],
+): Iterable<Finding> {
+  const counts = serving.map(({ slotCount }) => slotCount);
+  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  if (most - least > Math.max(1, IMBALANCE_MAX * (least + most) / 2)) {
+    yield warning(
+      `The shards own between ${least} and ${most} slots`,
+      "Run aikv-cluster rebalance",
+    );
+  }
+  for (const { master, slotCount } of census.shards) {
+    if (slotCount > 0 || serving.length === 0) continue;
+    yield warning(
+      `The master ${census.nameOf(master)} owns no slots`,
+      "Run aikv-cluster add-shard or remove-shard for its shard",
+    );
+  }
+}

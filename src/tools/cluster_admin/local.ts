@@ -1,0 +1,73 @@
+/** A cluster that `aikv-cluster start` runs, as the administrative commands see it. */
+
+import { busPortOf } from "../../base/address.ts";
+import { toText } from "../../base/byte_string.ts";
+import {
+  type ClusterFolder,
+  FolderError,
+  type FullNodeLine,
+  type LocalNode,
+} from "../local_cluster/mod.ts";
+import type { Address } from "./address.ts";
+import type { Login } from "./connections.ts";
+
+const LOOPBACK = "127.0.0.1";
+
+/** Gives the addresses and credentials of a local cluster, and records which nodes leave it. */
+export class LocalCluster {
+  readonly folder: ClusterFolder;
+  readonly addresses: readonly Address[];
+  readonly #nodes: readonly LocalNode[];
+
+  /** Throws `FolderError` or `ConfigurationError`. */
+  constructor(folder: ClusterFolder) {
+    this.folder = folder;
+    this.#nodes = folder.nodes;
+    this.addresses = this.#nodes.map(({ name, settings: { port } }) => ({
+      host: LOOPBACK,
+      port,
+      name,
+    }));
+  }
+
+  /** The credentials with which the nodes authenticate to each other. */
+  get login(): Login {
+    const [{ settings: { masteruser, masterauth } }] = this.#nodes;
+    const [user, password] = [masteruser, masterauth]
+      .map((bytes) => toText(bytes ?? ""));
+    return { isTls: false, user, password };
+  }
+
+  /** The local node that a line of `CLUSTER NODES` stands for, if it is one. */
+  nodeOf({ ip, busPort }: FullNodeLine): Address | undefined {
+    const index = this.#nodes.findIndex(({ settings }) =>
+      busPort === (settings.clusterAnnounceBusPort || busPortOf(settings)) &&
+      [settings.clusterAnnounceIp ?? LOOPBACK, ""].includes(ip)
+    );
+    return this.addresses[index];
+  }
+
+  /** Throws {@linkcode FolderError} if nodes are being added, or if the first would leave. */
+  checkFirstStays(staying: readonly Address[]): void {
+    this.checkSettled();
+    const [{ name }] = this.addresses;
+    if (staying.some((address) => address.name === name)) return;
+    throw new FolderError(
+      `${name} must stay in a local cluster: clients connect to its port, and new nodes copy its settings.`,
+    );
+  }
+
+  /** Throws {@linkcode FolderError} while the supervisor is adding nodes. */
+  checkSettled(): void {
+    const { joined, nodes } = this.folder.facts;
+    if (joined === nodes) return;
+    throw new FolderError(
+      `The cluster in ${this.folder.path} has not finished adding nodes; cluster.log there shows its progress.`,
+    );
+  }
+
+  /** Has the supervisor stop a node, and never start it again. */
+  remove({ name }: Address): void {
+    this.folder.noteRemoved(this.#nodes.find((node) => node.name === name)!);
+  }
+}

@@ -1,0 +1,158 @@
+/** `aikv-cluster add-shard`, `remove-shard` and `rebalance`. */
+
+import type { FullNodeLine } from "../local_cluster/mod.ts";
+import { type Address, parseAddress } from "./address.ts";
+import { type Census, isMeant, settledCensus } from "./discovery.ts";
+import type { Goal, WantedShard } from "./goal.ts";
+import type { Options } from "./options.ts";
+import { AdminError, type AdminParts } from "./parts.ts";
+import { reconcile } from "./reconcile.ts";
+import { ask, isReport, type Report, type Shard } from "./survey.ts";
+
+const POLL_MS = 500;
+
+/** A goal that removes nothing, for commands to build on. */
+export const KEEPING: Omit<Goal, "shards"> = {
+  isBalanced: false,
+  acceptsDataLoss: false,
+  removes: () => false,
+  drains: () => false,
+};
+
+/** The shards as they are, with those of their nodes that run. */
+export function unchanged(
+  census: Census,
+  shards: readonly Shard[],
+): WantedShard[] {
+  return shards.map(({ nodes }) => ({
+    nodes: census.reportsOf(nodes).map(({ address }) => address),
+    first: "any" as const,
+  })).filter(({ nodes }) => nodes.length > 0);
+}
+
+/** The shards that own slots, or are importing their first ones. */
+export function servingShards(census: Census): Shard[] {
+  const shards = census.shards.filter(({ master, slotCount }) =>
+    slotCount > 0 || census.reportOf(master)?.migrations.length
+  );
+  if (shards.length > 0) return shards;
+  throw new AdminError(
+    `${
+      census.nameOf(census.lines[0])
+    } is not in a cluster that serves slots. Create one with aikv-cluster apply.`,
+  );
+}
+
+/** Asks nodes that the user has named, and waits for those that are still starting. */
+export async function reach(
+  { clock, connections, screen, sleep, waitMs }: AdminParts,
+  addresses: readonly Address[],
+): Promise<Report[]> {
+  const deadlineMs = clock.monotonicMs() + waitMs;
+  const reports: Report[] = [];
+  while (reports.length < addresses.length) {
+    const answer = await ask(connections, addresses[reports.length]);
+    if (isReport(answer)) reports.push(answer);
+    else if (!answer.isTemporary || clock.monotonicMs() > deadlineMs) {
+      throw new AdminError(`${answer.problem}.`);
+    } else {
+      screen.status("waiting", `Waiting: ${answer.problem}.`);
+      await sleep(POLL_MS);
+    }
+  }
+  return reports;
+}
+
+/** Adds shards of running, empty nodes, and balances the slots. */
+export async function addShard(
+  parts: AdminParts,
+  options: Options,
+): Promise<void> {
+  const added = options.addressLists("shard", parts.local?.addresses);
+  const reports = await reach(parts, added.flat());
+  const census = await settledCensus(parts);
+  const isNew = ({ id }: FullNodeLine) =>
+    reports.some(({ self }) => self.id === id);
+  for (const { nodes } of census.shards) {
+    const node = nodes.find(isNew);
+    const other = nodes.find((one) => !isNew(one));
+    if (node === undefined || other === undefined) continue;
+    throw new AdminError(
+      `${census.nameOf(node)} is already in a shard with ${
+        census.nameOf(other)
+      }.`,
+    );
+  }
+  const old = servingShards(census).filter(({ master }) => !isNew(master));
+  await reconcile(parts, {
+    ...KEEPING,
+    shards: [
+      ...unchanged(census, old),
+      ...added.map((nodes) => ({ nodes, first: "preferred" as const })),
+    ],
+    isBalanced: true,
+  });
+  parts.screen.line("The shard is added, and the slots are balanced.");
+}
+
+/** Drains the shard of one node, balances the slots, and removes the shard's nodes. */
+export async function removeShard(
+  parts: AdminParts,
+  options: Options,
+): Promise<void> {
+  const text = options.required("shard");
+  const census = await settledCensus(parts);
+  const named = await findNode(parts, census, text);
+  const shard = census.shards.find(({ nodes }) => nodes.includes(named))!;
+  const staying = unchanged(
+    census,
+    servingShards(census).filter((one) => one !== shard),
+  );
+  if (staying.length === 0) {
+    throw new AdminError(
+      "No other shard is running that could take the slots.",
+    );
+  }
+  parts.local?.checkFirstStays(staying.flatMap(({ nodes }) => nodes));
+  const leaves = ({ id }: FullNodeLine) =>
+    shard.nodes.some((node) => node.id === id);
+  await reconcile(parts, {
+    ...KEEPING,
+    shards: staying,
+    isBalanced: true,
+    removes: leaves,
+    lastToLeave: named.id,
+    drains: (nodes) => nodes.every(leaves),
+  });
+  const names = shard.nodes.map((line) => census.nameOf(line)).join(", ");
+  parts.screen.line(`The shard is removed: ${names}.`);
+}
+
+async function findNode(
+  { connections }: AdminParts,
+  census: Census,
+  text: string,
+): Promise<FullNodeLine> {
+  let found = census.lines.filter((line) => isMeant(census, line, text));
+  if (found.length === 0 && text.includes(":")) {
+    // A host name that the node does not announce.
+    const answer = await ask(connections, parseAddress("--shard", text));
+    found = census.lines.filter(({ id }) =>
+      isReport(answer) && id === answer.self.id
+    );
+  }
+  if (found.length === 1) return found[0];
+  throw new AdminError(
+    found.length === 0
+      ? `${text} is not in the cluster; aikv-cluster status lists its nodes.`
+      : `${text} stands for ${found.length} nodes: give HOST:PORT or a node ID.`,
+  );
+}
+
+/** Gives the shards that serve equal numbers of slots, including any that have no owner. */
+export async function rebalance(parts: AdminParts): Promise<void> {
+  const census = await settledCensus(parts);
+  const shards = unchanged(census, servingShards(census));
+  await reconcile(parts, { ...KEEPING, shards, isBalanced: true });
+  parts.screen.line("The slots are balanced.");
+}

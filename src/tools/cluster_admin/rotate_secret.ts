@@ -1,0 +1,143 @@
+/**
+ * `aikv-cluster rotate-secret`. In each of the three phases, every node accepts the
+ * secret that any other presents, so the command can stop anywhere and be run again.
+ *
+ *     phase   cluster-secret   cluster-secret-alternate
+ *     1       old              new
+ *     2       new              old
+ *     3       new
+ */
+
+import { FileError, fileErrorText } from "../../base/file_error.ts";
+import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../config/mod.ts";
+import { type Server, ServerError } from "../follow/mod.ts";
+import { UsageError } from "../local_cluster/mod.ts";
+import { settledCensus } from "./discovery.ts";
+import type { Options } from "./options.ts";
+import { AdminError, type AdminParts } from "./parts.ts";
+import { recordOf } from "./survey.ts";
+
+/** A node, and its `cluster-secret` at the start. */
+interface Holder {
+  readonly server: Server;
+  readonly secret: string;
+}
+
+const SECRET = "cluster-secret";
+const ALTERNATE = "cluster-secret-alternate";
+const SECRET_BYTES_MAX = 1024;
+/** Handshakes that began with the old secret get this long to end. */
+const HANDSHAKE_MS = 1000;
+
+/** Changes the secret of all nodes. Rejects with `AdminError` or `UsageError`. */
+export async function rotateSecret(
+  parts: AdminParts,
+  options: Options,
+): Promise<void> {
+  const { screen, sleep } = parts;
+  const next = readSecret(parts, options.required("secret-file"));
+  const persists = options.isYes("persist", "yes");
+  const nodes = await findHolders(parts);
+  const others = new Set(nodes.map(({ secret }) => secret));
+  others.delete(next);
+  if (others.size > 1) {
+    throw new AdminError(
+      "The nodes have different secrets, because a rotation was interrupted. Run it again with the same new secret first.",
+    );
+  }
+  const [old = next] = others;
+  const alternate = old || GENERATED_SECRET;
+  if (persists) await checkPersistence(nodes);
+  const phase = async (text: string, valuesOf: (node: Holder) => string[]) => {
+    screen.line(text);
+    for (const node of nodes) {
+      const [secret, second] = valuesOf(node);
+      await node.server.call(
+        "CONFIG",
+        "SET",
+        SECRET,
+        secret,
+        ALTERNATE,
+        second,
+      );
+      if (persists) await node.server.call("CONFIG", "REWRITE");
+    }
+  };
+  try {
+    await phase(
+      "1/3: Making all nodes accept both secrets.",
+      ({ secret }) => [secret, secret === next ? alternate : next],
+    );
+    await phase("2/3: Switching to the new secret.", () => [next, alternate]);
+    await sleep(HANDSHAKE_MS);
+    await phase("3/3: Retiring the old secret.", () => [next, ""]);
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    throw new AdminError(
+      `${error.message}\nThe nodes still accept each other. Run the command again with the same secret.`,
+    );
+  }
+  screen.line(
+    persists
+      ? "The secret is rotated and saved in the nodes' configuration files. If a command line or a template sets cluster-secret, change it there too."
+      : "The secret is rotated, but not saved. Change it where the nodes get it from now: a node that restarts with the old one cannot rejoin.",
+  );
+}
+
+function readSecret({ files }: AdminParts, path: string): string {
+  let bytes: Uint8Array;
+  try {
+    bytes = files.readFile(path);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
+  }
+  const secret = new TextDecoder().decode(bytes).replace(/\r?\n$/, "");
+  const { length } = secret;
+  const isValid = length >= SECRET_BYTES_MIN && length <= SECRET_BYTES_MAX &&
+    !/[\p{Cc}\ufffd]/u.test(secret);
+  if (isValid) return secret;
+  throw new UsageError(
+    `${path} must hold one line of ${SECRET_BYTES_MIN} to ${SECRET_BYTES_MAX} characters`,
+  );
+}
+
+async function findHolders(parts: AdminParts): Promise<Holder[]> {
+  const census = await settledCensus(parts);
+  const holders: Holder[] = [];
+  for (const line of census.lines) {
+    const name = census.nameOf(line);
+    const report = census.reportOf(line);
+    if (report === undefined) {
+      throw new AdminError(
+        `${name} is down and would be locked out. Start it or replace it first.`,
+      );
+    }
+    const server = parts.connections.at(report.address);
+    const values = recordOf(
+      await server.call("CONFIG", "GET", SECRET, ALTERNATE),
+    );
+    if (values[ALTERNATE] === undefined) {
+      throw new AdminError(
+        `${name} runs a release that cannot change its secret while it runs. Upgrade it first.`,
+      );
+    }
+    // Such a secret would be sent back with other bytes.
+    if (values[SECRET].includes("\ufffd")) {
+      throw new AdminError(`The secret of ${name} is not valid UTF-8.`);
+    }
+    holders.push({ server, secret: values[SECRET] });
+  }
+  return holders;
+}
+
+async function checkPersistence(nodes: readonly Holder[]): Promise<void> {
+  try {
+    for (const { server } of nodes) await server.call("CONFIG", "REWRITE");
+  } catch (error) {
+    if (!(error instanceof ServerError) || error.isAbsence) throw error;
+    throw new AdminError(
+      `${error.message}\nThe secret is unchanged, because the new one could not be saved. If the nodes get it from a command line, the environment or a read-only file, add --persist no and change it there afterwards.`,
+    );
+  }
+}

@@ -1,0 +1,56 @@
+/** `aikv-cluster status`: a table of the nodes, followed by what is wrong and what to do. */
+
+import { rangesText } from "../../cluster/topology/slots.ts";
+import { type ClientParts, statusText, tableOf } from "../local_cluster/mod.ts";
+import { type Census, takeCensus } from "./discovery.ts";
+import { diagnose, type Finding, releaseOf } from "./findings.ts";
+import { AdminError, type AdminParts } from "./parts.ts";
+
+const HEADINGS = ["node", "role", "slots", "keys", "memory", "release"];
+
+/** Prints the status, and resolves to whether there is no problem. */
+export async function status(
+  parts: AdminParts,
+  connect: ClientParts["connect"],
+): Promise<boolean> {
+  const { files, local, screen } = parts;
+  if (local === undefined) {
+    const census = await takeCensus(parts);
+    screen.line(nodeTable(census));
+    const findings = diagnose(census);
+    if (findings.length === 0) screen.line("\nNo problems found.");
+    return print(parts, findings);
+  }
+  const { text, isWell } = await statusText({ files, connect }, local.folder);
+  screen.line(text);
+  try {
+    return print(parts, diagnose(await takeCensus(parts))) && isWell;
+  } catch (error) {
+    // No node answers, as the table says.
+    if (error instanceof AdminError) return false;
+    throw error;
+  }
+}
+
+function print({ screen }: AdminParts, findings: readonly Finding[]): boolean {
+  for (const { level, text, advice } of findings) {
+    screen.line(`\n${level}: ${text}.\n  ${advice}.`);
+  }
+  return findings.every(({ level }) => level === "Warning");
+}
+
+function nodeTable(census: Census): string {
+  const rows = census.shards.flatMap(({ master, nodes }) =>
+    nodes.map((line) => {
+      const { info } = census.reportOf(line) ?? {};
+      const name = census.nameOf(line).replace(/ \(node .*/, "");
+      const role = line === master ? "master" : "replica";
+      const slots = rangesText(line.slots);
+      return info === undefined ? [name, role, slots, "-", "-", "-"] : [
+        ...[name, role, slots, info.keys.toLocaleString("en-US")],
+        ...[info.get("used_memory_human"), releaseOf(census, line)!],
+      ];
+    })
+  );
+  return tableOf([HEADINGS, ...rows]);
+}
