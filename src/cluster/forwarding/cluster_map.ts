@@ -25,6 +25,8 @@ export interface MapSources {
   readonly owners: Int16Array;
   /** Nodes that have been missing for long. */
   readonly gone: ReadonlySet<string>;
+  /** Nodes that are in the in-sync sets of their shards. */
+  readonly inSync?: ReadonlySet<string>;
 }
 
 /** See the top of the file. */
@@ -34,13 +36,15 @@ export class ClusterMap implements Division, NodeMap, Places {
   readonly #shards: readonly MappedShard[];
   readonly #owners: Int16Array;
   readonly #gone: ReadonlySet<string>;
+  readonly #inSync: ReadonlySet<string> | undefined;
   readonly #places: readonly ShardPlace[];
   readonly #nodes: ReadonlySet<string>;
 
-  constructor({ self, shards, owners, gone }: MapSources) {
+  constructor({ self, shards, owners, gone, inSync }: MapSources) {
     this.#shards = shards;
     this.#owners = owners;
     this.#gone = gone;
+    this.#inSync = inSync;
     this.own = shards.findIndex(({ leader }) => leader === self);
     this.#places = shards.flatMap(({ id }, index) => {
       const slot = owners.indexOf(index);
@@ -65,6 +69,10 @@ export class ClusterMap implements Division, NodeMap, Places {
 
   isGone(node: string): boolean {
     return this.#gone.has(node);
+  }
+
+  isInSync(node: string): boolean {
+    return this.#inSync?.has(node) ?? false;
   }
 
   /** Nodes that run commands. */

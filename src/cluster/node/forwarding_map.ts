@@ -23,5 +23,6 @@ export function forwardingMap(view: ClusterView): ClusterMap {
     shards,
     owners,
     gone: new Set(gone),
+    inSync: new Set(view.shards.flatMap(({ inSync }) => inSync)),
   });
 }

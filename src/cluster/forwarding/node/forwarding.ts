@@ -73,6 +73,8 @@ export interface ForwardingParts extends TransactionParts {
 
 /** Time for the last replies of a node that leads no more. */
 const LAST_REPLIES_MS = 200;
+/** The same for one that is still in its shard's in-sync set. */
+const HANDOVER_MS_MAX = 5000;
 
 /** See the top of the file. */
 export class Forwarding {
@@ -125,12 +127,20 @@ export class Forwarding {
   #abandon(former: ClusterMap, map: ClusterMap): void {
     const leaders = map.leaders();
     const replaced = former.leaders().filter((node) => !leaders.includes(node));
-    if (replaced.length === 0) return;
+    for (const node of replaced) this.#abandonLater(node, HANDOVER_MS_MAX);
+  }
+
+  /**
+   * A former leader that stays in sync has handed over and will redirect what it has
+   * not run. A silent one is removed from the set before its successor writes (R19).
+   */
+  #abandonLater(node: string, leftMs: number): void {
     setTimeout(() => {
-      const isBack = new Set(this.#map!.leaders());
-      for (const node of replaced) {
-        if (!isBack.has(node)) this.#sessions.abandon(node);
-      }
+      const map = this.#map!;
+      if (map.leaders().includes(node)) return;
+      if (leftMs > 0 && map.isInSync(node)) {
+        this.#abandonLater(node, leftMs - LAST_REPLIES_MS);
+      } else this.#sessions.abandon(node);
     }, LAST_REPLIES_MS);
   }
 
