@@ -180,7 +180,7 @@ export class ClusterNode implements ClusterControl {
   ) {
     this.#parts = parts;
     this.#identity = identity;
-    this.#deleted = new DeletedSlots(parts);
+    this.#deleted = new DeletedSlots(parts.clock);
     this.neighbours = new Neighbours({
       ...parts,
       identity,

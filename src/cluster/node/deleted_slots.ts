@@ -1,21 +1,16 @@
 /**
  * Slots that another shard has given up with CLUSTER DELSLOTS or FLUSHSLOTS. As in Redis,
- * CLUSTER SLOTS and SHARDS keep listing them under that shard, here until they have an
- * owner again or `cluster-node-timeout` has passed. A client that fetches the map between
- * DELSLOTS and ADDSLOTS therefore finds no gap, which some libraries refuse. No routing and
- * no decision about data rests on this.
+ * CLUSTER SLOTS keeps listing them under that shard, here until they have an owner again or
+ * a minute has passed. A client that fetches the map between DELSLOTS and ADDSLOTS therefore
+ * finds no gap. The other replies, routing and decisions about data follow the document.
  */
 
 import type { Clock } from "../../base/interfaces.ts";
 import { ownedSlotsOf } from "../topology/slots.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
-import type { Config } from "../../config/mod.ts";
 
-/** Dependencies of {@linkcode DeletedSlots}. */
-export interface DeletedSlotsParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly config: Config;
-}
+/** A deleted slot is listed for so long at most. */
+const LISTED_MS = 60_000;
 
 /** The shard that gave a slot up, and the monotonic time at which this node learned of it. */
 interface Deletion {
@@ -25,12 +20,12 @@ interface Deletion {
 
 /** The slots that other shards have given up recently. */
 export class DeletedSlots {
-  readonly #parts: DeletedSlotsParts;
+  readonly #clock: Pick<Clock, "monotonicMs">;
   /** By slot. */
   readonly #deletions = new Map<number, Deletion>();
 
-  constructor(parts: DeletedSlotsParts) {
-    this.#parts = parts;
+  constructor(clock: Pick<Clock, "monotonicMs">) {
+    this.#clock = clock;
   }
 
   /** To be called with each view that takes the place of another. */
@@ -41,7 +36,7 @@ export class DeletedSlots {
     if (!ownedSlotsOf(owners).owners.includes(undefined)) {
       return this.#deletions.clear();
     }
-    const sinceMs = this.#parts.clock.monotonicMs();
+    const sinceMs = this.#clock.monotonicMs();
     for (let slot = 0; slot < owners.length; slot++) {
       const shard = former[slot];
       if (owners[slot] !== undefined) this.#deletions.delete(slot);
@@ -55,8 +50,7 @@ export class DeletedSlots {
   listedShards(
     { document, myShard, shards }: ClusterView,
   ): readonly ShardView[] {
-    const { clock, config: { values } } = this.#parts;
-    const oldestMs = clock.monotonicMs() - values.clusterNodeTimeout;
+    const oldestMs = this.#clock.monotonicMs() - LISTED_MS;
     for (const [slot, { shard, sinceMs }] of this.#deletions) {
       if (sinceMs <= oldestMs || shard === myShard.id) {
         this.#deletions.delete(slot);

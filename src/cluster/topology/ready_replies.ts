@@ -100,7 +100,7 @@ export class ReadyReplies {
       case "slots":
         return slotsReply(this.#listed, approach, figures);
       case "shards":
-        return shardsReply(this.#listed, approach, figures);
+        return shardsReply(view, approach, figures);
       case "nodes":
         return { text: nodesText(view, approach, figures) };
       case "info":

@@ -63,7 +63,7 @@ function endpointReply(
 
 /** CLUSTER SHARDS. */
 export function shardsReply(
-  { shards }: Pick<ClusterView, "shards">,
+  { shards }: ClusterView,
   approach: Approach,
   figures: CopyFigures,
 ): ReplyValue {

@@ -17,15 +17,15 @@ async function listedHost(node: SimulatedServer): Promise<string | undefined> {
   return rows.find(([first]) => first === 0)?.[2][0];
 }
 
-Deno.test("a deleted slot is unbound on its owner at once, and on others after cluster-node-timeout", () =>
+Deno.test("a deleted slot is unbound on its owner at once, and on others after a minute", () =>
   simulate(async (world) => {
     const [owner, other] = await startCluster(world, 2);
     await owner.call("CLUSTER", "DELSLOTS", 0);
-    await world.run(3000);
+    await world.run(50_000);
     assert.equal(await listedHost(owner), undefined);
     assert.equal(await listedHost(other), owner.host);
     await assert.rejects(other.call("GET", "06S"), /CLUSTERDOWN/);
-    await world.run(3100);
+    await world.run(11_100);
     assert.equal(await listedHost(other), undefined);
   }));
 
