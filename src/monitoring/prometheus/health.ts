@@ -4,11 +4,11 @@ import type { Services } from "../../commands/services.ts";
 
 /** Why clients should be sent elsewhere; undefined: they need not be. */
 export function unreadiness(
-  { appendOnly, persistence, replication, cluster, lifecycle }: Services,
+  { aof, persistence, replication, cluster, lifecycle }: Services,
 ): string | undefined {
   if (lifecycle.shutdownInMs !== undefined) return "shutting down";
   if (persistence.isLoading) return "loading data";
-  if ((persistence.writeRefusal() ?? appendOnly.writeRefusal()) !== undefined) {
+  if ((persistence.writeRefusal() ?? aof.writeRefusal()) !== undefined) {
     return "writes are refused after a disk error";
   }
   if (cluster?.health.formatProblem) return cluster.health.formatProblem;

@@ -7,7 +7,7 @@ function serverWith(parts: Readonly<Record<string, unknown>>): Services {
   return {
     lifecycle: {},
     persistence: { isLoading: false, writeRefusal: () => undefined },
-    appendOnly: { writeRefusal: () => undefined },
+    aof: { writeRefusal: () => undefined },
     replication: { master: undefined },
     cluster: undefined,
     ...parts,
@@ -36,7 +36,7 @@ Deno.test("a server is ready unless clients should be sent elsewhere", () => {
       "this node is not in sync",
     ],
     [
-      { appendOnly: { writeRefusal: () => "MISCONF" } },
+      { aof: { writeRefusal: () => "MISCONF" } },
       "writes are refused after a disk error",
     ],
     [
