@@ -48,7 +48,7 @@ Deno.test("a server is ready unless clients should be sent elsewhere", () => {
       { replication: { master: { state: "connecting" } } },
       "the link to the master is down",
     ],
-    [{ cluster: { view: { isOk: false } } }, "the cluster is down"],
+    [{ cluster: { view: { isOk: false }, health: {} } }, "the cluster is down"],
     [{ lifecycle: { shutdownInMs: 5 } }, "shutting down"],
   ];
   for (const [parts, reason] of cases) {
