@@ -279,8 +279,10 @@ export class NodeShard {
   get hasTakenOver(): boolean {
     const { clock, config: { values } } = this.#parts;
     const sinceMs = this.#place?.runner.takenOverMs ?? -Infinity;
+    // A master hands over when its shutdown begins, and is seen to be gone only at the end.
+    const momentMs = values.shutdownTimeout * 1000 + values.clusterNodeTimeout;
     return this.leadingEpoch !== undefined &&
-      clock.monotonicMs() - sinceMs < values.clusterNodeTimeout;
+      clock.monotonicMs() - sinceMs < momentMs;
   }
 
   /** Whether the shard may be waiting for an operator's takeover on this node. */

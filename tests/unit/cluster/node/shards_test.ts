@@ -95,7 +95,10 @@ for (const [how, end] of Object.entries(ENDS)) {
       assert.equal(await replica.call("CLUSTER", "FAILOVER", "TAKEOVER"), "OK");
       const refusal = /You should send CLUSTER FAILOVER to a replica/;
       await assert.rejects(replica.call("CLUSTER", "FAILOVER"), refusal);
+      // The former master may need longer than the node timeout to exit.
       await world.run(6000);
+      assert.equal(await replica.call("CLUSTER", "FAILOVER", "FORCE"), "OK");
+      await world.run(10_000);
       await assert.rejects(
         replica.call("CLUSTER", "FAILOVER", "FORCE"),
         refusal,
