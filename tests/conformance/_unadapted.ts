@@ -17,8 +17,9 @@ export const UNADAPTED_TIMEOUTS = 6;
 const UNIT_START = /^Testing unit: /m;
 /** The time of day before a test's name. */
 const TEST_START = /^\d\d:\d\d:\d\d> /m;
-/** The suite counts one failure for each of these. */
 const FAILED = "FAILED: ";
+/** Ends a unit. The suite counts it as a failure, and the test that caused it as another. */
+const UNIT_FAILED = "FAILED: caught an error";
 const SUMMARY = /^(?:GOOD! No errors|WARNING (\d+) test\(s\) failed)\.$/m;
 
 /** Parses the whole output of `./runtest-cluster`. */
@@ -55,7 +56,7 @@ function abortOf(output: string): string | undefined {
     return /^>>>>>>>> (.*)$/m.exec(output)?.[1] ??
       "the suite ended without a summary";
   }
-  const shownCount = output.split(FAILED).length - 1;
+  const shownCount = 2 * (output.split(UNIT_FAILED).length - 1);
   return Number(summary[1] ?? 0) > shownCount
     ? "a server has crashed"
     : undefined;

@@ -286,7 +286,7 @@ Deno.test("in the unadapted run only the waiting tests of a unit may fail", () =
   const parse = (end: string) =>
     parseUnadapted(UNADAPTED_OUTPUT + end, waiting);
   const { passed, skipped, failed, aborted } = parse(
-    "WARNING 3 test(s) failed.\n",
+    "WARNING 4 test(s) failed.\n",
   );
   assert.deepEqual(passed, [
     "cluster/01-x: first: with a colon",
@@ -295,7 +295,7 @@ Deno.test("in the unadapted run only the waiting tests of a unit may fail", () =
   assert.deepEqual(skipped, ["cluster/01-x: waits"]);
   assert.deepEqual(failed.map(({ name }) => name), ["cluster/02-y: waits"]);
   assert.equal(aborted, undefined);
-  assert.match(parse("WARNING 40 test(s) failed.\n").aborted!, /crashed/);
+  assert.match(parse("WARNING 5 test(s) failed.\n").aborted!, /crashed/);
   assert.equal(
     parse(">>>>>>>> Problems starting\n").aborted,
     "Problems starting",
