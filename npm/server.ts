@@ -44,8 +44,11 @@ const TOOLS = {
   "aikv-backup": async () => {
     const { runBackup } = await import("../src/tools/backup/main.ts");
     // The S3 client is a file of its own, so that a server does not even parse it.
-    const loadS3 = () =>
-      Promise.resolve(createRequire(__filename)("./s3.cjs") as S3Module);
+    const loadS3 = () => {
+      // The warning is about future versions of the client, and this one is bundled.
+      process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = "true";
+      return Promise.resolve(createRequire(__filename)("./s3.cjs") as S3Module);
+    };
     return (platform: ToolPlatform, args: readonly string[]) =>
       runBackup(platform, args, loadS3);
   },

@@ -6,11 +6,13 @@
 import { strict as assert } from "node:assert";
 import { caughtUp, infoField, until } from "../_support/contents.ts";
 import {
+  findFreePort,
   scaled,
   SeededRandom,
   sleep,
   startServer,
   testSeed,
+  type TestServer,
 } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import {
@@ -125,4 +127,33 @@ Deno.test("writes beyond archive-buffer-size leave a gap that is listed and refu
     /Cannot restore[^]*Gap:[^]*archive-buffer-size/,
   );
   assert.match(await archive.expect(0, "restore", ...target), /100 keys/);
+});
+
+Deno.test("the log continues after a restart with all data, and a restart with older data is a gap", async () => {
+  const port = findFreePort();
+  const options = ["--dir", await temporaryDirectory(), "--save", "3600 1"];
+  const archive = new TestArchive(await temporaryDirectory());
+  await using first = await startServer({ port, options });
+  await using backup = archive.follow(first);
+  await backup.untilPrinted(/can be restored/);
+  const increment = async (server: TestServer) => {
+    using client = await server.connect();
+    await client.call("INCR", "count");
+    return await untilArchived(server, backup);
+  };
+  await increment(first);
+  await first.stop();
+  await using second = await startServer({ port, options });
+  const timeMs = await increment(second);
+  assert.doesNotMatch(backup.text, /has a gap/);
+  second.signal("SIGKILL");
+  await second.waitForExit();
+  await using third = await startServer({ port, options });
+  await untilArchived(third, backup);
+  const { gaps } = await archive.list();
+  assert.match(gaps[0].reasons.join(), /does not continue the archived log/);
+  // The archive has the write that the server has lost.
+  await archive.restore(third, timeMs);
+  using client = await third.connect();
+  assert.equal(await client.call("GET", "count"), "2");
 });

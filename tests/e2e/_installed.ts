@@ -57,6 +57,22 @@ async function checkCluster(
   await assert.rejects(RespClient.connect({ port }));
 }
 
+/** Has the S3 client, which is loaded on demand, ask a service that has no objects. */
+async function checkS3Client(bin: string, env: Environment): Promise<void> {
+  await using service = Deno.serve(
+    { hostname: "127.0.0.1", port: findFreePorts(1), onListen: () => {} },
+    () =>
+      new Response("<Error><Code>NoSuchKey</Code></Error>", { status: 404 }),
+  );
+  const endpoint = `http://127.0.0.1:${service.addr.port}`;
+  const listing = outputOf([
+    ...[`${bin}/aikv-backup`, "list"],
+    ...["--archive", "s3://bucket", "--endpoint", endpoint],
+  ], { env: { ...env, AWS_ACCESS_KEY_ID: "a", AWS_SECRET_ACCESS_KEY: "b" } });
+  // The exit code of "There is no archive".
+  await assert.rejects(listing, { actual: 3 });
+}
+
 /** Has each program in the directory `bin` do its job once. */
 export async function checkPrograms(
   bin: string,
@@ -88,6 +104,7 @@ export async function checkPrograms(
   await reader.call("DEL", "key");
   await run("aikv-backup", "restore", ...archive, "--to", url);
   assert.equal(await reader.call("GET", "key"), "value!");
+  await checkS3Client(bin, env);
 
   await reader.call("SAVE");
   const snapshot = `${target.directory}/dump.rdb`;

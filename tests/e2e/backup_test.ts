@@ -258,3 +258,33 @@ Deno.test("it connects through TLS as a user with the documented permissions, an
   await archive.expect(0, "restore", "--to", url("admin"), ...tls);
   assert.equal(await client.call("GET", "key"), "value");
 });
+
+Deno.test("a damaged snapshot is bridged by an earlier one, and --full uploads it again", async () => {
+  await using server = await startServer({
+    options: ["--storage-engine", "lsm"],
+  });
+  using client = await server.connect();
+  const archive = await newArchive();
+  const chunks = () => filesBelow(`${archive.place}/chunks`);
+  const snapshotAfter = async (key: string, ...options: string[]) => {
+    await client.call("SET", key, 1);
+    await using backup = archive.follow(server, ...options);
+    await backup.untilPrinted(/is complete/);
+    assert.equal(await backup.end("SIGTERM"), 0, backup.text);
+  };
+  await snapshotAfter("a");
+  const before = chunks();
+  await snapshotAfter("b", "--full");
+  const added = chunks().filter((path) => !before.includes(path));
+  for (const path of added) await Deno.truncate(path, 50);
+  assert.match(
+    await archive.expect(0, "restore", "--to", urlOf(server), "--replace"),
+    /Using an earlier snapshot[^]*Restored 2 keys/,
+  );
+  for (const path of before) await Deno.truncate(path, 50);
+  await snapshotAfter("c", "--full");
+  assert.doesNotMatch(
+    await archive.expect(0, "restore", "--to", urlOf(server), "--replace"),
+    /damaged/,
+  );
+});

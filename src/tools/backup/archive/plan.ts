@@ -116,9 +116,11 @@ export function planAt(
   timeMs: number,
 ): Source[] | string {
   const stands = standsAt(tracks, timeMs);
-  if (stands.length === 0) return "the archive does not cover that time";
   const current = stands.map(({ track, index }) => track.slots[index]);
-  const unassigned = current.map((slots) => maskOf(slots.unassigned))
+  // A node that has just left the cluster sees all slots as unassigned.
+  const serving = current.filter(({ owned }) => owned !== "");
+  if (serving.length === 0) return "the archive does not cover that time";
+  const unassigned = serving.map((slots) => maskOf(slots.unassigned))
     .reduce((all, mask) => all.map((isSet, slot) => isSet & mask[slot]));
   // A slot without an owner keeps its keys wherever they are.
   const sources = stands.map(({ track, snapshot }, index): Source => ({

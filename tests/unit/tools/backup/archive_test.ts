@@ -226,6 +226,17 @@ Deno.test("slots that moved to a shard before its first snapshot are a gap", asy
   assert.equal(planAt(runs, 400), "the archive lacks 10 slots at that time");
 });
 
+Deno.test("a node that has left the cluster does not make a time restorable", () => {
+  const point = pointAt(0);
+  const track = {
+    shard: "gone",
+    end: pointAt(100),
+    snapshots: [point],
+    slots: [{ ...point, owned: "", importing: "", unassigned: "0-16383" }],
+  };
+  assert.deepEqual(windowsOf([track]), []);
+});
+
 Deno.test("a late upload of a killed process does not disturb the log of its successor", async () => {
   const archive = new Archive(new MemoryStorage());
   await writeChain(archive, "server", [0, 500], [0]);
