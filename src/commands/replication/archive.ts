@@ -3,7 +3,6 @@
  * described in docs/internals/formats/backup.md.
  */
 
-import { concatenated } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
@@ -62,10 +61,16 @@ function replyPosition({ reply }: Call, position: ArchivePosition): void {
 }
 
 /** Replies with bytes from outside the core, or with an error in their place. */
-function replyBytes({ core, reply }: Call, bytes: Uint8Array): void {
-  const ptr = core.putBytes(bytes);
-  if (ptr === 0) reply.error(errors.OUT_OF_MEMORY);
-  else reply.bulk(ptr, bytes.length);
+function replyBytes({ core, reply }: Call, ...pieces: Uint8Array[]): void {
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  const ptr = core.scratch(length);
+  if (ptr === 0) return reply.error(errors.OUT_OF_MEMORY);
+  let at = ptr >>> 0;
+  for (const piece of pieces) {
+    core.u8.set(piece, at);
+    at += piece.length;
+  }
+  reply.bulk(ptr, length);
 }
 
 function statusHandler({ reply, services }: Call): void {
@@ -121,7 +126,7 @@ function readHandler(call: Call): void {
   reply.array(5);
   replyPosition(call, read.end);
   reply.integer(read.remainingBytes);
-  replyBytes(call, concatenated(read.pieces));
+  replyBytes(call, ...read.pieces);
   replyBytes(call, new Uint8Array(Float64Array.from(read.marks).buffer));
   reply.array(read.slots.length);
   for (const { timeMs, offset, owned, importing, unassigned } of read.slots) {
