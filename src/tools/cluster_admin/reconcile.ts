@@ -20,8 +20,9 @@ const QUIET_MS = 2000;
 /** Clients with an old slot map get this long to be redirected by a drained shard. */
 const REDIRECT_MS = 2000;
 const FOLLOWS_SLOTS = "cluster-allow-replica-migration";
-/** Errors that no repetition cures. */
-const FINAL = /NOPERM|unknown (?:sub)?command|different cluster|both clusters/;
+/** Errors that no repetition cures. A node that has not reached the store yet seems to use another. */
+const FINAL =
+  /NOPERM|unknown (?:sub)?command|different cluster(?!-store)|both clusters/;
 
 /**
  * Brings the cluster to the goal, and resolves to the names of the nodes that stay in it
