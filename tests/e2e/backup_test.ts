@@ -185,7 +185,7 @@ Deno.test("lsm: a snapshot uploads only new tables, and a value larger than maxm
   assert.equal(await client.call("DEBUG", "DIGEST"), digest);
 });
 
-Deno.test("plain RDB files are restored into a cluster, and a corrupt one is refused", async () => {
+Deno.test("plain RDB files go into a cluster unless one is corrupt, and its snapshot into one server", async () => {
   const directory = await temporaryDirectory();
   await using server = await startServer();
   using client = await server.connect();
@@ -220,6 +220,12 @@ Deno.test("plain RDB files are restored into a cluster, and a corrupt one is ref
     assert.equal(await node.call("JSON.GET", key), "[1]");
   }
   assert.deepEqual(filesBelow(directory), files);
+  const archive = await newArchive();
+  await archive.expect(0, "snapshot", "--from", urlOf(cluster.nodes[1]));
+  assert.match(
+    await archive.expect(0, "restore", "--to", urlOf(server), "--replace"),
+    /Restored 2 keys/,
+  );
 });
 
 Deno.test("it connects through TLS as a user with the documented permissions, and reports its age", async () => {
