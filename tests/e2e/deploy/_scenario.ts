@@ -38,7 +38,7 @@ export function deploymentTest(
   if (problem !== undefined) {
     return Deno.test.ignore(`${name} (ignored: ${problem})`, () => {});
   }
-  programTest([program, "etcd", "redis-cli"], name, async () => {
+  programTest([program, "etcd", "etcdctl", "redis-cli"], name, async () => {
     await using engine = new Engine();
     try {
       const earlier = `aikv:${EARLIER_TAG}`;
