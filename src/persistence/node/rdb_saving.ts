@@ -210,9 +210,10 @@ export class RdbSaving {
 
   /** Ten times a second or more: saves if a save point says so, or it was asked for. */
   cron(): void {
-    const isBusy = this.#parts.engine === undefined
-      ? this.#writer.snapshots.current !== undefined
-      : this.#background.isRunning;
+    // A save is still running while its file is synced, after its snapshot has ended.
+    const isBusy = this.#background.isRunning ||
+      (this.#parts.engine === undefined &&
+        this.#writer.snapshots.current !== undefined);
     if (isBusy || this.#loading.isLoading) return;
     if (this.isScheduled) {
       this.saveInBackground();

@@ -138,6 +138,25 @@ Deno.test("a save point saves after so many changes in so many seconds", async (
   assert.equal(await info(client, "rdb_saves"), "1");
 });
 
+Deno.test("a save point starts no save while the last one is being synced", async () => {
+  const { server, client, files } = await started();
+  const { persistence, config } = server.server;
+  const gate = Promise.withResolvers<void>();
+  files.syncGate = gate.promise;
+  config.assign("save", ["10", "1"]);
+  await client.send("SET k v");
+  await server.elapse(11_000);
+  persistence.cron();
+  while (persistence.snapshots.current !== undefined) {
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+  persistence.cron();
+  gate.resolve();
+  await saved(client);
+  const starts = server.log.filter((line) => line.endsWith("Saving..."));
+  assert.equal(starts.length, 1);
+});
+
 Deno.test("FLUSHALL gives up a save under way, and saves the empty data where there are save points", async () => {
   const { server, client, files } = await started();
   await client.send("DEBUG POPULATE 3000", "BGSAVE", "FLUSHALL");
