@@ -29,12 +29,18 @@ deploymentTest(
     );
     assert(success, text);
     await compose.up(NODES);
-    assert.equal((await cli("node1", "set", "a", "1")).stdout, "OK\n");
+    await eventually(
+      "node1 takes a write",
+      async () => (await cli("node1", "set", "a", "1")).stdout === "OK\n",
+    );
     compose.start(["setup"]);
     const setup = compose.container("setup");
     await compose.up(["setup"]);
     assert.doesNotMatch(setup.log, /Adding|Making|Moving|Promoting/);
     await assertShape(compose.container("node6"), 3, 1);
-    assert.equal((await cli("node6", "get", "a")).stdout, "1\n");
+    await eventually(
+      "node6 has the key",
+      async () => (await cli("node6", "get", "a")).stdout === "1\n",
+    );
   },
 );
