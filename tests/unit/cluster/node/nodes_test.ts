@@ -45,6 +45,12 @@ Deno.test("commands wait for a slot as long as it is not known whose it is", asy
     assert.match(String(reply), /CLUSTERDOWN Hash slot not served/);
     assert(world.time.nowMs - started > 20_000);
     assert.equal(await operator.reply(), "OK");
+    await world.until("the other node knows of the deletion", async () => {
+      const info = String(await second.call("CLUSTER", "INFO"));
+      return info.includes("cluster_slots_assigned:16383");
+    });
+    // Its CLUSTER SLOTS lists the slot until that has a new owner.
+    await second.call("CLUSTER", "ADDSLOTS", 3300);
     await untilAgreed(world, [first, second]);
   });
 });
