@@ -2,13 +2,8 @@
 
 import { count, duration, megabytes } from "../follow/mod.ts";
 import type { Archive } from "./archive/archive.ts";
-import { gapReasons, holeText } from "./archive/gaps.ts";
-import {
-  isIdle,
-  shardOf,
-  type SnapshotName,
-  snapshotName,
-} from "./archive/objects.ts";
+import { gapReasons, holeText, orphanTexts } from "./archive/gaps.ts";
+import { isIdle, shardOf, type SnapshotName } from "./archive/objects.ts";
 import { type Window, windowsOf } from "./archive/plan.ts";
 import { readTimeline, type Timeline } from "./archive/timeline.ts";
 import { Damage, Refusal } from "./errors.ts";
@@ -36,7 +31,11 @@ export function windowLines(timeline: Timeline): string[] {
   const windows = windowsOf(timeline.runs);
   if (windows.length === 0) {
     const all = { startMs: 0, endMs: Infinity };
-    return [NOTHING, ...gapReasons(timeline.runs, all)];
+    return [
+      NOTHING,
+      ...gapReasons(timeline.runs, all),
+      ...orphanTexts(timeline, -1),
+    ];
   }
   const gaps = gapsOf(timeline, windows);
   return windows.flatMap((window, index) => [
@@ -45,7 +44,7 @@ export function windowLines(timeline: Timeline): string[] {
       ? [`Gap:        ${windowText(gaps[index])}`]
       : [],
     ...gaps[index].reasons.map((reason) => `            ${reason}`),
-  ]);
+  ]).concat(orphanTexts(timeline, windows.at(-1)!.endMs));
 }
 
 async function describe(archive: Archive, snapshot: SnapshotName) {
@@ -118,7 +117,10 @@ export async function verify(
 ): Promise<void> {
   const { screen } = parts;
   const timeline = await readTimeline(archive);
-  const problems = new Set(timeline.runs.flatMap(holeText));
+  const problems = new Set([
+    ...timeline.runs.flatMap(holeText),
+    ...orphanTexts(timeline, -1),
+  ]);
   const check = async (read: () => Promise<unknown>): Promise<void> => {
     checkInterrupt(parts);
     try {
@@ -129,14 +131,11 @@ export async function verify(
     }
   };
   const hashes = new Set<string>();
-  const continued = new Set(timeline.runs.flatMap((run) => run.snapshots));
   for (const snapshot of timeline.snapshots) {
     await check(async () => {
       for (const { chunks } of (await archive.readSnapshot(snapshot)).files) {
         for (const hash of chunks) hashes.add(hash);
       }
-      if (continued.has(snapshot)) return;
-      throw new Damage(snapshotName(snapshot), "lacks the log that follows it");
     });
   }
   const segments = timeline.runs.flatMap((run) => run.segments)

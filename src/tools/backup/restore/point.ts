@@ -1,7 +1,7 @@
 /** Turns the time or offset that the user asked for into sources, or refuses it. */
 
 import type { Archive } from "../archive/archive.ts";
-import { gapReasons, holeText } from "../archive/gaps.ts";
+import { gapReasons, holeText, orphanTexts } from "../archive/gaps.ts";
 import { planAt, type Source, windowsOf } from "../archive/plan.ts";
 import { readTimeline, type Timeline } from "../archive/timeline.ts";
 import { Refusal } from "../errors.ts";
@@ -42,7 +42,7 @@ function latest(timeline: Timeline): ChosenPoint {
     track.end.timeMs > endMs &&
     (track.damage !== undefined || holeText(track).length > 0)
   );
-  if (isDamaged) {
+  if (isDamaged || orphanTexts(timeline, endMs).length > 0) {
     throw refusal(
       timeline,
       "Cannot restore the latest data. Choose an earlier point with --time.",

@@ -18,6 +18,7 @@ import {
 import { prune } from "../../../../src/tools/backup/archive/retention.ts";
 import { readTimeline } from "../../../../src/tools/backup/archive/timeline.ts";
 import { Damage } from "../../../../src/tools/backup/errors.ts";
+import { choosePoint } from "../../../../src/tools/backup/restore/point.ts";
 import { replay } from "../../../../src/tools/backup/restore/replay.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
 
@@ -283,4 +284,32 @@ Deno.test("retention that is killed at any step keeps the period, and the next p
     await prune(archive, LOCK, 500, () => {});
     assert.deepEqual([...storage.objects.keys()], [...complete.objects.keys()]);
   }
+});
+
+Deno.test("the latest backup is not replaced by an older one in silence when a part of it is missing", async () => {
+  const chooseWithout = async (folder: string, timeMs?: number) => {
+    const storage = new MemoryStorage();
+    const archive = new Archive(storage);
+    await archive.create("id");
+    await writeChain(archive, "server", [0, 200], [50]);
+    await writeChain(archive, "server", [400, 600], [450]);
+    for (
+      const { name } of await storage.list(`chains/server/400-0/${folder}`)
+    ) {
+      await storage.remove(name);
+    }
+    return choosePoint(archive, {
+      timeMs,
+      offset: undefined,
+      shard: undefined,
+    });
+  };
+  await assert.rejects(
+    chooseWithout("log"),
+    /--time[^]*snapshots\/450-\d+ lacks the log/,
+  );
+  assert.equal((await chooseWithout("log", 200)).timeMs, 200);
+  const { timeMs, notes } = await chooseWithout("snapshots");
+  assert.equal(timeMs, 200);
+  assert.match(notes.join(), /snapshot .* unfinished or missing/);
 });
