@@ -133,7 +133,11 @@ export async function runBackup(
   const columns = platform.terminalColumns;
   const screen = new Screen({ columns, write }, platform.clock);
   try {
-    const request = parseRequest(args, platform.environment);
+    const request = parseRequest(
+      args,
+      platform.environment,
+      platform.clock.nowMs(),
+    );
     const open = makeOpen(platform, request.tls);
     const parts: BackupParts = {
       platform,

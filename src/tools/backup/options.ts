@@ -9,6 +9,7 @@ import {
   UsageError,
 } from "../follow/mod.ts";
 import type { BackupOptions } from "./capture/backup.ts";
+import { parsePointMs } from "./point_time.ts";
 import type { RestoreOptions } from "./restore/restore.ts";
 import type { S3Settings } from "./storage/storage.ts";
 
@@ -50,9 +51,6 @@ const OPTIONS = new Map<string, readonly string[]>([
 
 const UNIT_MS = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const DURATION_MS_MIN = 100;
-const DATE_TIME =
-  /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d:\d\d)?$/;
-const UNIX_SECONDS = /^\d{9,10}(?:\.\d{1,3})?$/;
 
 /** The options of a command line by their names. */
 class Values {
@@ -129,19 +127,6 @@ function sizeBytes(name: string, text: string): number {
   throw new UsageError(`${name} must be a size, such as 512mb`);
 }
 
-function pointMs(name: string, text: string): number {
-  if (UNIX_SECONDS.test(text)) return Math.round(Number(text) * 1000);
-  const [, date, time, zone = ""] = DATE_TIME.exec(text) ?? [];
-  const timeMs = Date.parse(`${date}T${time}${zone}`);
-  // The parser turns 31 February into a day of March.
-  if (timeMs >= 0 && new Date(date).toISOString().startsWith(date)) {
-    return timeMs;
-  }
-  throw new UsageError(
-    `${name} must be a date and time such as 2026-03-01T14:02:00Z, or Unix seconds`,
-  );
-}
-
 function offsetOf(name: string, text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new UsageError(`${name} must be a replication offset`);
@@ -209,7 +194,11 @@ function backupOf(
   };
 }
 
-function restoreOf(values: Values, environment: Environment): RestoreOptions {
+function restoreOf(
+  values: Values,
+  environment: Environment,
+  nowMs: number,
+): RestoreOptions {
   const { rdbFiles } = values;
   const other = [...PLACE, ...POINT].find((name) => values.has(name));
   if (rdbFiles.length > 0 && other !== undefined) {
@@ -221,7 +210,7 @@ function restoreOf(values: Values, environment: Environment): RestoreOptions {
   return {
     to: values.endpoint("--to", environment("AIKV_TO_PASSWORD")),
     rdbFiles,
-    timeMs: values.parse("--time", pointMs),
+    timeMs: values.parse("--time", (_, text) => parsePointMs(text, nowMs)),
     offset: values.parse("--offset", offsetOf),
     shard: values.get("--shard"),
     isReplacing: values.has("--replace"),
@@ -235,6 +224,7 @@ function restoreOf(values: Values, environment: Environment): RestoreOptions {
 export function parseRequest(
   [command, ...args]: readonly string[],
   environment: Environment,
+  nowMs: number,
 ): Request {
   if (!OPTIONS.has(command)) {
     const names = [...OPTIONS.keys()];
@@ -248,7 +238,7 @@ export function parseRequest(
   const [cacert, cert, key] = TLS.map((name) => values.get(name));
   const tls = { cacert, cert, key };
   if (command === "restore") {
-    const options = restoreOf(values, environment);
+    const options = restoreOf(values, environment, nowMs);
     if (options.rdbFiles.length > 0) return { command, tls, options };
     return { command, tls, options, place: placeOf(values, environment) };
   }

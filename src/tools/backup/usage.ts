@@ -24,8 +24,8 @@ For run and snapshot:
   --interval TIME        time between uploads of writes (run only; default 2s)
 
 For restore:
-  --time WHEN            2026-03-01T14:02:00Z, the same in local time without the
-                         Z, or Unix seconds (default: the latest)
+  --time WHEN            14:02 (today), 2026-03-01T14:02:00Z or Unix seconds; local
+                         time unless it has a zone (default: the latest)
   --offset N             a replication offset instead
   --shard ID             the shard that the offset belongs to
   --replace              allow deleting the target's data

@@ -2,11 +2,14 @@
 
 import { strict as assert } from "node:assert";
 import { parseRequest } from "../../../../src/tools/backup/options.ts";
+import { parsePointMs } from "../../../../src/tools/backup/point_time.ts";
 import { UsageError } from "../../../../src/tools/follow/mod.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
 
+const NOW_MS = Date.UTC(2026, 2, 1, 14, 30);
+
 function parse(line: string, environment: Record<string, string> = {}) {
-  return parseRequest(line.split(" "), (name) => environment[name]);
+  return parseRequest(line.split(" "), (name) => environment[name], NOW_MS);
 }
 
 const RESTORE = "restore --archive a --to host";
@@ -18,7 +21,9 @@ const MISTAKES = [
   ["prune --archive a --keep 7", /--keep must be a time/],
   ["run --archive a --from host --spool much", /--spool must be a size/],
   [`${RESTORE} --replace=no`, /takes no value/],
-  [`${RESTORE} --time 14:02`, /--time must be/],
+  [`${RESTORE} --time 14:62`, /--time must be/],
+  [`${RESTORE} --time 2:02pm`, /--time must be/],
+  [`${RESTORE} --time 14:02CET`, /--time must be/],
   [`${RESTORE} --time 2026-02-31T14:02Z`, /--time must be/],
   [`${RESTORE} --offset -1`, /--offset must be/],
   [`${RESTORE} --shard ab`, /only to --offset/],
@@ -63,5 +68,30 @@ Deno.test("any mixture of arguments is parsed or refused", () => {
     } catch (error) {
       assert(error instanceof UsageError, `${characters.join("")}: ${error}`);
     }
+  }
+});
+
+Deno.test("a time may lack its date and its zone, unless the clocks change then", () => {
+  const HOUR_MS = 3_600_000;
+  const isSummer = (timeMs: number) =>
+    timeMs >= Date.UTC(2026, 2, 29, 1) && timeMs < Date.UTC(2026, 9, 25, 1);
+  const berlin = (timeMs: number) => (isSummer(timeMs) ? 2 : 1) * HOUR_MS;
+  const read = (text: string) =>
+    new Date(parsePointMs(text, NOW_MS, berlin)).toISOString();
+  for (
+    const text of [
+      "15:02",
+      "14:02Z",
+      "9:02 -0500",
+      "01:02+11",
+      "2026-03-01 15:02",
+      "2026-03-01 14:02:00 UTC",
+      "2026-03-01T19:32:00+0530",
+      "2026-03-01 15:02:00.000999+01",
+    ]
+  ) assert.equal(read(text), "2026-03-01T14:02:00.000Z", text);
+  assert.equal(read("2026-10-25 03:00"), "2026-10-25T02:00:00.000Z");
+  for (const text of ["2026-03-29 02:30", "2026-10-25 02:30"]) {
+    assert.throws(() => read(text), /change of the local clocks/);
   }
 });
