@@ -213,6 +213,10 @@ Deno.test("plain RDB files go into a cluster unless one is corrupt, and its snap
     return process.text;
   };
   assert.match(await restore(0, "--low-memory"), /Restored 2 keys/);
+  assert.match(
+    await restore(0, "--rdb", files[0], "--replace"),
+    /Restored 2 keys.\nLeft out 1 key/,
+  );
   await Deno.truncate(files[1], 100);
   assert.match(await restore(3, "--replace"), /b\.rdb cannot be loaded:\n.+/);
   using node = await cluster.nodes[0].connect();

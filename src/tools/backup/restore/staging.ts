@@ -10,7 +10,7 @@ import { randomId } from "../../../base/random_id.ts";
 import { UsageError } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
-import { OWNED, type Source } from "../archive/plan.ts";
+import { OWNED, SECONDARY, type Source } from "../archive/plan.ts";
 import { Damage } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { progressText, shardText } from "../words.ts";
@@ -166,7 +166,10 @@ export class Staging {
       to.close();
     }
     const kind = { engine: "memory", databases: RDB_DATABASES } as const;
-    const roles = new Uint8Array(SLOTS).fill(OWNED);
+    // A key in several files comes from the first, and the summary counts the others.
+    const roles = new Uint8Array(SLOTS).fill(
+      this.#count === 0 ? OWNED : SECONDARY,
+    );
     return await this.#stage(path, kind, roles, () => Promise.resolve());
   }
 
