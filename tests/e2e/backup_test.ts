@@ -95,7 +95,10 @@ Deno.test("an offset restores the commands before it, and never half of a transa
   await untilArchived(server, backup);
   for (const [wanted, value] of [[offset, "3"], [offset - 1, "1"]]) {
     const options = ["--to", urlOf(server), "--offset", `${wanted}`];
-    await archive.expect(0, "restore", ...options, "--replace");
+    assert.match(
+      await archive.expect(0, "restore", ...options, "--replace"),
+      new RegExp(`snapshot of 127.0.0.1:${server.port} from`),
+    );
     assert.equal(await client.call("GET", "a"), value);
   }
 });

@@ -13,7 +13,7 @@ import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { OWNED, SECONDARY, type Source } from "../archive/plan.ts";
 import { Damage } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
-import { progressText, shardText } from "../words.ts";
+import { progressText, shardText, timeText } from "../words.ts";
 import { replay, segmentsOf } from "./replay.ts";
 import {
   LSM_FOLDER,
@@ -96,6 +96,10 @@ export class Staging {
         return undefined;
       });
     }
+    const takenAt = timeText(source.snapshot.timeMs);
+    this.#parts.screen.line(
+      `Using the snapshot of ${header.source} from ${takenAt}.`,
+    );
     const totalBytes = segmentsOf(source)
       .reduce((sum, { start, end }) => sum + end.offset - start.offset, 0);
     return await this.#stage(subject, header, source.roles, async (server) => {
