@@ -48,7 +48,7 @@ export class Census {
 
   nameOf(line: FullNodeLine): string {
     return this.#answers.get(line.id)!.address.name ??
-      nameOf(line, this.reportOf(line));
+      nameOf(line, this.reportsOf(this.lines));
   }
 
   /** The node that is recorded as a shard's preferred master; of several, one that runs. */

@@ -4,7 +4,7 @@ import { rangesText } from "../../cluster/topology/slots.ts";
 import { uncovered } from "./balance.ts";
 import type { Census } from "./discovery.ts";
 import { chooseMasters } from "./masters.ts";
-import { inSyncCount, isSyncing, type Shard } from "./survey.ts";
+import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
 
 /** One diagnosis. */
 export interface Finding {
@@ -22,6 +22,7 @@ export function diagnose(census: Census): Finding[] {
   const serving = census.shards.filter(({ slotCount }) => slotCount > 0);
   const findings = [
     ...ofNodes(census),
+    ...ofBus(census),
     ...ofStore(census),
     ...serving.flatMap((shard) => [...ofReplication(census, shard)]),
     ...ofSlots(census),
@@ -65,14 +66,46 @@ function* ofNodes(census: Census): Iterable<Finding> {
     } else if (line.isFailed) {
       yield problem(
         `${name} is down`,
-        "Start it or, if it is lost, run aikv-cluster replace --new HOST:PORT",
+        silence.address.name === undefined
+          ? "Start it or, if it is lost, run aikv-cluster replace --new HOST:PORT"
+          : "cluster.log says why. If it was shut down, run aikv-cluster stop and then start",
       );
     } else {
       yield problem(
-        silence.problem,
+        // The address that was tried may be the node's direct port.
+        silence.problem.startsWith(`${name} `)
+          ? silence.problem
+          : `${name} does not answer: ${silence.problem}`,
         "Check that it runs, and that this is its address",
       );
     }
+  }
+}
+
+/** The store lists a node as running even if the others cannot connect to it. */
+function* ofBus(census: Census): Iterable<Finding> {
+  const reports = census.reportsOf(census.lines);
+  const unconnected = new Map(reports.map(({ self, lines }) => [
+    self.id,
+    new Set(lines.filter((line) => !line.isConnected).map(({ id }) => id)),
+  ]));
+  const misses = (one: Report, other: Report) =>
+    unconnected.get(one.self.id)!.has(other.self.id);
+  const cuts = reports.map((node) => ({
+    node,
+    peers: reports.filter((peer) => misses(node, peer) && misses(peer, node)),
+  })).sort((one, other) => other.peers.length - one.peers.length);
+  // Each pair is reported once, for the node that lacks more connections.
+  const reported = new Set<Report>();
+  for (const { node, peers } of cuts) {
+    reported.add(node);
+    const names = peers.filter((peer) => !reported.has(peer))
+      .map(({ name }) => name);
+    if (names.length === 0) continue;
+    yield warning(
+      `${node.name} has no cluster bus connection to ${names.join(", ")}`,
+      "If that lasts, compare their cluster-secret and check that the bus ports are open",
+    );
   }
 }
 
@@ -116,7 +149,7 @@ function* ofReplication(census: Census, shard: Shard): Iterable<Finding> {
       `The replica ${replica.name} is out of sync`,
       isSyncing(replica)
         ? "It is loading its master's data: wait for it"
-        : "It is not connected to its master. Its log says why; check masterauth and the network",
+        : "It is not connected to its master. Its log says why; check cluster-secret, masterauth and the network",
     );
   }
   const expected = replicas.length - lagging.length + 1;

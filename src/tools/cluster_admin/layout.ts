@@ -85,6 +85,6 @@ export class Layout {
   }
 
   nameOf(line: FullNodeLine): string {
-    return nameOf(line, this.reportOf(line));
+    return nameOf(line, this.reports);
   }
 }

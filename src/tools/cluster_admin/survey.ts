@@ -1,5 +1,6 @@
 /** Collects what the nodes of a cluster report about themselves and each other. */
 
+import { BUS_PORT_DISTANCE, directPortOf } from "../../base/address.ts";
 import type { RespReply } from "../../base/resp_client.ts";
 import { Info, type Server, ServerError, textOf } from "../follow/mod.ts";
 import {
@@ -29,8 +30,10 @@ export interface Member {
 /** The answers of one node. */
 export interface Report {
   readonly address: Address;
-  /** The name of a local node, or else the address as text. */
+  /** The name of a local node, or else the address, with `port` in place of a direct port. */
   readonly name: string;
+  /** The distance from its `port` to the direct port that it advertises; 0 if there is none. */
+  readonly directOffset: number;
   /** The IP address at which it answered. */
   readonly ip: string;
   /** Whether it was asked over TLS. */
@@ -65,6 +68,7 @@ export interface Shard {
   readonly slotCount: number;
 }
 
+const DIRECT_OFFSET = "cluster-direct-port-offset";
 const ENDED = ["completed", "canceled", "failed"];
 
 /** Asks one node. */
@@ -86,12 +90,16 @@ export async function ask(
     const migrations = await migrationsOf(server);
     const lines = parseNodeLines(textOf(await server.call("CLUSTER", "NODES")));
     const state = textOf(await server.call("CLUSTER", "INFO"));
+    const self = lines.find(({ isAsked }) => isAsked)!;
+    const directOffset = await directOffsetOf(server, info, self);
+    const port = address.port - (address.port === self.port ? directOffset : 0);
     return {
       address,
-      name,
+      name: address.name ?? addressText({ host: address.host, port }),
+      directOffset,
       ip: connections.ipOf(address),
       isTls: connections.isTls,
-      self: lines.find(({ isAsked }) => isAsked)!,
+      self,
       lines,
       members: info.get("cluster_formats") === ""
         ? undefined
@@ -107,6 +115,29 @@ export async function ask(
     const isTemporary = error.isAbsence ||
       /with: (?:LOADING|BUSY|TRYAGAIN|CLUSTERDOWN|MASTERDOWN)/.test(problem);
     return { address, problem, isTemporary };
+  }
+}
+
+/** An advertised port that is not `port` is either the direct port or one behind NAT. */
+async function directOffsetOf(
+  server: Server,
+  info: Info,
+  self: FullNodeLine,
+): Promise<number> {
+  const port = info.number("tcp_port");
+  if (self.port === port) return 0;
+  try {
+    const values = recordOf(await server.call("CONFIG", "GET", DIRECT_OFFSET));
+    const directPort = directPortOf(port, {
+      clusterEnabled: true,
+      clusterForward: true,
+      clusterDirectPortOffset: Number(values[DIRECT_OFFSET] ?? 0),
+    });
+    return directPort === self.port ? directPort - port : 0;
+  } catch (error) {
+    // A user who may not run CONFIG sees the advertised port.
+    if (error instanceof ServerError && !error.isAbsence) return 0;
+    throw error;
   }
 }
 
@@ -164,12 +195,21 @@ export function inSyncCount({ info, self }: Report): number {
     : recorded;
 }
 
-/** The address by which the user knows a node, with the ID of one that has failed. */
-export function nameOf(line: FullNodeLine, report: Report | undefined): string {
-  const { id, ip, port, isFailed } = line;
+/**
+ * The address by which the user knows a node, with the ID of one that has failed.
+ * @param reports those of all nodes that have answered
+ */
+export function nameOf(line: FullNodeLine, reports: readonly Report[]): string {
+  const { id, ip, busPort, isFailed } = line;
+  const report = reports.find(({ self }) => self.id === id);
   if (report !== undefined) return report.name;
   if (ip === "") return `node ${id}`;
-  const address = addressText({ host: ip, port });
+  // A silent node has a direct port if its ports are as far apart as those of another.
+  const usual = busPort - BUS_PORT_DISTANCE;
+  const isDirect = reports.some((one) =>
+    usual + one.directOffset === line.port
+  );
+  const address = addressText({ host: ip, port: isDirect ? usual : line.port });
   return isFailed ? `${address} (node ${id})` : address;
 }
 

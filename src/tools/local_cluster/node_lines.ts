@@ -22,6 +22,8 @@ export interface FullNodeLine extends NodeLine {
   readonly busPort: number;
   /** The cluster considers the node down, or has found another node at its address. */
   readonly isFailed: boolean;
+  /** The node that was asked has a cluster bus connection to it. */
+  readonly isConnected: boolean;
   /** Slots that are being moved key by key. Only the node that was asked has any. */
   readonly openSlots: readonly number[];
 }
@@ -47,6 +49,7 @@ export function parseNodeLines(text: string): readonly FullNodeLine[] {
       busPort: Number(busPort),
       isAsked: flags.includes("myself"),
       isFailed: flags.includes("fail") || flags.includes("noaddr"),
+      isConnected: fields[FIELDS - 1] === "connected",
       master: master === "-" ? undefined : master,
       slots: slots.filter((one) => /^\d/.test(one)).map((range) => {
         const [first, last = first] = range.split("-").map(Number);

@@ -14,6 +14,7 @@ import {
   shardOptions,
   startNodes,
   succeeds,
+  until,
 } from "./_admin.ts";
 
 Deno.test("apply forms, grows and shrinks a cluster under load, however often it is killed", async () => {
@@ -115,11 +116,13 @@ Deno.test("apply and status use TLS and an ACL user", async () => {
   const env = { AIKV_PASSWORD: "of the admin" };
   const shards = addresses.flatMap((address) => ["--shard", address]);
   await succeeds(["apply", ...shards, ...login], env);
-  const text = await succeeds(
-    ["status", "--node", addresses[0], ...login],
-    env,
+  await until(
+    "status finds nothing wrong",
+    async () =>
+      /0-8191[^]*8192-16383[^]*No problems found/.test(
+        await succeeds(["status", "--node", addresses[0], ...login], env),
+      ),
   );
-  assert.match(text, /0-8191[^]*8192-16383[^]*No problems found/);
 });
 
 Deno.test("apply refuses nodes that it cannot use, and changes nothing", async () => {

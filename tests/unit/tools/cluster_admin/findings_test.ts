@@ -10,8 +10,15 @@ b 10.0.0.2:1@2 slave a 0 0 1 connected
 c 10.0.0.2:3@4 master - 0 0 1 connected 8192-16383
 d 10.0.0.1:3@4 slave c 0 0 1 connected`;
 
-/** The findings for these nodes; `fields` changes the INFO of some, by ID. */
-function findingsOf(text: string, fields: Record<string, string> = {}): string {
+/**
+ * The findings for these nodes. `fields` changes the INFO of some, by ID, and the node
+ * `cutOff` has no cluster bus connections.
+ */
+function findingsOf(
+  text: string,
+  fields: Record<string, string> = {},
+  cutOff?: string,
+): string {
   const lines = parseNodeLines(text);
   const answers = lines.map((self) => {
     const address = { host: self.ip, port: self.port };
@@ -22,9 +29,14 @@ function findingsOf(text: string, fields: Record<string, string> = {}): string {
       fields[self.id] ?? "",
     ].join(" ").replaceAll(" ", "\r\n");
     return {
-      ...{ address, name: self.id, ip: self.ip, self, lines, migrations: [] },
+      ...{ address, name: self.id, ip: self.ip, self, migrations: [] },
+      lines: lines.map((line) => ({
+        ...line,
+        isConnected: line === self || cutOff !== self.id && cutOff !== line.id,
+      })),
       ...{ info: new Info(info), isClusterOk: true, isTrimming: false },
       members: new Map(),
+      directOffset: self.port > 11_000 ? 5000 : 0,
     } satisfies Report;
   });
   const byId = new Map(lines.map(({ id }, index) => [id, answers[index]]));
@@ -42,6 +54,14 @@ Deno.test("status names each thing that is wrong, and nothing else", () => {
     [findingsOf(NODES), ""],
     [findingsOf(failed("b")), "Problem: 10.0.0.2:1 (node b) is down"],
     [
+      findingsOf(failed("b").replaceAll(":1@2", ":11379@16379")),
+      "Problem: 10.0.0.2:6379 (node b) is down",
+    ],
+    [
+      findingsOf(failed("b").replace("2:1@2", "2:11379@16379")),
+      "Problem: 10.0.0.2:11379 (node b) is down",
+    ],
+    [
       findingsOf(failed("a"), { b: "master_link_status:down" }),
       "Problem: 10.0.0.1:1 (node a) is down\nProblem: The shard of slots 0-8191 has no master that answers",
     ],
@@ -56,6 +76,10 @@ Deno.test("status names each thing that is wrong, and nothing else", () => {
     [
       findingsOf(NODES, { a: "cluster_shard_nodes_in_sync:1" }),
       "Problem: The shard of slots 0-8191 has 1 of 2 nodes in sync",
+    ],
+    [
+      findingsOf(NODES, {}, "c"),
+      "Warning: c has no cluster bus connection to a, b, d",
     ],
     [
       findingsOf(NODES.replace("0-8191", "2-8191")),

@@ -20,6 +20,7 @@ Deno.test("the lines of CLUSTER NODES tell roles and slots", () => {
     {
       id: "a",
       isAsked: true,
+      isConnected: true,
       master: undefined,
       slots: [{ first: 0, last: 10 }, { first: 12, last: 12 }],
       ...{ ip: "127.0.0.1", port: 1, busPort: 2, hostname: "host" },
@@ -27,6 +28,7 @@ Deno.test("the lines of CLUSTER NODES tell roles and slots", () => {
     },
     {
       ...{ id: "b", isAsked: false, master: "a", slots: [] },
+      isConnected: false,
       ...{ ip: "127.0.0.1", port: 2, busPort: 3, hostname: "" },
       ...{ isFailed: true, openSlots: [] },
     },
