@@ -37,7 +37,7 @@ export function nextStep(survey: Survey, goal: Goal): Step {
   const layout = new Layout(survey);
   for (const phase of PHASES) {
     const step = phase(layout, goal);
-    if (step !== undefined) return step;
+    if (step !== undefined) return awaitStore(layout, step) ?? step;
   }
   const notes = layout.anchor.lines.filter((line) => !layout.isListed(line))
     .map((line) => layout.nameOf(line));
@@ -53,6 +53,20 @@ function act(text: string, node: Report, ...words: string[]): Action {
 
 function boundsOf(ranges: readonly SlotRange[]): string[] {
   return ranges.flatMap(({ first, last }) => [`${first}`, `${last}`]);
+}
+
+/**
+ * Every change needs the store. A node accepts a migration without it, and then reports
+ * it as running for as long as the store is away, which must not count as progress.
+ */
+function awaitStore({ listed }: Layout, step: Step): Step | undefined {
+  if (step.kind === "refuse") return undefined;
+  for (const { info, name } of listed) {
+    const state = info.get("cluster_store_state");
+    if (state === "unreachable" || state === "unwritable") {
+      return wait(`the cluster store is ${state} for ${name}`);
+    }
+  }
 }
 
 function checkIdentities({ listed }: Layout): Step | undefined {

@@ -1,0 +1,44 @@
+import { strict as assert } from "node:assert";
+import { nextStep } from "../../../../src/tools/cluster_admin/plan.ts";
+import { KEEPING } from "../../../../src/tools/cluster_admin/resharding.ts";
+import type {
+  Migration,
+  Report,
+} from "../../../../src/tools/cluster_admin/survey.ts";
+import { Info } from "../../../../src/tools/follow/server.ts";
+import { parseNodeLines } from "../../../../src/tools/local_cluster/node_lines.ts";
+
+/** The next step in balancing two masters, of which the first owns slots 0 to `last`. */
+function stepOf(last: number, store: string, migrations: Migration[] = []) {
+  const lines = parseNodeLines(
+    `a 10.0.0.1:1@2 master - 0 0 1 connected 0-${last}
+b 10.0.0.2:1@2 master - 0 0 1 connected ${last + 1}-16383`,
+  );
+  const info = new Info(
+    `role:master connected_slaves:0 cluster_shard_nodes_in_sync:1 cluster_store_state:${store}`
+      .replaceAll(" ", "\r\n"),
+  );
+  const wanted = lines.map((self): Report[] => [{
+    address: { host: self.ip, port: self.port },
+    ...{ name: self.id, ip: self.ip, directOffset: 0, self, lines, info },
+    ...{ members: undefined, isClusterOk: true, isTrimming: false, migrations },
+  }]);
+  const shards = wanted.map(([{ address }]) => ({
+    nodes: [address],
+    first: "any" as const,
+  }));
+  const goal = { ...KEEPING, shards, isBalanced: true };
+  return nextStep({ wanted, others: [] }, goal);
+}
+
+Deno.test("without the store, no change is begun and a migration is not progress", () => {
+  const running = [{ slots: "0-9", isCopying: true, lastError: "" }];
+  assert.equal(stepOf(99, "available").kind, "act");
+  assert.equal(stepOf(99, "available", running).kind, "copy");
+  for (const state of ["unreachable", "unwritable"]) {
+    const text = `the cluster store is ${state} for a`;
+    assert.deepEqual(stepOf(99, state), { kind: "wait", text });
+    assert.deepEqual(stepOf(99, state, running), { kind: "wait", text });
+    assert.equal(stepOf(8191, state).kind, "done");
+  }
+});
