@@ -1,6 +1,7 @@
 /** `aikv-cluster replace`: puts new nodes in the place of those of one machine. */
 
 import type { FullNodeLine } from "../local_cluster/mod.ts";
+import { addressText } from "./address.ts";
 import { type Census, isMeant, settledCensus } from "./discovery.ts";
 import type { WantedShard } from "./goal.ts";
 import { promoteChosen } from "./masters.ts";
@@ -57,7 +58,13 @@ export async function replace(
   await reconcile(parts, { ...goal, shards: wanted(false), removes: isOld });
   const after = await settledCensus(parts);
   await promoteChosen(parts, after, ({ nodes }) => nodes.some(isNew));
-  parts.screen.line("The new nodes are in sync, and the old ones are removed.");
+  parts.screen.line(
+    old.length === 0
+      ? "Nothing was replaced: the new nodes are in the cluster already, and no old node is."
+      : `The new nodes are in sync, and these are removed: ${
+        old.map((line) => census.nameOf(line)).join(", ")
+      }.`,
+  );
 }
 
 /** The nodes that `--old` names, or else all failed ones. */
@@ -71,8 +78,9 @@ function findOld(
   }
   const texts = list.split(",");
   // A node loses its address when a new node answers there.
-  const isReused = fresh.some(({ address: { host }, ip, name }) =>
-    [host, ip, name].some((one) => texts.includes(one))
+  const isReused = fresh.some(({ address, ip, name }) =>
+    [address.host, addressText(address), ip, name]
+      .some((one) => texts.includes(one))
   );
   return census.lines.filter((line) =>
     texts.some((text) => isMeant(census, line, text)) ||

@@ -122,6 +122,10 @@ Deno.test("shards are added and removed, masters restored and machines replaced"
     await killAt([...replace, machines.list(a3, b3)], /Removing/);
     await succeeds([...replace, machines.list(a3, b3)]);
     await assertLayout([a1, a3], [b3, b2]);
+    assert.match(
+      await succeeds([...replace, machines.list(a3, b3)]),
+      /Nothing was replaced/,
+    );
     await untilStatus(seed, 0, /No problems found/);
   });
 
