@@ -37,3 +37,8 @@ function directPortsLine(nodes: readonly LocalNode[]): string {
 export function notReadyLine(problem: string): string {
   return `The nodes are running, but replication is broken: ${problem}.`;
 }
+
+/** Says that a node has started without its identity, and how to take it back. */
+export function lostLine({ name }: LocalNode, directory: string): string {
+  return `The nodes are running, but ${name} is not in the cluster. If it has lost its files, run: aikv-cluster replace --dir ${directory} --new ${name}`;
+}

@@ -6,7 +6,7 @@
  */
 
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
-import { notReadyLine, readyLines } from "./announcements.ts";
+import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import { ClusterFolder, type LocalNode } from "./folder.ts";
 import { NodeClient, NodeError } from "./node_client.ts";
 import type { Request, StartOptions } from "./options.ts";
@@ -145,7 +145,13 @@ async function startInBackground(
     while (folder.facts.joined === 0) await sleep(POLL_MS);
     const { nodes } = folder;
     const waiting = { ...parts, log: print };
-    await awaitNodes(waiting, nodes, "cluster_state:ok", () => false);
+    let lost: LocalNode | undefined;
+    const onLost = (node: LocalNode) => {
+      // A node that is being added has yet to meet the others.
+      if (nodes.indexOf(node) < folder.facts.joined) lost = node;
+    };
+    await awaitNodes(waiting, nodes, "cluster_state:ok", () => !!lost, onLost);
+    if (lost !== undefined) return lostLine(lost, folder.path);
     const problem = await awaitReplication(waiting, nodes, () => false);
     if (problem !== undefined) return notReadyLine(problem);
     for (const line of readyLines(nodes)) print(line);

@@ -1,6 +1,6 @@
 /** A cluster at work: its nodes are started, made one, looked after, and ended. */
 
-import { notReadyLine, readyLines } from "./announcements.ts";
+import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import { form, masterCount } from "./forming.ts";
 import { type KeeperParts, NodeKeeper } from "./keeper.ts";
@@ -143,13 +143,15 @@ export class Service {
     const things = nodes.length - running === 1 ? "node" : "nodes";
     parts.log(`Starting ${count} ${things} in ${this.#folder.path}`);
     this.#startNodes(nodes);
-    const serve = (sign: string) =>
-      awaitNodes(parts, nodes, sign, () => this.#isEnding);
+    const serve = (sign: string, onLost?: (node: LocalNode) => void) =>
+      awaitNodes(parts, nodes, sign, () => this.#isEnding, onLost);
     if (joined < nodes.length) {
       if (!await serve("cluster_state:")) return;
       await this.#insist(() => form(parts, nodes, joined, replicas));
     }
-    if (!await serve("cluster_state:ok")) return;
+    const onLost = (node: LocalNode) =>
+      parts.log(lostLine(node, this.#folder.path));
+    if (!await serve("cluster_state:ok", onLost)) return;
     this.#isProven = true;
     const problem = await awaitReplication(parts, nodes, () => this.#isEnding);
     if (this.#isEnding) return;

@@ -8,6 +8,13 @@ Deno.test("a local cluster grows, shrinks and changes its generated secret, and 
   await withCluster(["--nodes", "2"], async (clients, folder) => {
     const nodesInStatus = async () =>
       (await succeeds(["status", ...folder])).match(/^node\d/gm);
+    // Nodes are named by their port, not by the direct port that they advertise.
+    assert.match(
+      await succeeds(["status", "--node", `127.0.0.1:${clients.port}`], {
+        AIKV_PASSWORD: PASSWORD,
+      }),
+      new RegExp(`^127.0.0.1:${clients.port + 1} +master`, "m"),
+    );
     const secret = `${folder[1]}/new secret`;
     await Deno.writeTextFile(secret, `a "new" secret, größer\n`);
     {
@@ -45,5 +52,35 @@ Deno.test("a local cluster grows, shrinks and changes its generated secret, and 
       "--shard",
       "node3",
     ]);
+  });
+});
+
+Deno.test("start names a node that has lost its files, and replace takes it back", async () => {
+  const options = ["--nodes", "2", "--replicas", "1"];
+  await withCluster(options, async (clients, folder) => {
+    await clients.call("SET", "key", "kept");
+    using replica = await clients.connect(clients.port + 1);
+    await replica.call("SHUTDOWN").catch(() => {});
+    // Otherwise the shard would wait for node2, which may have later writes.
+    await until(
+      "node2 has left the in-sync set",
+      async () =>
+        String(await clients.call("INFO", "cluster"))
+          .includes("cluster_shard_nodes_in_sync:1"),
+    );
+    await succeeds(["stop", ...folder]);
+    const directory = `${folder[1]}/node2`;
+    for (const { name } of [...Deno.readDirSync(directory)]) {
+      if (name === "redis.conf") continue;
+      await Deno.remove(`${directory}/${name}`, { recursive: true });
+    }
+    await fails(
+      ["start", ...folder, "--daemonize", "yes"],
+      /node2 is not in the cluster.*replace --dir .* --new node2/,
+    );
+    await succeeds(["replace", ...folder, "--new", "node2"]);
+    await succeeds(["restore-masters", ...folder]);
+    assert.match(await succeeds(["status", ...folder]), /replica of node1/);
+    assert.equal(await clients.call("GET", "key"), "kept");
   });
 });
