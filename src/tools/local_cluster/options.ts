@@ -40,6 +40,7 @@ export type Request =
 export const USAGE =
   `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
        aikv-cluster stop [--dir DIRECTORY]
+       aikv-cluster status [--dir DIRECTORY | --node HOST:PORT]
        aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [--OPTION VALUE]...
 
 start runs an AiKv cluster on this machine, to use more cores than one process
