@@ -52,7 +52,9 @@ export const COMMON_COMMANDS: readonly string[] = COMMAND_TABLE.entries
 
 const COMMON = new Set(COMMON_COMMANDS);
 
-function isOld(since = "0.0.0"): boolean {
+function isOld(since = "1.0.0"): boolean {
+  // AiKv's own commands have its version.
+  if (since.startsWith("0.")) return false;
   const version = since.split(".").map(Number);
   const at = version.findIndex((part, i) => part !== REFERENCE_MAJOR[i]);
   return at < 0 || version[at] < REFERENCE_MAJOR[at];

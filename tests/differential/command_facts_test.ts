@@ -113,6 +113,10 @@ function asOf74(name: string, docs: Reply): void {
     one.set("arguments", left);
   };
   visit(docs);
+  if (name !== "cluster|replicate") return;
+  // Valkey 9 has made the node's ID one of two choices.
+  const [choice] = docs.get("arguments") as Reply[];
+  docs.set("arguments", (choice.get("arguments") as Reply[]).slice(0, 1));
 }
 
 function digest(value: unknown): string {
@@ -125,7 +129,9 @@ Deno.test("COMMAND DOCS says what redis-server 7.4.1 says, group by group", asyn
     const groups: Record<string, [name: string, docs: unknown][]> = {};
     const visit = (docs: Reply) => {
       for (const [name, one] of docs as Map<string, Reply>) {
-        if (String(one.get("since")) >= "8") continue;
+        const since = String(one.get("since"));
+        // AiKv's own commands have its version.
+        if (since >= "8" || since.startsWith("0.")) continue;
         const subcommands = one.get("subcommands") as Reply | undefined;
         one.delete("subcommands");
         asOf74(name, one);
