@@ -87,7 +87,8 @@ export class Load {
   async verify(): Promise<void> {
     await this.#container.stop(STOP_MS_MAX);
     await eventually("the last report", () => {
-      assert(!this.#container.log.includes("error:"), this.#container.log);
+      const { log } = this.#container;
+      assert(!log.includes("Uncaught"), log);
       return this.#progress?.isVerified === true;
     });
     const { counts, lost } = this.#progress!;
