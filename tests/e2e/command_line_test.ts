@@ -20,7 +20,7 @@ Deno.test("every program prints its help, whose flags the reference lists", asyn
   const page = await Deno.readTextFile(
     `${repositoryRoot}docs/reference/cli.md`,
   );
-  for (const tool of ["server", "cluster", "follow", "check"]) {
+  for (const tool of ["server", "cluster", "follow", "check", "backup"]) {
     const { code, output } = await run(`aikv-${tool}`, "--help");
     assert.equal(code, 0, tool);
     assert(output.startsWith(`Usage: aikv-${tool} `), output);

@@ -117,6 +117,7 @@ Deno.test("the dashboard and the alerts use only metrics that there are", async 
   const names = new Set([
     "up",
     ...metricNames(await nodeMetricsText()),
+    ...metricNames(await metricsText([], ["ARCHIVE REPORT 1 ONCE"])),
     ...metricNames(await metricsText(["--replicaof", "127.0.0.1 1"], [])),
     // Replicas have these from their master; another test has one.
     "redis_connected_slave_offset_bytes",

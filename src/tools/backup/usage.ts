@@ -2,7 +2,7 @@
 
 export const USAGE = `Usage: aikv-backup COMMAND [OPTION]...
 
-Backs up a server or a whole cluster, and restores it to a point in time.
+Backs up an AiKv server or cluster, and restores it to a point in time.
 
   run      --archive PLACE --from URL   take snapshots and archive every write
   snapshot --archive PLACE --from URL   take one backup and exit
@@ -12,8 +12,9 @@ Backs up a server or a whole cluster, and restores it to a point in time.
   restore  --archive PLACE --to URL     restore into a running server or cluster
   restore  --rdb FILE... --to URL       the same from plain RDB files
 
-PLACE is a directory or s3://BUCKET[/PREFIX]. URL is redis://[user:@]host[:port],
-or rediss://... for TLS, and names any node. TIME is a number with s, m, h or d.
+PLACE is a directory or s3://BUCKET[/PREFIX]. URL is
+redis://[user:@]host[:port], or rediss://... for TLS, and names any node. TIME
+is a number with s, m, h or d.
 
 For run and snapshot:
   --keep TIME            delete what no restore of this period needs
@@ -24,8 +25,8 @@ For run and snapshot:
   --interval TIME        time between uploads of writes (run only; default 2s)
 
 For restore:
-  --time WHEN            14:02 (today), 2026-03-01T14:02:00Z or Unix seconds; local
-                         time unless it has a zone (default: the latest)
+  --time WHEN            14:02 (today), 2026-03-01T14:02:00Z or Unix seconds;
+                         local time unless it has a zone (default: the latest)
   --offset N             a replication offset instead
   --shard ID             the shard that the offset belongs to
   --replace              allow deleting the target's data

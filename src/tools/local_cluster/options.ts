@@ -41,7 +41,7 @@ export const USAGE =
   `Usage: aikv-cluster start [CONFIG-FILE] [--OPTION VALUE]...
        aikv-cluster stop [--dir DIRECTORY]
        aikv-cluster status [--dir DIRECTORY | --node HOST:PORT]
-       aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [--OPTION VALUE]...
+       aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [OPTION]...
 
 start runs an AiKv cluster on this machine, to use more cores than one process
 can. Nodes that crash are restarted.
@@ -65,23 +65,25 @@ These commands administer a running cluster: a local one by --dir, or any by
 
   status                     show the nodes, what is wrong, and what to do
   apply --shard NODES...     create the cluster, or make it match these shards;
-        [--remove yes]       each lists its preferred master first. Takes no --node
+                             each lists its preferred master first. No --node
+        [--remove yes]       remove the nodes that are not listed
         [--keep-masters yes] leave the masters where they are
   add-shard --shard NODES    add a shard and move slots to it; with --dir alone,
                              start its nodes on this machine
-  remove-shard --shard NODE  move the slots of this node's shard away and remove it
+  remove-shard --shard NODE  move the slots of its shard away, and remove that
   rebalance                  give all shards the same number of slots
-  replace --new NODES        put new nodes in the place of the failed ones, or of
-        [--old HOST[:PORT]]  those of one machine
+  replace --new NODES        put new nodes in the place of the failed ones,
+        [--old HOST[:PORT]]  or of those of one machine
   restore-masters            make the preferred nodes masters again
-  rotate-secret              change cluster-secret on all nodes, to the content of
-        --secret-file FILE   the file; with --persist no, without CONFIG REWRITE
+  rotate-secret              change cluster-secret on all nodes
+        --secret-file FILE   to the content of this file
+        [--persist no]       without CONFIG REWRITE
 
-  --wait SECONDS             give up after this long without progress (default 300)
-  --accept-data-loss yes     let apply or replace drop a shard that has no node left
-  --user NAME                ACL user; the password is read from AIKV_PASSWORD or
-                             REDISCLI_AUTH
-  --tls yes                  connect with TLS, using --cacert, --cert and --key FILE`;
+  --wait SECONDS             give up after so long without progress (300)
+  --accept-data-loss yes     let apply or replace drop a shard without nodes
+  --user NAME                ACL user; the password is read from AIKV_PASSWORD
+                             or REDISCLI_AUTH
+  --tls yes                  use TLS, with --cacert, --cert and --key FILE`;
 
 const COMMANDS = [
   ...["start", "stop", "status", "apply", "add-shard", "remove-shard"],
