@@ -4,6 +4,8 @@
 export interface OptionTraits {
   /** Another name, older or of Valkey, which is accepted and listed too. */
   readonly alias?: string;
+  /** `CONFIG GET` shows the alias only when named exactly. */
+  readonly isAliasHidden?: boolean;
   /** Only the file and the command line may set it. */
   readonly isImmutable?: boolean;
   /** Its value must not appear in logs, SLOWLOG or MONITOR. */

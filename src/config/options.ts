@@ -106,10 +106,15 @@ export class OptionTable {
     this.groups = groupsWith(typeOptions);
     this.entries = this.options.flatMap((option) => {
       const { name, alias, isHidden = false } = option;
-      return [
-        { name, option, isAlias: false, isHidden },
-        ...(alias ? [{ name: alias, option, isAlias: true, isHidden }] : []),
-      ];
+      const own = { name, option, isAlias: false, isHidden };
+      if (!alias) return [own];
+      const { isAliasHidden = isHidden } = option;
+      return [own, {
+        name: alias,
+        option,
+        isAlias: true,
+        isHidden: isAliasHidden,
+      }];
     });
     this.#entryByName = new Map(this.entries.map((one) => [one.name, one]));
     assert(

@@ -46,6 +46,8 @@ function checkSecret(secret: string): string | null {
 export const CLUSTER_OPTIONS = [
   bool("cluster-enabled", false, "Run as a cluster node.", {
     alias: "multi-raft",
+    // Tools that copy `CONFIG GET *` know which of Redis's options they cannot set.
+    isAliasHidden: true,
     isImmutable: true,
   }),
   string(
