@@ -27,6 +27,15 @@ export type {
 } from "./lsm/mod.ts";
 export { StoreUnreadable } from "../keyspace/mod.ts";
 
+export {
+  type DecidedRecord,
+  entryInFrame,
+  isEntryInFrame,
+  LedgerCorruption,
+  type PreparedRecord,
+  REDO_BYTES_MAX,
+  TransactionLedger,
+} from "./ledger/mod.ts";
 export { blessedKeys } from "./snapshots/blessed.ts";
 export type { ObserverStates } from "./snapshots/observer_state.ts";
 export {

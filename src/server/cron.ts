@@ -26,6 +26,10 @@ import type { ClientEviction } from "./clients/client_eviction.ts";
 import type { Registry } from "./clients/registry.ts";
 import type { AppendOnly } from "../persistence/node/append_only.ts";
 import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
+import {
+  dropOrphanedRecords,
+  type OrphanedRecordsParts,
+} from "../persistence/node/orphaned_records.ts";
 import type { ServerPersistence } from "../persistence/node/persistence.ts";
 import { Defragmenter, type DefragmenterParts } from "./defragmenter.ts";
 import type { Pause } from "./execution/pause.ts";
@@ -51,7 +55,7 @@ export interface AskedEnd {
 }
 
 /** Parts of the server that need work in the background. */
-export interface CronParts extends DefragmenterParts {
+export interface CronParts extends DefragmenterParts, OrphanedRecordsParts {
   readonly core: Core;
   readonly config: Config;
   readonly clock: Clock;
@@ -168,6 +172,7 @@ export class Cron {
     if (!parts.debug.cronPaused && !this.#mustWait()) {
       this.#slice();
       parts.keySizes.goOn();
+      dropOrphanedRecords(parts);
       parts.persistence.cron();
       this.#defragmenter.check();
       this.#defragment();

@@ -53,6 +53,7 @@ import { Replies } from "./clients/replies.ts";
 import { SendBuffers } from "./clients/send_buffers.ts";
 import { followConfiguration } from "./configuration.ts";
 import { MemoryRelease } from "./memory_release.ts";
+import { TransactionLedger } from "../persistence/mod.ts";
 import { AppendOnly } from "../persistence/node/append_only.ts";
 import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
 import { ServerPersistence } from "../persistence/node/persistence.ts";
@@ -124,6 +125,7 @@ export class Server implements Services, ServerFigures {
   readonly effects: Effects;
   readonly keyspace: Keyspace;
   readonly localExpiries: LocalExpiries;
+  readonly ledger: TransactionLedger;
   readonly json: JsonDocuments;
   readonly memoryRelease: MemoryRelease;
   /** Place of the data that are not in memory; set before anything is loaded. */
@@ -229,6 +231,7 @@ export class Server implements Services, ServerFigures {
     this.commandStats = new CommandStats(table.entries.length);
     this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
     this.effects = new Effects(core);
+    this.ledger = new TransactionLedger(core, this.effects);
     this.replyGate = new ReplyGate(this.effects, clock);
     const { databases } = config.values;
     this.keyspace = new Keyspace(core, this.effects, databases, TYPE_TABLE);

@@ -71,6 +71,7 @@ export type ClusterNodeParts = OwnParts & MovingParts;
 interface OwnParts extends UnfinishedParts {
   readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
   readonly scripting: NodeShardParts["scripting"];
+  readonly ledger: NodeShardParts["ledger"];
   readonly access: ForwardingParts["access"] & StandInParts["access"];
   readonly clients: StandInParts["clients"];
   readonly executor: UnfinishedParts["executor"] & ForwardingParts["executor"];

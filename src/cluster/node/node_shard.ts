@@ -49,6 +49,7 @@ export interface NodeShardParts extends ServiceHoldParts {
     readonly directed: ShardReplication & { empty(): Promise<void> };
   };
   readonly effects: { readonly isInTransaction: boolean };
+  readonly ledger: { readonly isEmpty: boolean };
   readonly scripting: {
     readonly libraries: { readonly count: number };
     depose(): void;
@@ -480,9 +481,10 @@ export class NodeShard {
     return { saved, offset: directed.offset, isWhole: false };
   }
 
-  /** Function libraries are replicated too, and outlast FLUSHALL and CLUSTER RESET. */
+  /** Function libraries and the ledger are replicated too, and outlast FLUSHALL and CLUSTER RESET. */
   #hasData(): boolean {
-    return this.#hasKeys() || this.#parts.scripting.libraries.count > 0;
+    return this.#hasKeys() || this.#parts.scripting.libraries.count > 0 ||
+      !this.#parts.ledger.isEmpty;
   }
 
   #hasKeys(): boolean {

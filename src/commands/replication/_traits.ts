@@ -96,6 +96,7 @@ export function replconfHandler(call: Call): void {
     reply.error(errors.SYNTAX);
     return;
   }
+  if (call.isReplay && call.services.ledger.replayFrame()) return reply.ok();
   for (let i = 1; i < argc; i += 2) {
     const option = call.argWord(i);
     // Neither of these is answered.

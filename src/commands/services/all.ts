@@ -17,6 +17,7 @@ import type {
   CommandStats,
   ServerStats,
 } from "../../monitoring/stats/stats.ts";
+import type { TransactionLedger } from "../../persistence/mod.ts";
 import type { Blocking, TrackingControl, WatchControl } from "./changes.ts";
 import type {
   AccessControl,
@@ -47,6 +48,7 @@ export interface Services<Call> {
   readonly core: Core;
   readonly keyspace: Keyspace;
   readonly effects: Effects;
+  readonly ledger: TransactionLedger;
   readonly json: JsonDocuments;
   readonly config: Config;
   readonly table: CommandTable<CommandDefinition<Call>>;

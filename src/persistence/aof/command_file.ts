@@ -39,6 +39,8 @@ export interface CommandFileOptions {
   readonly libraries: readonly Uint8Array[];
   /** The state of key observers, asked at the point in time of the keys. */
   observerState(): Uint8Array;
+  /** The commands that recreate the ledger of transactions, asked at the same time. */
+  ledger(): Uint8Array;
 }
 
 /** The command that makes a library. */
@@ -88,6 +90,9 @@ export class CommandFile implements SnapshotFile {
     this.#write(toBytes(SIGNATURE_LINE));
     for (const code of libraries) {
       for (const bytes of libraryCommand(code)) this.#write(bytes);
+    }
+    for (const piece of piecesOf(this.#options.ledger(), WRITE_BYTES_MIN)) {
+      this.#write(piece);
     }
   }
 

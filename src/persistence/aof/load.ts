@@ -313,7 +313,8 @@ class Loader {
   #failCommand(name: string, offset: number, failure: RunFailure): never {
     const { command, problem, isResource } = failure;
     if (problem.startsWith("OOM ")) return this.#failMemory(name, offset);
-    const advice = isResource
+    // Of REPLCONF only a corrupt transaction record fails, which no option skips.
+    const advice = isResource || command === "replconf"
       ? ""
       : " To start without this write, make a backup of the file and set 'propagation-error-behavior ignore'.";
     return this.#fail(

@@ -21,8 +21,8 @@ export interface CheckpointParts {
   mark(): Mark;
   /** Resolves when a restart would find the log's file that the mark names. */
   readonly whenLogNamed: Promise<void>;
-  /** Adds what belongs to no database. */
-  addServer(batch: Batch): void;
+  /** Adds what belongs to no database, and returns what the mark must say of it. */
+  addServer(batch: Batch): Pick<Mark, "ledger">;
   /** Calls back when nothing that was done may still be undone: mostly at once. */
   readonly whenSettled: (callback: () => void) => void;
   /** It is in the store; resolves when what it made superfluous is dropped. */
@@ -45,8 +45,8 @@ export class Checkpoint {
   }
 
   writeHeader(): void {
-    this.#mark = this.#parts.mark();
-    this.#parts.addServer(this.#batch);
+    const mark = this.#parts.mark();
+    this.#mark = { ...mark, ...this.#parts.addServer(this.#batch) };
   }
 
   takePending(snapshot: Snapshot, all: boolean): void {

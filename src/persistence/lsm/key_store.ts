@@ -41,6 +41,8 @@ import {
 } from "./spaces.ts";
 import type { Batch, LsmStore } from "./store.ts";
 import { StoredKeys } from "./stored_keys.ts";
+import { LedgerWriter, readLedger } from "./stored_ledger.ts";
+import type { LedgerEntry } from "../ledger/mod.ts";
 import type { SwapFile } from "./swap_file.ts";
 import { Victims } from "./victims.ts";
 import type { Version } from "./versions.ts";
@@ -64,6 +66,8 @@ export interface KeyStoreParts {
   savedLibraries(): Uint8Array[];
   /** The state of key observers at this moment. */
   observerState(): Uint8Array;
+  /** The ledger of transactions at this moment. */
+  savedLedger(): Uint8Array;
   /** Number of the log's file that is being written. */
   logSequence(): number;
   /** Resolves when a restart would find that file; rejects if it never will. */
@@ -108,6 +112,7 @@ export class KeyStore implements ColdStore {
    */
   isReplacing = false;
   readonly #due: DueKeys;
+  readonly #ledgerWriter: LedgerWriter;
   readonly #freed = new FreedBytes();
   /** Entries of the expiry index that the next checkpoint deletes. */
   readonly #staleTimes: Uint8Array[] = [];
@@ -158,6 +163,7 @@ export class KeyStore implements ColdStore {
     this.#slotCounts = core.hasSlots ? new SlotCounts(core, store) : undefined;
     const mark = decodeMark(store.mark);
     this.#seed = mark?.seed ?? seed;
+    this.#ledgerWriter = new LedgerWriter(store, mark?.ledger);
     core.cold = this;
     core.x.coldSeed(BigInt(`0x${this.#seed}`));
     const nextSpace = mark?.nextSpace ?? 1;
@@ -434,7 +440,7 @@ export class KeyStore implements ColdStore {
     };
   }
 
-  #addServer(batch: Batch): void {
+  #addServer(batch: Batch): Pick<Mark, "ledger"> {
     this.#freed.seal(this.store.epoch + 1);
     this.collector.addTo(batch);
     // These come first, so a key that is set again with the same time keeps its entry.
@@ -445,6 +451,21 @@ export class KeyStore implements ColdStore {
     const isWhole = !this.isImporting && !this.isReplacing;
     const state = isWhole ? this.#parts.observerState() : new Uint8Array(0);
     this.observerState.addTo(batch, state);
+    const ledger = isWhole ? this.#parts.savedLedger() : new Uint8Array(0);
+    return { ledger: this.#ledgerWriter.addTo(batch, ledger) };
+  }
+
+  /** The records of the last checkpoint. Throws `StoreUnreadable` and `LedgerCorruption`. */
+  ledger(): LedgerEntry[] {
+    const place = decodeMark(this.store.mark)?.ledger;
+    if (place === undefined) return [];
+    return readLedger(place, (key) => {
+      try {
+        return this.store.getNow(key);
+      } catch (error) {
+        throw this.#unreadable(error);
+      }
+    });
   }
 
   /** Code of each library of functions that the store has. Throws `StoreUnreadable`. */

@@ -17,6 +17,13 @@ export interface StoredDatabase {
   readonly isEstimated?: boolean;
 }
 
+/** Where the ledger of transactions is in the store (stored_ledger.ts). */
+export interface LedgerPlace {
+  /** The epoch of the batch that wrote it. */
+  readonly epoch: number;
+  readonly pieces: number;
+}
+
 export interface Mark {
   /** Seed of the order of keys: 16 hexadecimal digits. */
   readonly seed: string;
@@ -31,6 +38,8 @@ export interface Mark {
   readonly abandoned: readonly number[];
   /** Data are being taken over from a file: what is there is not all. */
   readonly isImporting: boolean;
+  /** Absent if the ledger is empty. */
+  readonly ledger?: LedgerPlace;
 }
 
 export function encodeMark(mark: Mark): Uint8Array<ArrayBuffer> {

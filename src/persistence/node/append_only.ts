@@ -23,6 +23,7 @@ import {
   type AofSettings,
   type BaseFile,
   type BaseOptions,
+  LedgerCorruption,
   loadAof,
   type LoadResult,
   type LogRunner,
@@ -34,6 +35,7 @@ import {
   sizeToLoad,
   StateLines,
   StoreUnreadable,
+  type TransactionLedger,
   type UnsignedLog,
 } from "../mod.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
@@ -71,6 +73,7 @@ export interface AppendOnlyParts {
   readonly lifecycle: Lifecycle;
   readonly watches: { touchDatabase(db: number): void };
   readonly observers: ObserverStates;
+  readonly ledger: TransactionLedger;
   readonly turns: { tick(): void };
   readonly scripting: LibraryKeeper;
   readonly engine: LsmEngine | undefined;
@@ -410,7 +413,7 @@ export class AppendOnly implements AofControl {
     this.#beginBehindStore();
   }
 
-  /** Begins with the libraries and blessed keys of the last checkpoint, and the log that follows it. */
+  /** Begins with the libraries, blessed keys and ledger of the last checkpoint, and the log that follows it. */
   #beginBehindStore(): void {
     const { engine, scripting } = this.#parts;
     const warn = (problem: string) =>
@@ -428,7 +431,24 @@ export class AppendOnly implements AofControl {
       if (!(error instanceof StoreUnreadable)) throw error;
       warn(error.message);
     }
+    this.#loadStoredLedger();
     this.#passOver();
+  }
+
+  /** Throws `AofError`: without its records, a shard would split transactions. */
+  #loadStoredLedger(): void {
+    const { engine, ledger } = this.#parts;
+    try {
+      ledger.load(engine!.keys.ledger());
+    } catch (error) {
+      const isDamage = error instanceof LedgerCorruption ||
+        error instanceof StoreUnreadable;
+      if (!isDamage) throw error;
+      this.#log.warning(
+        `Cannot start: the ledger of cross-shard transactions cannot be read (${error.message}). Remove this node's data so that it syncs from its shard, or restore a backup.`,
+      );
+      throw new AofError("the ledger cannot be read");
+    }
   }
 
   /** Leaves out what the store has already. Throws `AofError` if something is missing. */
@@ -569,6 +589,7 @@ export class AppendOnly implements AofControl {
     const { keyspace, scripting } = this.#parts;
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
     scripting.libraries.clear();
+    this.#parts.ledger.clear();
     keyspace.freeAllRetired(0);
   }
 

@@ -213,6 +213,7 @@ export class DataReplacement {
     tracking.flushed();
     this.#parts.hotKeys.flushed();
     this.#libraries.clear();
+    this.#parts.ledger.clear();
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
     this.#parts.settleTouched(undefined);
   }
@@ -232,7 +233,8 @@ export class DataReplacement {
     core.x.sparesSwap();
     scripting.libraries.become(this.#libraries);
     this.#parts.observers.beginLoad();
-    this.#loading.restoreObservers(load);
+    this.#parts.ledger.clear();
+    this.#loading.restoreState(load);
     this.#parts.tracking.flushed();
     core.x.sparesEnd();
     log.storage.notice(

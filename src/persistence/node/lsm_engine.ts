@@ -35,6 +35,7 @@ import {
   type ObserverStates,
   type SaveParts,
   SwapFile,
+  type TransactionLedger,
 } from "../mod.ts";
 import { HeldClients } from "../../server/clients/held_clients.ts";
 import type { ListingParts } from "./background_keys.ts";
@@ -100,6 +101,7 @@ export interface LsmEngineParts extends DiskLimitServer, ListingParts {
   readonly turns: { readonly nowMs: number; tick(): void };
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
+  readonly ledger: TransactionLedger;
   readonly appendOnly: CheckpointLog;
   readonly persistence: { readonly isLoading: boolean; saveParts(): SaveParts };
   /** The engine, once it is open. */
@@ -224,6 +226,7 @@ export class LsmEngine implements StorageEngine {
       documents: json,
       savedLibraries: () => scripting.savedLibraries(),
       observerState: () => parts.observers.save(),
+      savedLedger: () => parts.ledger.save(),
       logSequence: () => appendOnly.logSequence,
       whenLogNamed: () => appendOnly.whenLogNamed,
       whenSettled: parts.whenSettled,

@@ -303,6 +303,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
     if (options.saves && !this.save()) return false;
     if (options.flushes) {
       scripting.libraries.clear();
+      this.#parts.ledger.clear();
       for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
       keyspace.freeAllRetired(0);
     }

@@ -19,6 +19,7 @@ import {
   type RdbLoadOptions,
   type RdbSource,
   type ReplicationPosition,
+  type TransactionLedger,
 } from "../mod.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import { LoadingLog } from "./loading_log.ts";
@@ -50,6 +51,7 @@ export interface LoadingParts {
   readonly followsMaster: boolean;
   readonly touched: { unheard<T>(change: () => T): T };
   readonly observers: ObserverStates;
+  readonly ledger: TransactionLedger;
   /** Loading closes the fast lane. */
   updateLane(): void;
   readonly afterWaitingEvents: (callback: () => void) => void;
@@ -184,15 +186,16 @@ export class RdbLoading {
     this.#parts.updateLane();
   }
 
-  /** The databases hold what has been loaded: observers continue from the file's state. */
-  restoreObservers(load: RdbLoad): void {
+  /** The databases hold what has been loaded: the ledger and the observers continue from the file's state. */
+  restoreState(load: RdbLoad): void {
+    this.#parts.ledger.load(load.ledger);
     this.#parts.observers.restore(load.takeObserverState(), load.expiredKeys);
   }
 
   #noteLoaded(load: RdbLoad): void {
     this.#parts.effects.close();
     this.position = load.position;
-    if (!this.#isSpare) this.restoreObservers(load);
+    if (!this.#isSpare) this.restoreState(load);
     this.#parts.log.storage.notice(
       `Done loading RDB, keys loaded: ${load.loadedKeys}, keys expired: ${load.expiredKeys}, empty keys skipped: ${load.emptyKeys}.`,
     );

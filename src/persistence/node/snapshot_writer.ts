@@ -31,6 +31,7 @@ import {
   type SnapshotOutput,
   Snapshots,
   temporaryName,
+  type TransactionLedger,
   WholeFile,
   writeNow,
 } from "../mod.ts";
@@ -48,6 +49,7 @@ export interface SnapshotWriterParts {
   readonly json: JsonDocuments;
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
+  readonly ledger: TransactionLedger;
   readonly engine: LsmEngine | undefined;
   readonly lifecycle: { readonly processId: number };
   readonly stats: { backgroundSaves: number };
@@ -111,11 +113,12 @@ export class SnapshotWriter {
   startStream(sink: RdbSink, options: StreamOptions): Background {
     const { form, content, slots, onFixed } = options;
     const frame = this.#frameOptions(false, form, onFixed);
-    const { header, observerState } = frame;
+    const { header, observerState, ledger } = frame;
     const isWhole = form === "aikv" && content === "all" && slots === undefined;
     const stream = new RdbStream(this.#parts.core, sink, {
       ...frame,
       observerState: isWhole ? observerState : undefined,
+      ledger: isWhole ? ledger : undefined,
       header: content === "nothing" || slots !== undefined
         ? { ...header, libraries: [] }
         : header,
@@ -236,6 +239,7 @@ export class SnapshotWriter {
       stampSeconds: values.aofTimestampEnabled ? this.#nowSeconds() : undefined,
       libraries: scripting.savedLibraries(),
       observerState: () => this.#parts.observers.save(),
+      ledger: () => this.#parts.ledger.save(),
     });
   }
 
@@ -260,6 +264,7 @@ export class SnapshotWriter {
         return position;
       },
       observerState: () => this.#parts.observers.save(),
+      ledger: () => this.#parts.ledger.save(),
     };
   }
 

@@ -46,6 +46,8 @@ export interface RdbHeader {
   readonly replication?: ReplicationPosition;
   /** It is the base of an append-only file. */
   readonly isAofBase: boolean;
+  /** The ledger of transactions; absent or empty if none is written. */
+  readonly ledger?: Uint8Array;
   /** Source texts of function libraries. */
   readonly libraries: readonly Uint8Array[];
   /** Keys by database, and those of them that expire. */
@@ -99,6 +101,10 @@ class Bytes {
   }
 }
 
+/** Name of the AUX fields that hold the ledger of transactions. */
+export const LEDGER_AUX = "txn-ledger";
+const LEDGER_PIECE_BYTES = 32 * 1024;
+
 /** All that stands before the keys. */
 export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
   const bytes = new Bytes()
@@ -115,6 +121,11 @@ export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
   }
   bytes.aux("aof-base", header.isAofBase ? 1 : 0);
   if (header.isAofBase) bytes.aux(SIGNATURE_AUX, SIGNATURE);
+  const name = new TextEncoder().encode(LEDGER_AUX);
+  const ledger = header.ledger ?? new Uint8Array(0);
+  for (const piece of piecesOf(ledger, LEDGER_PIECE_BYTES)) {
+    bytes.add(OPCODE_AUX).string(name).string(piece);
+  }
   for (const library of header.libraries) {
     bytes.add(OPCODE_FUNCTION_2).string(library);
   }

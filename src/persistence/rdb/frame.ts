@@ -6,6 +6,7 @@
 import { concatenated } from "../../base/byte_string.ts";
 import type { Core } from "../../core/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
+import { piecesOf } from "../snapshots/observer_state.ts";
 import type { RdbForm, Snapshot } from "../snapshots/snapshot.ts";
 import {
   checksumBytes,
@@ -27,11 +28,16 @@ export interface FrameOptions {
   readonly form: RdbForm;
   /** `rdbchecksum` */
   readonly hasChecksum: boolean;
-  readonly header: Omit<RdbHeader, keyof KeyCounts | "form" | "replication">;
+  readonly header: Omit<
+    RdbHeader,
+    keyof KeyCounts | "form" | "replication" | "ledger"
+  >;
   /** Asked once, at the point in time that the data are of. */
   position(): ReplicationPosition | undefined;
   /** The state of key observers, asked at the same time; absent if none is written. */
   readonly observerState?: () => Uint8Array;
+  /** The ledger of transactions, likewise. */
+  readonly ledger?: () => Uint8Array;
 }
 
 /** Destination of records that come from the LSM store. */
@@ -81,6 +87,7 @@ interface FixedMoment {
   readonly position: ReplicationPosition | undefined;
   readonly blessed: Uint8Array<ArrayBuffer>;
   readonly observerState: Uint8Array;
+  readonly ledger: Uint8Array | undefined;
 }
 
 /** See the top of the file. Bytes count for the checksum in the order of the calls. */
@@ -101,6 +108,7 @@ export class RdbFrame {
       position: this.#options.position(),
       blessed: blessedKeys(this.#core, "rdb"),
       observerState: this.#options.observerState?.() ?? new Uint8Array(0),
+      ledger: this.#options.ledger?.(),
     };
   }
 
@@ -116,12 +124,15 @@ export class RdbFrame {
       volatileKeys,
       libraries,
       replication: this.#fixed?.position,
+      ledger: this.#fixed?.ledger,
     }));
   }
 
   /** Counts bytes that do not stand in the core, and returns them. */
   own(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
-    this.sum(this.#core.putBytes(bytes), bytes.length);
+    for (const piece of piecesOf(bytes, WRITE_BYTES_MIN)) {
+      this.sum(this.#core.putBytes(piece), piece.length);
+    }
     return bytes;
   }
 

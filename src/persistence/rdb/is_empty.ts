@@ -1,7 +1,9 @@
 /** Tells an RDB file without data from others by its header. */
 
+import { fromBytes } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { OPCODE_AUX, OPCODE_EOF } from "../../core/mod.ts";
+import { LEDGER_AUX } from "./bytes.ts";
 import { MAGIC_BYTES } from "./signature.ts";
 
 /** The auxiliary fields of a file without data are much shorter. */
@@ -30,6 +32,10 @@ export function isEmptyRdb(files: Files, path: string): boolean {
       ? bytes[at]
       : INTEGER_BYTES[bytes[at]] ?? HEADER_BYTES);
   let at = MAGIC_BYTES;
-  while (bytes[at] === OPCODE_AUX) at = skipString(skipString(at + 1));
+  while (bytes[at] === OPCODE_AUX) {
+    const valueAt = skipString(at + 1);
+    if (fromBytes(bytes.subarray(at + 2, valueAt)) === LEDGER_AUX) return false;
+    at = skipString(valueAt);
+  }
   return bytes[at] === OPCODE_EOF;
 }

@@ -24,8 +24,17 @@ import {
   RDB_VERSION_VALKEY_MAX,
 } from "../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
+import {
+  decodeLedger,
+  LedgerCorruption,
+  type LedgerEntry,
+} from "../ledger/mod.ts";
 import type { Documents } from "../snapshots/snapshot.ts";
-import { OBSERVER_STATE_AUX, type ReplicationPosition } from "./bytes.ts";
+import {
+  LEDGER_AUX,
+  OBSERVER_STATE_AUX,
+  type ReplicationPosition,
+} from "./bytes.ts";
 import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
 import { RecordSegments } from "./record_segments.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
@@ -127,6 +136,8 @@ export class RdbLoad {
   #usedMemoryBytes = 0;
   #isAofBase = false;
   readonly #observerPieces: Uint8Array[] = [];
+  readonly #ledgerPieces: Uint8Array[] = [];
+  #ledger: readonly LedgerEntry[] = [];
   readonly #replication: {
     id: string | undefined;
     offset: number | undefined;
@@ -186,6 +197,11 @@ export class RdbLoad {
     return concatenated(this.#observerPieces.splice(0));
   }
 
+  /** After the last step: the records of the file's ledger. */
+  get ledger(): readonly LedgerEntry[] {
+    return this.#ledger;
+  }
+
   /** The last step ended because the source has nothing yet: another is of use when it has. */
   get isWaiting(): boolean {
     return this.#isWaiting;
@@ -233,9 +249,19 @@ export class RdbLoad {
     const { start, length } = this.#unread;
     const result = this.#stepCore(start, length, limit);
     this.#consume(x.loadConsumed() >>> 0);
-    if (result === LOAD_END) this.#isBehindRecords = true;
+    if (result === LOAD_END) this.#endRecords();
     else if (result === LOAD_MORE) this.#isPartial = true;
     else this.#hear(result);
+  }
+
+  #endRecords(): void {
+    this.#isBehindRecords = true;
+    try {
+      this.#ledger = decodeLedger(concatenated(this.#ledgerPieces.splice(0)));
+    } catch (error) {
+      if (!(error instanceof LedgerCorruption)) throw error;
+      throw this.#error(error.message);
+    }
   }
 
   /** Above the LSM store, the core throws if it cannot have a key or a page. */
@@ -305,6 +331,8 @@ export class RdbLoad {
     else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
       if (!this.#options.keepsObserverState) return;
       this.#observerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
+    } else if (result === LOAD_AUX && name === LEDGER_AUX) {
+      this.#ledgerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX) {
       this.#hearAux(name, core.text(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_FUNCTION) {

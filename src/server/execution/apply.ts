@@ -36,7 +36,14 @@ import {
 import type { Effects } from "../../effects/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
-import type { LogRunner, RunFailure, RunStop } from "../../persistence/mod.ts";
+import {
+  entryInFrame,
+  isEntryInFrame,
+  LedgerCorruption,
+  type LogRunner,
+  type RunFailure,
+  type RunStop,
+} from "../../persistence/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import { userContext } from "./access.ts";
 import type { Dispatcher } from "./dispatch.ts";
@@ -277,6 +284,9 @@ export class Apply implements LogRunner {
 
   /** Runs a command of the stream, unless it is for Redis only; it may be wrapped. */
   #take(id: number, taken: number): void {
+    if (id === this.#replconf && isEntryInFrame(this.#parts.core)) {
+      return this.#takeRecord(taken);
+    }
     const kind = id === this.#replconf
       ? unwrap(this.#parts.executor.call)
       : undefined;
@@ -286,6 +296,24 @@ export class Apply implements LogRunner {
     const own = kind === "run" ? this.#parts.core.x.nameFind() : id;
     if (own >= 0) this.#process(own, taken);
     else this.#reportUnknown();
+  }
+
+  /**
+   * Runs a record of the ledger. It is validated before it is queued, so that a corrupt
+   * one stops the stream before its transaction is applied, whatever the configuration.
+   */
+  #takeRecord(taken: number): void {
+    // The ledger belongs to a shard, and does not migrate with slots.
+    if (this.#isLive && !this.#isMasters) return;
+    try {
+      entryInFrame(this.#parts.core);
+    } catch (error) {
+      if (!(error instanceof LedgerCorruption)) throw error;
+      const problem = error.message;
+      this.failure = { command: "replconf", problem, isResource: false };
+      return;
+    }
+    this.#process(this.#replconf, taken);
   }
 
   #count(taken: number): void {
