@@ -386,7 +386,11 @@ async function serveConsole(
     log: server.log,
     http: platform.http,
     readFile: (name) => platform.readProgramFile(`console/dist/${name}`),
-    onStream: (stream) => server.clients.accept(stream),
+    onStream: (stream) => {
+      const client = server.clients.accept(stream);
+      if (client !== undefined) client.isConsole = true;
+      return client;
+    },
   });
   lifecycle.onExit(consoleServer);
   await consoleServer.start();

@@ -89,6 +89,8 @@ export interface ClientOrigin {
    * it may know better where to send them.
    */
   refuse(reason: string): void;
+  /** The client there, if it must not be told of its own writes (NOLOOP). */
+  author?: { readonly node: string; readonly id: number } | undefined;
 }
 
 /** The way to a client behind all replies. */
@@ -170,6 +172,8 @@ export class Client implements Subscriber {
   isDirect = false;
   /** It has opened as `redis-cli --cluster` does: keyless commands are not forwarded. */
   isClusterTool = false;
+  /** It is the web console, whose INFO reports on this node alone. */
+  isConsole = false;
   /** Set when it connects, before it may send anything. */
   user!: User;
   isAuthenticated = false;

@@ -10,6 +10,9 @@ import type { Subscriber } from "./_subscriber.ts";
 /** Names of messages, by how their receivers subscribed. */
 export type MessageWord = "message" | "pmessage" | "smessage";
 
+/** Selects the subscribers that get a message. */
+export type SubscriberFilter = (subscriber: Subscriber) => boolean;
+
 /** The block of a longer encoding is given back after its delivery. */
 const KEPT_BYTES_MAX = 4096;
 
@@ -72,8 +75,12 @@ export class Envelope {
   }
 
   /** Sends it to all of them and returns how many they are. Changes the selected output. */
-  deliver(subscribers: ReadonlySet<Subscriber>): number {
+  deliver(
+    subscribers: ReadonlySet<Subscriber>,
+    filter?: SubscriberFilter,
+  ): number {
     for (const subscriber of subscribers) {
+      if (filter !== undefined && !filter(subscriber)) continue;
       const encoding = subscriber.protocol === 2 ? this.#resp2 : this.#resp3;
       if (!encoding.isReady) this.#encode(encoding);
       subscriber.push(encoding.ptr, encoding.length);

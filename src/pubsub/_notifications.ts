@@ -6,11 +6,14 @@
 import { KeyspaceEvent } from "../config/mod.ts";
 import type { EventClass, EventListener, Keyspace } from "../keyspace/mod.ts";
 
+/** The key space, or a filter on its events. */
+export type EventSource = Pick<Keyspace, "addListener" | "removeListener">;
+
 /** The channels that notifications are published to. */
 interface Channels {
   /** Clients that are subscribed to anything. */
   readonly clientCount: number;
-  announce(channel: string, message: string): void;
+  notify(channel: string, message: string): void;
 }
 
 const CLASS_BITS: Readonly<Record<EventClass, number>> = {
@@ -46,12 +49,12 @@ function withLength(text: string): string {
 
 /** Publishes what happens to keys. Listens only while somebody would hear of it. */
 export class Notifications implements EventListener {
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: EventSource;
   readonly #pubsub: Channels;
   #bits = 0;
   #isListening = false;
 
-  constructor(keyspace: Keyspace, pubsub: Channels) {
+  constructor(keyspace: EventSource, pubsub: Channels) {
     this.#keyspace = keyspace;
     this.#pubsub = pubsub;
   }
@@ -67,14 +70,18 @@ export class Notifications implements EventListener {
    * begun or ceased to listen.
    */
   update(): boolean {
-    const bits = this.#bits;
-    const isHeard = (bits & DESTINATIONS) !== 0 &&
-      (bits & ~DESTINATIONS) !== 0 && this.#pubsub.clientCount > 0;
+    const isHeard = this.isConfigured && this.#pubsub.clientCount > 0;
     if (isHeard === this.#isListening) return false;
     this.#isListening = isHeard;
     if (isHeard) this.#keyspace.addListener(this);
     else this.#keyspace.removeListener(this);
     return true;
+  }
+
+  /** Whether the option names both a class of events and a kind of channel. */
+  get isConfigured(): boolean {
+    const bits = this.#bits;
+    return (bits & DESTINATIONS) !== 0 && (bits & ~DESTINATIONS) !== 0;
   }
 
   get wantsFields(): boolean {
@@ -91,10 +98,10 @@ export class Notifications implements EventListener {
     const bits = this.#bits;
     if ((bits & CLASS_BITS[eventClass]) === 0) return;
     if ((bits & KeyspaceEvent.KEYSPACE) !== 0) {
-      this.#pubsub.announce(`__keyspace@${db}__:${key}`, event);
+      this.#pubsub.notify(`__keyspace@${db}__:${key}`, event);
     }
     if ((bits & KeyspaceEvent.KEYEVENT) !== 0) {
-      this.#pubsub.announce(`__keyevent@${db}__:${event}`, key);
+      this.#pubsub.notify(`__keyevent@${db}__:${event}`, key);
     }
     if (fields.length > 0) this.#announceFields(event, db, key, fields);
   }
@@ -109,20 +116,20 @@ export class Notifications implements EventListener {
     const pubsub = this.#pubsub;
     const list = fields.map(withLength).join(",");
     if ((bits & KeyspaceEvent.SUBKEYSPACE) !== 0) {
-      pubsub.announce(`__subkeyspace@${db}__:${key}`, `${event}|${list}`);
+      pubsub.notify(`__subkeyspace@${db}__:${key}`, `${event}|${list}`);
     }
     if ((bits & KeyspaceEvent.SUBKEYEVENT) !== 0) {
       const message = `${withLength(key)}|${list}`;
-      pubsub.announce(`__subkeyevent@${db}__:${event}`, message);
+      pubsub.notify(`__subkeyevent@${db}__:${event}`, message);
     }
     // Nobody could tell where a key with a newline ends.
     if ((bits & KeyspaceEvent.SUBKEYSPACE_ITEM) !== 0 && !key.includes("\n")) {
       for (const field of fields) {
-        pubsub.announce(`__subkeyspaceitem@${db}__:${key}\n${field}`, event);
+        pubsub.notify(`__subkeyspaceitem@${db}__:${key}\n${field}`, event);
       }
     }
     if ((bits & KeyspaceEvent.SUBKEYSPACE_EVENT) !== 0) {
-      pubsub.announce(`__subkeyspaceevent@${db}__:${event}|${key}`, list);
+      pubsub.notify(`__subkeyspaceevent@${db}__:${event}|${key}`, list);
     }
   }
 }

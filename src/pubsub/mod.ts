@@ -9,7 +9,7 @@
 import { fromBytes } from "../base/byte_string.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
-import { Envelope } from "./_envelope.ts";
+import { Envelope, type SubscriberFilter } from "./_envelope.ts";
 import { NameCache } from "./_name_cache.ts";
 import {
   type Subscriber,
@@ -17,7 +17,7 @@ import {
   Subscriptions,
 } from "./_subscriber.ts";
 
-export { Notifications } from "./_notifications.ts";
+export { type EventSource, Notifications } from "./_notifications.ts";
 export { Subscriptions } from "./_subscriber.ts";
 export type { Subscriber, SubscriptionKind } from "./_subscriber.ts";
 
@@ -30,6 +30,20 @@ export type TakeMessage = (
   channel: Uint8Array,
   message: Uint8Array,
 ) => void;
+
+/** Connects the subscribers of a forwarding port to the events of all shards. */
+export interface PubSubRelay {
+  /** Whether a client gets notifications, and other nodes' shard messages, from the relay alone. */
+  covers(client: Subscriber): boolean;
+  onSubscription(
+    client: Subscriber,
+    kind: SubscriptionKind,
+    name: string,
+    isAdded: boolean,
+  ): void;
+  /** Sends a message to other nodes' covered subscribers; the bytes are valid during the call. */
+  publishShard(name: string, message: Uint8Array): void;
+}
 
 /** A pattern in the core's memory, to be matched there. */
 interface Pattern {
@@ -52,6 +66,14 @@ export class PubSub {
   hold: ((deliver: () => void) => void) | undefined = undefined;
   /** Sends messages to the subscribers at other nodes, in a cluster. */
   sendElsewhere: TakeMessage | undefined = undefined;
+  /** Present in a node of a cluster. */
+  relay: PubSubRelay | undefined = undefined;
+  /** Selects the receivers of the message that is being delivered. */
+  #filter: SubscriberFilter | undefined = undefined;
+  readonly #isCovered: SubscriberFilter = (client) =>
+    this.relay?.covers(client) === true;
+  readonly #isUncovered: SubscriberFilter = (client) =>
+    !this.#isCovered(client);
   readonly #core: Core;
   readonly #envelope: Envelope;
   readonly #nameCache: NameCache;
@@ -133,6 +155,7 @@ export class PubSub {
     const { bytes } = subscriptions;
     subscriptions.add(kind, name);
     this.#retain(subscriptions.bytes - bytes);
+    this.relay?.onSubscription(client, kind, name, true);
     if (isFirst && ++this.#clients === 1) this.#onChange();
     return subscriptions.count(kind);
   }
@@ -203,6 +226,7 @@ export class PubSub {
     for (const [name, subscribers] of [...this.#shardChannels]) {
       if (!isGone(name)) continue;
       for (const client of [...subscribers]) {
+        if (this.#isCovered(client)) continue;
         const count = this.unsubscribe(client, "shardChannels", name);
         const text = leavingMessage(client.protocol, name, count);
         const ptr = this.#put(text);
@@ -220,6 +244,7 @@ export class PubSub {
 
   /** The last subscriber's set is dropped as it is: V8 would allocate an emptied one anew. */
   #leave(client: Subscriber, kind: SubscriptionKind, name: string): void {
+    this.relay?.onSubscription(client, kind, name, false);
     if (kind === "patterns") {
       const pattern = this.#patterns.get(name)!;
       if (pattern.subscribers.size > 1) pattern.subscribers.delete(client);
@@ -271,7 +296,7 @@ export class PubSub {
           messagePtr,
           messageLength,
         );
-        receivers += envelope.deliver(subscribers);
+        receivers += envelope.deliver(subscribers, this.#filter);
       }
       for (const pattern of this.#patterns.values()) {
         const { ptr, length } = pattern;
@@ -284,7 +309,7 @@ export class PubSub {
           messagePtr,
           messageLength,
         );
-        receivers += envelope.deliver(pattern.subscribers);
+        receivers += envelope.deliver(pattern.subscribers, this.#filter);
       }
     } finally {
       envelope.discard();
@@ -352,7 +377,7 @@ export class PubSub {
       messageLength,
     );
     try {
-      return this.#envelope.deliver(subscribers);
+      return this.#envelope.deliver(subscribers, this.#filter);
     } finally {
       this.#envelope.discard();
       x.outputSelect(selected);
@@ -370,25 +395,60 @@ export class PubSub {
     messagePtr: number,
     messageLength: number,
   ): boolean {
-    const { sendElsewhere } = this;
-    if (sendElsewhere === undefined) return false;
+    if (this.sendElsewhere === undefined) return false;
     const core = this.#core;
     const channel = core.view(channelPtr, channelLength);
     const message = core.view(messagePtr, messageLength);
-    if (this.hold === undefined) sendElsewhere(audience, channel, message);
+    if (this.hold === undefined) this.#send(audience, channel, message);
     else {
       const copies = [channel.slice(), message.slice()] as const;
-      this.hold(() => sendElsewhere(audience, ...copies));
+      this.hold(() => this.#send(audience, ...copies));
     }
     return true;
   }
 
+  #send(audience: Audience, channel: Uint8Array, message: Uint8Array): void {
+    this.sendElsewhere!(audience, channel, message);
+    if (audience === "shard") {
+      this.relay?.publishShard(fromBytes(channel), message);
+    }
+  }
+
   /** Delivers a message that another node has sent, or as much as there is memory for. */
   readonly receive: TakeMessage = (audience, channel, message) => {
-    const text = fromBytes(message);
-    if (audience === "shard") this.#announceShard(fromBytes(channel), text);
-    else this.announce(fromBytes(channel), text);
+    const filter = audience === "shard" ? this.#isUncovered : undefined;
+    this.#deliverNow(audience, fromBytes(channel), fromBytes(message), filter);
   };
+
+  /** Delivers an event of the relay to the subscribers that it covers. */
+  deliverRelayed(audience: Audience, channel: string, message: string): void {
+    this.#deliverNow(audience, channel, message, this.#isCovered);
+  }
+
+  /** Delivers a keyspace notification to the subscribers that the relay does not cover. */
+  notify(channel: string, message: string): void {
+    if (this.relay === undefined) return this.announce(channel, message);
+    if (this.hold !== undefined) {
+      return this.hold(() => this.notify(channel, message));
+    }
+    this.#deliverNow("channel", channel, message, this.#isUncovered);
+  }
+
+  /** A script that is suspended meanwhile must not hold the message, or roll it back. */
+  #deliverNow(
+    audience: Audience,
+    channel: string,
+    message: string,
+    filter: SubscriberFilter | undefined,
+  ): void {
+    const { hold } = this;
+    this.hold = undefined;
+    this.#filter = filter;
+    if (audience === "shard") this.#announceShard(channel, message);
+    else this.announce(channel, message);
+    this.#filter = undefined;
+    this.hold = hold;
+  }
 
   /**
    * `publish` for byte strings. What finds no memory is not delivered: whoever

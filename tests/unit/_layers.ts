@@ -11,6 +11,7 @@ const CLUSTER = [
   "cluster/metadata_store",
   "cluster/bus",
   "cluster/forwarding",
+  "cluster/events",
 ];
 const FIGURES = ["monitoring/log", "monitoring/stats"];
 const COMMANDS = ["commands", "types"];
@@ -39,7 +40,9 @@ const SERVER_PARTS: Record<string, readonly string[]> = {
   "replication/node": ["server/execution", "server/clients"],
   "cluster/bus/node": ["server/clients"],
   "cluster/forwarding/node": ["server/execution", "server/clients"],
+  "cluster/events/node": ["server/changes", "server/clients"],
   "cluster/node": [
+    "cluster/events/node",
     ...["server/clients", "server/execution", "cluster/bus/node"],
     ...["cluster/forwarding/node", "cluster/slot_migration/node"],
   ],

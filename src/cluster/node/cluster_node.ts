@@ -44,6 +44,7 @@ import {
   receiveStandIns,
   type StandInParts,
 } from "../forwarding/node/stand_ins.ts";
+import * as events from "../events/node/cluster_events.ts";
 import { forwardingMap } from "./forwarding_map.ts";
 import { CopyOffsets } from "./copy_offsets.ts";
 import { DeletedSlots } from "./deleted_slots.ts";
@@ -66,7 +67,7 @@ import { ViewKeeper } from "./view_keeper.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
 
 /** Parts of the server that belong to its being a node. */
-export type ClusterNodeParts = OwnParts & MovingParts;
+export type ClusterNodeParts = OwnParts & MovingParts & events.EventsParts;
 
 interface OwnParts extends UnfinishedParts {
   readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
@@ -76,6 +77,7 @@ interface OwnParts extends UnfinishedParts {
   readonly clients: StandInParts["clients"];
   readonly executor: UnfinishedParts["executor"] & ForwardingParts["executor"];
   readonly dispatcher: ForwardingParts["dispatcher"];
+  readonly lane: ForwardingParts["lane"];
   readonly stats: ForwardingParts["stats"];
   readonly tracking: ForwardingParts["tracking"];
   afterWaitingEvents(callback: () => void): void;
@@ -148,6 +150,7 @@ export class ClusterNode implements ClusterControl {
   readonly neighbours: Neighbours;
   /** The way of clients' commands to other nodes. */
   readonly forwarding: Forwarding;
+  readonly events: events.ClusterEvents;
   readonly moves: NodeMoves;
   readonly health: NodeHealth;
   readonly #documents: DeltaStore;
@@ -221,6 +224,7 @@ export class ClusterNode implements ClusterControl {
     const { membership, mirror, view } = this.#keeper;
     this.routing = new Routing(parts, view);
     this.forwarding = new Forwarding(parts, this.routing, this.links);
+    this.events = new events.ClusterEvents(parts, this.links, view);
     receiveStandIns(parts, this.links, () => this.#hasData);
     this.#shard = new NodeShard({
       ...parts,
@@ -410,6 +414,7 @@ export class ClusterNode implements ClusterControl {
     this.#compactor.close();
     await Promise.all([this.#keeper.close(), this.#documents.close()]);
     this.forwarding.close();
+    this.events.close();
     await this.neighbours.close();
     this.#identity.close();
   }
@@ -428,6 +433,7 @@ export class ClusterNode implements ClusterControl {
   #follow(view: ClusterView, before: ClusterView): void {
     const { blocking, log, pubsub, touched, whenSettled } = this.#parts;
     this.routing.view = view;
+    this.events.follow(view);
     this.health.noteEntries(this.#keeper.formatProblem);
     this.#deleted.follow(view, before);
     this.#departure?.follow();

@@ -15,6 +15,8 @@ export const FORMATS = {
   bus: 1,
   /** The cluster's document. Version 2 is a delta (document_delta.ts). */
   document: 2,
+  /** Feeds of events and the question for key counts (decision 0077). */
+  events: 1,
   /** The slot journal in a shard's record (R29, S9 to S11). */
   journal: 1,
   /** A shard's record. */
@@ -32,6 +34,7 @@ const UNPUBLISHED: Formats = { bus: 1, document: 1, record: 1, store: 1 };
 const TITLES: Readonly<Record<FormatName, string>> = {
   bus: "cluster bus protocol",
   document: "cluster configuration",
+  events: "event feed",
   journal: "slot journal",
   record: "shard record",
   store: "cluster store",

@@ -95,6 +95,7 @@ function clientTrackingHandler(call: Call): void {
     const problem = problemOf(call, options);
     if (problem !== undefined) return reply.error(problem);
     services.tracking.enable(client, options);
+    services.cluster?.events.holdUntilConfirmed(client);
   } else return reply.error(errors.SYNTAX);
   reply.ok();
 }

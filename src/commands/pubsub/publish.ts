@@ -42,7 +42,7 @@ function spublishHandler(call: Call): void {
 
 /** Delivers the message here, and has subscribers elsewhere hear it, too. */
 function send(call: Call, audience: "channel" | "shard"): void {
-  const { pubsub } = call.services;
+  const { cluster, pubsub } = call.services;
   const channel = call.argPtr(1);
   const channelLength = call.argLength(1);
   const message = call.argPtr(2);
@@ -53,5 +53,11 @@ function send(call: Call, audience: "channel" | "shard"): void {
   if (!pubsub.spread(audience, channel, channelLength, message, length)) {
     call.forceReplication();
   }
-  call.reply.integer(receivers);
+  const remote = audience === "shard" && cluster !== undefined
+    ? cluster.events.remoteSubscribers(
+      call.client,
+      pubsub.nameAt(channel, channelLength),
+    )
+    : 0;
+  call.reply.integer(receivers + remote);
 }

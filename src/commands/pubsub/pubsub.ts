@@ -118,10 +118,10 @@ function replyNames(call: Call, kind: "channels" | "shardChannels"): void {
     replyUnknownSubcommand(call);
     return;
   }
-  const { core, reply, services, x } = call;
+  const { core, reply, x } = call;
   const mark = reply.deferred();
   let count = 0;
-  for (const name of services.pubsub.names(kind)) {
+  for (const name of namesOf(call, kind)) {
     const isWanted = call.argc === 2 ||
       x.globMatch(
           call.argPtr(2),
@@ -137,12 +137,26 @@ function replyNames(call: Call, kind: "channels" | "shardChannels"): void {
   reply.deferredArray(mark, count);
 }
 
+/** The channels of this node; for shard channels, also those that the client sees elsewhere. */
+function namesOf(
+  { client, services: { cluster, pubsub } }: Call,
+  kind: "channels" | "shardChannels",
+): Iterable<string> {
+  const names = pubsub.names(kind);
+  return kind === "channels" || cluster === undefined
+    ? names
+    : new Set([...names, ...cluster.events.remoteShardChannels(client)]);
+}
+
 function replyCounts(call: Call, kind: "channels" | "shardChannels"): void {
   const { reply, services } = call;
   reply.array((call.argc - 2) * 2);
   for (let i = 2; i < call.argc; i++) {
     const name = services.pubsub.nameAt(call.argPtr(i), call.argLength(i));
     reply.bulk(call.argPtr(i), call.argLength(i));
-    reply.integer(services.pubsub.subscriberCount(kind, name));
+    const remote = kind === "shardChannels"
+      ? services.cluster?.events.remoteSubscribers(call.client, name) ?? 0
+      : 0;
+    reply.integer(services.pubsub.subscriberCount(kind, name) + remote);
   }
 }

@@ -137,6 +137,7 @@ function begin(call: Call, kind: SubscriptionKind): void {
     call.reply.integer(count);
   }
   call.x.outputSelect(selected);
+  call.services.cluster?.events.holdUntilConfirmed(call.client);
 }
 
 function end(call: Call, kind: SubscriptionKind): void {
@@ -158,6 +159,7 @@ function end(call: Call, kind: SubscriptionKind): void {
     call.reply.integer(client.subscriptions?.count(kind) ?? 0);
   }
   call.x.outputSelect(selected);
+  call.services.cluster?.events.holdUntilConfirmed(call.client);
 }
 
 function nameAt(call: Call, index: number): string {

@@ -1,5 +1,6 @@
 /** Reading and changing the configuration. */
 
+import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { replyHelp } from "../help.ts";
@@ -115,8 +116,11 @@ function configSetHandler(call: Call): void {
   });
   const { settling } = config;
   if (settling !== undefined) call.client.port.holdReplies(settling);
-  if (problem === null) call.reply.ok();
-  else call.reply.error(problem);
+  if (problem !== null) return call.reply.error(problem);
+  if (pairs.some(([name]) => lowerCase(name) === "notify-keyspace-events")) {
+    call.services.cluster?.events.shareSetting(call.client);
+  }
+  call.reply.ok();
 }
 
 function configResetstatHandler(call: Call): void {

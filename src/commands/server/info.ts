@@ -3,6 +3,7 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../call.ts";
 import type { Services } from "../services.ts";
+import type { WholeKeyspace } from "../services/cluster.ts";
 import { type CommandSpec, string } from "../spec.ts";
 import type { InfoSection } from "./_info_text.ts";
 import { datatypeLines } from "./info_datatypes.ts";
@@ -126,14 +127,19 @@ export function infoFields(
 function infoHandler(call: Call): void {
   const wanted: string[] = [];
   for (let i = 1; i < call.argc; i++) wanted.push(lowerCase(call.argText(i)));
-  call.reply.verbatim(infoText(call.services, wanted));
+  const { services } = call;
+  const sections = sectionsOf(services, wanted);
+  const reply = ({ reply }: Call, whole?: WholeKeyspace) =>
+    reply.verbatim(infoText(services, sections, whole));
+  const isGathered = sections.some(({ title }) => title === "Keyspace") &&
+    services.cluster?.events.gatherKeyspace(call, reply);
+  if (!isGathered) reply(call);
 }
 
-/** The text of some sections, named in lower case; of the default ones without names. */
-function infoText(services: Services, wanted: readonly string[]): string {
+/** Some sections, named in lower case; the default ones without names. */
+function sectionsOf(services: Services, wanted: readonly string[]): Section[] {
   const isDefault = wanted.length === 0 || wanted.includes("default");
   const isAll = wanted.includes("all") || wanted.includes("everything");
-  services.figures.settle();
   return SECTIONS.filter((one) =>
     (one.title !== "LSM" || services.lsm !== undefined) &&
     (one.title !== "Cluster Info" || services.cluster !== undefined) &&
@@ -141,8 +147,23 @@ function infoText(services: Services, wanted: readonly string[]): string {
     (one.title !== "JSON" || services.json.count > 0) &&
     (isAll || (isDefault && one.isDefault) ||
       one.names.some((name) => wanted.includes(name)))
-  ).map((one) =>
-    [`# ${one.title}`, ...one.lines(services)].map((line) => `${line}\r\n`)
+  );
+}
+
+/** @param whole the figures of all shards, for a client of a forwarding port */
+function infoText(
+  services: Services,
+  sections: readonly Section[],
+  whole: WholeKeyspace | undefined,
+): string {
+  services.figures.settle();
+  const linesOf = ({ title, lines }: Section): readonly string[] => {
+    if (whole === undefined) return lines(services);
+    if (title === "Cluster") return [...lines(services), whole.ownField];
+    return title === "Keyspace" ? whole.lines : lines(services);
+  };
+  return sections.map((one) =>
+    [`# ${one.title}`, ...linesOf(one)].map((line) => `${line}\r\n`)
       .join("")
   ).join("\r\n");
 }

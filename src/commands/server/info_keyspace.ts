@@ -3,6 +3,12 @@
 import type { Core } from "../../core/mod.ts";
 import type { Services } from "../services.ts";
 
+/** The parts of the server that `# Keyspace` reports on. */
+export type KeyspaceSources = Pick<
+  Services,
+  "core" | "keyspace" | "lsm" | "clock" | "random"
+>;
+
 /** Keys of a database looked at; with fewer that expire, all of them. */
 const SAMPLES = 64;
 
@@ -24,7 +30,7 @@ function sampleExpiry({ x }: Core, db: number): ExpirySample {
 }
 
 /** Of keys in memory and of those on disk, each as far as there are any. */
-function averageTtlMs(services: Services, db: number): number {
+function averageTtlMs(services: KeyspaceSources, db: number): number {
   const { core, lsm, clock, random } = services;
   const inMemoryMs = sampleExpiry(core, db).averageTtlMs;
   const cold = core.x.coldVolatileKeys(db);
@@ -41,7 +47,7 @@ function averageTtlMs(services: Services, db: number): number {
 }
 
 /** `# Keyspace`: the databases that have keys. */
-export function keyspaceLines(services: Services): string[] {
+export function keyspaceLines(services: KeyspaceSources): string[] {
   const { core, keyspace } = services;
   const { x } = core;
   const lines: string[] = [];

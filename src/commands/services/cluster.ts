@@ -108,8 +108,32 @@ export interface ClusterHealth {
   readonly formatProblem: string | undefined;
 }
 
+/** INFO keyspace for all shards. */
+export interface WholeKeyspace {
+  readonly lines: readonly string[];
+  /** The line of the Cluster section that has this node's share. */
+  readonly ownField: string;
+}
+
+/** The events and figures of all shards, for the clients of a forwarding port. */
+export interface EventsControl<Call> {
+  /** Holds the reply until the other nodes know what the command has subscribed to. */
+  holdUntilConfirmed(client: Client): void;
+  /** The client has set `notify-keyspace-events`: the other nodes take the same value. */
+  shareSetting(client: Client): void;
+  /** The subscribers of a shard channel on other nodes, if the client is to count them. */
+  remoteSubscribers(client: Client, name: string): number;
+  remoteShardChannels(client: Client): Iterable<string>;
+  /** Replies later, with all shards' figures. False if the client gets this node's. */
+  gatherKeyspace(
+    call: Call,
+    reply: (call: Call, whole: WholeKeyspace) => void,
+  ): boolean;
+}
+
 /** See the top of the file. */
 export interface ClusterControl<Call> {
+  readonly events: EventsControl<Call>;
   readonly view: ClusterView;
   readonly health: ClusterHealth;
   /** `text` has the state of each node in `cluster-peers`. */

@@ -42,6 +42,24 @@ interface Audience {
   readonly clients: Set<Client>;
   /** Keys changed since they were last told, and who changed them last. */
   keys: Map<string, Client | undefined>;
+  /** The same for keys that changed on other nodes. */
+  remoteKeys: Map<string, Client | undefined>;
+}
+
+/** Connects the tracking clients of a forwarding port to the changes of all shards. */
+export interface TrackingRelay {
+  /** Whether a client is told of changes on other nodes. */
+  covers(client: Client): boolean;
+  /** Whether a replica's client hears of replicated writes from the master instead. */
+  hearsMaster(client: Client): boolean;
+  /** The client of this node for which a proxy client writes, or else that one itself. */
+  authorOf(client: Client): Client | undefined;
+  /** Has the owners of keys track them; returns what to call behind the reply. */
+  track(client: Client, keys: readonly string[]): () => void;
+  /** A client has turned tracking on, or is about to turn it off. */
+  onTracking(client: Client, isOn: boolean): void;
+  onTouched(key: string, author: Client | undefined): void;
+  onFlushed(): void;
 }
 
 /** Parts of the server that tracking uses. */
@@ -77,6 +95,10 @@ export class Tracking implements TrackingControl, TouchedListener {
   current: Client | undefined = undefined;
   /** Its command is being run: it has no reply yet. */
   isExecuting = false;
+  /** Present in a node of a cluster. */
+  relay: TrackingRelay | undefined = undefined;
+  /** Other nodes track keys of this one, and need to know who changes them. */
+  isObserved = false;
 
   readonly #parts: TrackingParts;
   /** Clients that are told. */
@@ -107,6 +129,11 @@ export class Tracking implements TrackingControl, TouchedListener {
   /** Whether changes of keys may concern anybody. */
   get isActive(): boolean {
     return this.#isActive;
+  }
+
+  /** The client whose change is being reported; undefined for the server's own. */
+  get author(): Client | undefined {
+    return this.#isDropping ? undefined : this.current;
   }
 
   get clientCount(): number {
@@ -145,6 +172,7 @@ export class Tracking implements TrackingControl, TouchedListener {
       prefixes: all,
     };
     this.#clients.add(client);
+    this.relay?.onTracking(client, true);
     if (this.#known.has(client)) return;
     this.#known.add(client);
     this.#isActive = true;
@@ -155,6 +183,7 @@ export class Tracking implements TrackingControl, TouchedListener {
   disable(client: Client): void {
     const { tracking } = client;
     if (tracking === undefined) return;
+    this.relay?.onTracking(client, false);
     for (const prefix of tracking.prefixes) {
       const audience = this.#audiences.get(prefix);
       this.#countPrefix(client, -bytesOf(prefix));
@@ -178,7 +207,7 @@ export class Tracking implements TrackingControl, TouchedListener {
   #audienceOf(prefix: string): Audience {
     let audience = this.#audiences.get(prefix);
     if (audience === undefined) {
-      audience = { clients: new Set(), keys: new Map() };
+      audience = { clients: new Set(), keys: new Map(), remoteKeys: new Map() };
       this.#audiences.set(prefix, audience);
     }
     return audience;
@@ -276,11 +305,7 @@ export class Tracking implements TrackingControl, TouchedListener {
    * Returns a function that invalidates those that the client may cache.
    */
   invalidator(client: Client, keys: readonly string[]): () => void {
-    const tracking = client.tracking!;
-    const prefixes = tracking.isBroadcast ? [...tracking.prefixes] : [""];
-    const cached = this.#isNotWanted(tracking)
-      ? []
-      : keys.filter((key) => prefixes.some((one) => key.startsWith(one)));
+    const cached = this.#cachedOf(client, keys);
     return () => {
       if (client.tracking === undefined) return;
       // One message per key, as in Redis: redis-py fails on a list of MGET's keys.
@@ -288,9 +313,51 @@ export class Tracking implements TrackingControl, TouchedListener {
     };
   }
 
+  /**
+   * Like `invalidator`, but the keys that are read are tracked at their owners. The client's
+   * copies of the keys that it writes are invalidated behind the reply, as on one server.
+   */
+  tracker(
+    client: Client,
+    read: readonly string[],
+    written: readonly string[],
+  ): () => void {
+    if (!this.relay?.covers(client)) return this.invalidator(client, read);
+    const afterReads = this.relay.track(client, this.#cachedOf(client, read));
+    return () => {
+      afterReads();
+      if (client.tracking?.isNoLoop !== false) return;
+      for (const key of written) {
+        if (this.#table.get(key)?.has(client.id)) this.invalidate(key);
+      }
+    };
+  }
+
+  /** Those of the keys that the client's present command lets it cache. */
+  #cachedOf(client: Client, keys: readonly string[]): readonly string[] {
+    const tracking = client.tracking!;
+    const prefixes = tracking.isBroadcast ? [...tracking.prefixes] : [""];
+    return this.#isNotWanted(tracking)
+      ? []
+      : keys.filter((key) => prefixes.some((one) => key.startsWith(one)));
+  }
+
+  /** A client has been sent the reply of a forwarded command that read a key. */
+  afterRemoteRead(client: Client, key: string, isStale: boolean): void {
+    if (client.tracking === undefined) return;
+    if (isStale) this.#send(client, keyArray([key]));
+    else if (!client.tracking.isBroadcast) this.#noteKey(client, key);
+  }
+
   #note(client: Client, index: number): void {
     const { core } = this.#parts;
-    const key = core.text(core.x.argPtr(index), core.x.argLength(index));
+    this.#noteKey(
+      client,
+      core.text(core.x.argPtr(index), core.x.argLength(index)),
+    );
+  }
+
+  #noteKey(client: Client, key: string): void {
     // One command or script has read more than `limitTable` could give up in time.
     if (this.#tableBytes > this.#parts.retained.bytesMax) {
       this.#tellOfEverything();
@@ -328,33 +395,60 @@ export class Tracking implements TrackingControl, TouchedListener {
    * changed before is the current client's doing, the removal is nobody's.
    */
   dropping(isDone: boolean): void {
-    if (!this.isActive) return;
+    if (!this.isActive && !this.isObserved) return;
     this.#isDropping = isDone;
     this.#parts.keys.drain();
     this.#isDropping = false;
   }
 
   touched(_db: number, key: string): void {
-    if (this.#audiences.size > 0) {
-      const author = this.#isDropping ? undefined : this.current;
-      for (const [prefix, audience] of this.#audiences) {
-        if (!key.startsWith(prefix)) continue;
-        audience.keys.set(key, author);
-        this.#scheduleBroadcast();
-      }
+    const author = this.author &&
+      (this.relay?.authorOf(this.author) ?? this.author);
+    this.relay?.onTouched(key, author);
+    if (this.#audiences.size > 0) this.#collect("keys", key, author);
+    this.invalidate(key, author);
+  }
+
+  /** Another node reports a change. A NOLOOP author keeps its copy, and so stays in the table. */
+  changedElsewhere(key: string, author: Client | undefined): void {
+    this.#collect("remoteKeys", key, author);
+    const isKept = author?.tracking?.isNoLoop &&
+      this.#table.get(key)?.has(author.id);
+    this.invalidate(key, author);
+    if (isKept) this.#noteKey(author, key);
+  }
+
+  /** Adds a change to the next broadcast. */
+  #collect(
+    where: "keys" | "remoteKeys",
+    key: string,
+    author: Client | undefined,
+  ): void {
+    for (const [prefix, audience] of this.#audiences) {
+      if (!key.startsWith(prefix)) continue;
+      audience[where].set(key, author);
+      this.#scheduleBroadcast();
     }
-    this.#invalidate(key);
   }
 
   everythingTouched(): void {
     this.flushed();
   }
 
+  keysLeft(hasLeft: (key: string) => boolean): Promise<void> {
+    return this.invalidateWhere(hasLeft);
+  }
+
+  /** Tells one client that any key may have changed. */
+  invalidateAll(client: Client): void {
+    if (client.tracking !== undefined) this.#send(client, null);
+  }
+
   /** There may be a million: others have their turns meanwhile. */
-  async keysLeft(hasLeft: (key: string) => boolean): Promise<void> {
+  async invalidateWhere(hasLeft: (key: string) => boolean): Promise<void> {
     let count = 0;
     for (const key of this.#table.keys()) {
-      if (hasLeft(key)) this.#parts.outcomes.run(() => this.#invalidate(key));
+      if (hasLeft(key)) this.invalidate(key);
       if (++count % LEFT_AT_ONCE !== 0) continue;
       await new Promise((resolve) => setTimeout(resolve, 0));
     }
@@ -362,7 +456,10 @@ export class Tracking implements TrackingControl, TouchedListener {
 
   /** Tells of everything at once. */
   flushed(): void {
-    this.#parts.outcomes.run(() => this.#tellOfEverything());
+    this.#parts.outcomes.run(() => {
+      this.relay?.onFlushed();
+      this.#tellOfEverything();
+    });
   }
 
   #tellOfEverything(): void {
@@ -375,7 +472,7 @@ export class Tracking implements TrackingControl, TouchedListener {
   }
 
   /** Tells the clients that have read the key, and forgets that they have. */
-  #invalidate(key: string): void {
+  invalidate(key: string, author?: Client): void {
     const ids = this.#table.get(key);
     if (ids === undefined) return;
     this.#table.delete(key);
@@ -388,7 +485,7 @@ export class Tracking implements TrackingControl, TouchedListener {
       if (client === undefined || tracking === undefined) continue;
       if (tracking.isBroadcast) continue;
       const isCurrent = client === this.current;
-      if (isCurrent && tracking.isNoLoop) continue;
+      if ((isCurrent || client === author) && tracking.isNoLoop) continue;
       if (isCurrent && this.isExecuting) this.#pending.push(key);
       else if (this.#isDropping && !isCurrent) this.#sendLater(client, key);
       else this.#send(client, keyArray([key]));
@@ -408,7 +505,7 @@ export class Tracking implements TrackingControl, TouchedListener {
     let effort = TRACKING_EVICTED_MAX * ++this.#overfull;
     for (const key of this.#table.keys()) {
       if (effort-- === 0) return;
-      this.#invalidate(key);
+      this.invalidate(key);
       if (!this.#isOverfull) break;
     }
     this.#overfull = 0;
@@ -434,16 +531,22 @@ export class Tracking implements TrackingControl, TouchedListener {
     if (!this.#isBroadcastDue) return;
     this.#isBroadcastDue = false;
     for (const prefix of [...this.#audiences.keys()].sort()) {
-      this.#broadcastTo(this.#audiences.get(prefix)!);
+      const audience = this.#audiences.get(prefix)!;
+      this.#broadcastTo(audience, "keys");
+      this.#broadcastTo(audience, "remoteKeys");
     }
   }
 
-  #broadcastTo(audience: Audience): void {
-    if (audience.keys.size === 0) return;
-    const changes = [...audience.keys].sort(([a], [b]) => a < b ? -1 : 1);
-    audience.keys = new Map();
+  #broadcastTo(audience: Audience, where: "keys" | "remoteKeys"): void {
+    if (audience[where].size === 0) return;
+    const changes = [...audience[where]].sort(([a], [b]) => a < b ? -1 : 1);
+    audience[where] = new Map();
     const all = keyArray(changes.map(([key]) => key));
     for (const client of audience.clients) {
+      const isTold = where === "keys"
+        ? !this.relay?.hearsMaster(client)
+        : this.relay!.covers(client);
+      if (!isTold) continue;
       if (!client.tracking?.isNoLoop) {
         this.#send(client, all);
         continue;

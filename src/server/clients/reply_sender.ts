@@ -73,6 +73,8 @@ export class ReplySender implements HeldConnection, PushTarget {
   readonly #limit = new OutputLimitCheck();
   /** Replies wait at the reply gate, and the client's next commands for them. */
   #isHeld = false;
+  /** The promises of `holdUntil` that have not resolved. */
+  #holdCount = 0;
   /** Since they wait, something was added to them. */
   #hasNewer = false;
   readonly #replyPeak: ReplyPeak;
@@ -113,7 +115,10 @@ export class ReplySender implements HeldConnection, PushTarget {
 
   holdUntil(until: Promise<void>): void {
     this.#isHeld = true;
-    until.then(() => this.release());
+    this.#holdCount++;
+    until.then(() => {
+      if (--this.#holdCount === 0) this.release();
+    });
   }
 
   flush(): void {

@@ -70,6 +70,7 @@ const FOR_SUBSCRIBERS = new Set([
 
 /** Answers for keys that other nodes of the cluster serve. */
 export interface ClusterRoutes {
+  readonly events: { covers(client: Client): boolean };
   readonly routing: {
     refusal: Check;
     scriptRefusal: ScriptCheck;
@@ -511,7 +512,19 @@ export class Refusals {
       {
         name: "keys of another shard",
         isInForce: () => parts.cluster !== undefined && isForwarding(),
+        concerns: ({ fullName }) => fullName !== "ssubscribe",
         ...both((client, entry) => parts.forwarding!.refusal(client, entry)),
+      },
+      {
+        name: "channels of another shard",
+        isInForce: () => parts.cluster !== undefined && isForwarding(),
+        concerns: ({ fullName }) => fullName === "ssubscribe",
+        ...both((client, entry) => {
+          const refusal = parts.forwarding!.refusal(client, entry);
+          const isCovered = !client.inMulti &&
+            parts.cluster!.events.covers(client);
+          return isCovered ? undefined : refusal;
+        }),
       },
       {
         name: "keys that a script does not find here",

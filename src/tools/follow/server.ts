@@ -7,6 +7,7 @@ import {
   RespError,
   type RespReply,
 } from "../../base/resp_client.ts";
+import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
 import type { Endpoint } from "./options.ts";
 
 /** A connection to a server, as `RespClient` is one. */
@@ -37,7 +38,7 @@ export class Info {
   readonly #fields: ReadonlyMap<string, string>;
 
   constructor(text: string) {
-    this.text = text;
+    this.text = withOwnKeyspace(text);
     this.#fields = new Map(
       text.split("\r\n").filter((line) => line.includes(":")).map((line) => {
         const end = line.indexOf(":");

@@ -1,5 +1,6 @@
 /** Table of the nodes of a cluster on this machine. */
 
+import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import {
   type ClientParts,
@@ -59,7 +60,7 @@ async function ask(
 ): Promise<NodeReport | string> {
   try {
     using client = await NodeClient.connect(parts, node);
-    const info = await client.call("INFO");
+    const info = withOwnKeyspace(await client.call("INFO"));
     const cluster = await client.call("CLUSTER", "INFO");
     const nodes = await client.call("CLUSTER", "NODES");
     const [id, , , master, , , , , ...slots] = /^.*\bmyself\b.*$/m.exec(

@@ -32,7 +32,7 @@ import {
   SavedRequest,
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
-import { invalidatorOf } from "./remote_reads.ts";
+import { trackerOf } from "./remote_reads.ts";
 import {
   dropTransaction,
   execRefusal,
@@ -60,6 +60,7 @@ export interface ForwardingParts extends TransactionParts {
   readonly core: Core;
   readonly clock: Clock;
   readonly random: Random;
+  readonly lane: { readonly calls: number };
   /** Another number whenever users may have other rights. */
   readonly access: { readonly version: number };
   readonly stats: { countError(text: string): void };
@@ -83,7 +84,7 @@ export class Forwarding {
   readonly #sessions: Sessions;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
-  readonly #tools = new ClusterTools();
+  readonly #tools = new ClusterTools(() => this.#parts.lane.calls);
   /** The plan for the command that `refusal` was asked about last. */
   #plan: Plan = { kind: "here" };
   /** The connected clients that have had a command forwarded. */
@@ -327,7 +328,7 @@ export class Forwarding {
         },
       };
     }
-    const invalidate = invalidatorOf(this.#parts, client, entry);
+    const invalidate = trackerOf(this.#parts, client, entry);
     const onReply = !mayWait ? invalidate : () => {
       invalidate?.();
       state.endWait();
@@ -378,7 +379,7 @@ export class Forwarding {
       return;
     }
     const isHeard = dispatcher.noteForwarded(client, entry);
-    const invalidate = invalidatorOf(this.#parts, client, entry);
+    const invalidate = trackerOf(this.#parts, client, entry);
     client.blocked = AT_WORK;
     this.#divide(state, entry, { plan: found, command }).then((reply) => {
       if (client.isClosed) return;

@@ -48,6 +48,7 @@ export class PersonaWriter {
   #protocol = 0;
   #name = "";
   #isNoTouch = false;
+  #isNoLoop = false;
 
   /** @param version another number whenever users may have other rights */
   constructor(client: Client, version: () => number, personas: Personas) {
@@ -58,10 +59,11 @@ export class PersonaWriter {
 
   get(): Persona {
     const { user, db, protocol, name, isNoTouch } = this.#client;
+    const isNoLoop = this.#client.tracking?.isNoLoop === true;
     const version = this.#version();
     const isSame = user === this.#user && version === this.#versionSeen &&
       db === this.#db && protocol === this.#protocol && name === this.#name &&
-      isNoTouch === this.#isNoTouch;
+      isNoTouch === this.#isNoTouch && isNoLoop === this.#isNoLoop;
     if (isSame) return this.#persona;
     this.#user = user;
     this.#versionSeen = version;
@@ -69,11 +71,18 @@ export class PersonaWriter {
     this.#protocol = protocol;
     this.#name = name;
     this.#isNoTouch = isNoTouch;
+    this.#isNoLoop = isNoLoop;
     return this.#persona = this.#personas.unify([
       ...[user.name, String(db), String(protocol), name],
       ...[isNoTouch ? NO_TOUCH : "", rightsOf(user)],
+      ...isNoLoop ? [String(this.#client.id)] : [],
     ]);
   }
+}
+
+/** The ID of a client that must not be told of its own writes; undefined for others. */
+export function authorIdOf([, , , , , , id]: Persona): number | undefined {
+  return id === undefined ? undefined : Number(id);
 }
 
 /** Users of other nodes that are remembered, by name and rights. */

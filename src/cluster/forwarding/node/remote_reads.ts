@@ -1,6 +1,6 @@
 /**
- * Client-side caching of keys that another node serves. This node does not learn when
- * they change, so it invalidates them right behind the reply, and no client caches them.
+ * Client-side caching of keys that another node serves. They are either tracked at their
+ * owners (decision 0077), or invalidated right behind the reply.
  */
 
 import type { Client } from "../../../commands/client.ts";
@@ -14,6 +14,12 @@ export interface RemoteReadParts {
   readonly tracking: {
     /** Returns a function that invalidates those of the keys that the client may cache. */
     invalidator(client: Client, keys: readonly string[]): () => void;
+    /** Has the owners track the keys that are read; returns what to call behind the reply. */
+    tracker(
+      client: Client,
+      read: readonly string[],
+      written: readonly string[],
+    ): () => void;
   };
 }
 
@@ -27,27 +33,55 @@ export function invalidatorOf(
   entry: CommandEntry,
 ): (() => void) | undefined {
   if (client.tracking === undefined) return undefined;
-  const keys = entry.fullName === "exec"
-    ? queuedReadKeys(core, client)
-    : readKeys(core, entry);
-  return tracking.invalidator(client, [...new Set(keys)]);
+  return tracking.invalidator(client, keysOf(core, client, entry, isReader));
 }
 
-/** Keys that the command in the current frame reads; a script may read any that it declares. */
-function readKeys(core: Core, entry: CommandEntry): string[] {
-  const isReader = (entry.flagBits & FLAG_BITS.readonly) !== 0 ||
-    entry.spec.group === "scripting";
-  if (!isReader) return [];
-  const request = new FrameRequest(core, entry);
-  return request.keys().map((index) => request.text(index));
+/**
+ * Like {@linkcode invalidatorOf}, but the client may keep the keys until they change. It
+ * must be called before the command is sent, and that must travel on a session, which
+ * shares its link with the request to track the keys.
+ */
+export function trackerOf(
+  { core, tracking }: RemoteReadParts,
+  client: Client,
+  entry: CommandEntry,
+): (() => void) | undefined {
+  if (client.tracking === undefined) return undefined;
+  return tracking.tracker(
+    client,
+    keysOf(core, client, entry, isReader),
+    keysOf(core, client, entry, isWriter),
+  );
 }
 
-function queuedReadKeys(core: Core, { queue }: Client): string[] {
+/** A script may read any key that it declares. */
+function isReader({ flagBits, spec }: CommandEntry): boolean {
+  return (flagBits & FLAG_BITS.readonly) !== 0 || spec.group === "scripting";
+}
+
+function isWriter({ flagBits }: CommandEntry): boolean {
+  return (flagBits & FLAG_BITS.write) !== 0;
+}
+
+/** The distinct keys of the command in the current frame, or of those that EXEC runs. */
+function keysOf(
+  core: Core,
+  { queue }: Client,
+  entry: CommandEntry,
+  isWanted: (entry: CommandEntry) => boolean,
+): string[] {
+  const frameKeys = (one: CommandEntry) => {
+    const request = new FrameRequest(core, one);
+    return request.keys().map((index) => request.text(index));
+  };
+  if (entry.fullName !== "exec") {
+    return isWanted(entry) ? [...new Set(frameKeys(entry))] : [];
+  }
   // Without memory for a frame, the transaction is not sent either.
   if (core.x.framePush() === 0) return [];
   const keys = queue.flatMap(({ entry, frame }) =>
-    core.x.frameLoad(frame) === 0 ? [] : readKeys(core, entry)
+    isWanted(entry) && core.x.frameLoad(frame) !== 0 ? frameKeys(entry) : []
   );
   core.x.framePop();
-  return keys;
+  return [...new Set(keys)];
 }

@@ -13,7 +13,7 @@ import type { Clock, Stream } from "../../../base/interfaces.ts";
 import type { Core } from "../../../core/mod.ts";
 import { FlowStream } from "./flow_stream.ts";
 import { frameBytes } from "./frame_request.ts";
-import { PersonaReader } from "./personas.ts";
+import { authorIdOf, PersonaReader } from "./personas.ts";
 
 /** A client of whom nothing has been said yet: it may do nothing. */
 const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
@@ -47,9 +47,9 @@ export function receiveStandIns(
   );
   links.accept(
     COMMAND_FLOWS,
-    (flow, _words, { address }) =>
+    (flow, _words, { address, node }) =>
       isReady()
-        ? accept(parts, reader, flow, address)
+        ? accept(parts, reader, flow, address, node)
         : refuse(flow, address, LOADING),
   );
 }
@@ -66,6 +66,7 @@ function accept(
   reader: PersonaReader,
   flow: Flow,
   address: string,
+  node: string,
 ): FlowEvents {
   const stream = new FlowStream(flow, address);
   // In case that it does not come into being.
@@ -85,6 +86,9 @@ function accept(
         stream.refusal =
           "ERR The node that serves the keys does not recognize the forwarded client";
         stream.close();
+      } else {
+        const id = authorIdOf(words);
+        client.origin!.author = id === undefined ? undefined : { node, id };
       }
     };
   });

@@ -12,7 +12,7 @@ import type { Core } from "../../../core/mod.ts";
 import { ELSEWHERE } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { frameBytes, FrameRequest, wordBytes } from "./frame_request.ts";
-import { invalidatorOf, type RemoteReadParts } from "./remote_reads.ts";
+import { type RemoteReadParts, trackerOf } from "./remote_reads.ts";
 
 /** Parts of the server that transactions use. */
 export interface TransactionParts extends RemoteReadParts {
@@ -97,7 +97,7 @@ export function runTransaction(
   const isRepeatable = (client.queueFlags & CHANGES) === 0;
   const isHeard = parts.dispatcher.noteForwarded(client, entry);
   const commands = queuedCommands(parts, client);
-  const invalidate = invalidatorOf(parts, client, entry);
+  const invalidate = trackerOf(parts, client, entry);
   const db = client.queueDb;
   parts.executor.discardTransaction(client);
   pipeline.add({

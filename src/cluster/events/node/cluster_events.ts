@@ -1,0 +1,384 @@
+/**
+ * Shard channels, keyspace notifications and invalidations of all shards, for the clients
+ * of a forwarding port (decision 0077). While such clients listen to anything, this node
+ * keeps a feed from every other node. Replicas are included, so that the next owner of a
+ * slot already knows the interests.
+ */
+
+import type { Call } from "../../../commands/call.ts";
+import type { Client } from "../../../commands/client.ts";
+import type {
+  EventsControl,
+  WholeKeyspace,
+} from "../../../commands/services/cluster.ts";
+import type { Config } from "../../../config/mod.ts";
+import {
+  Notifications,
+  type PubSubRelay,
+  type Subscriber,
+  type SubscriptionKind,
+} from "../../../pubsub/mod.ts";
+import type { TrackingRelay } from "../../../server/changes/tracking.ts";
+import { frameOf } from "../../bus/frame_writer.ts";
+import type { Links } from "../../bus/links.ts";
+import { writableFormats } from "../../topology/formats.ts";
+import { UNKNOWN_FACTS } from "../../topology/node_facts.ts";
+import type { ClusterView } from "../../topology/view.ts";
+import { Feed, type FeedParts } from "../feed.ts";
+import { Inbox } from "../inbox.ts";
+import {
+  INTEREST_KINDS,
+  type InterestKind,
+  interestMaps,
+  mayHearNotifications,
+} from "../interests.ts";
+import {
+  ClusterKeyspace,
+  type ClusterKeyspaceParts,
+} from "./cluster_keyspace.ts";
+import {
+  LocalEvents,
+  type LocalEventsParts,
+  slotOfName,
+} from "./local_events.ts";
+import { RemoteKeys } from "./remote_keys.ts";
+import { receiveSetting, sendSetting, SETTING } from "./shared_setting.ts";
+
+/** Parts of the server that cluster-wide events use. */
+export type EventsParts = LocalEventsParts & ClusterKeyspaceParts & {
+  readonly config: Config;
+  readonly clients: {
+    all(): Iterable<Client>;
+    get(id: number): Client | undefined;
+  };
+  readonly replication: {
+    traitsOf(client: Client): { readonly isRelay: boolean };
+  };
+};
+
+/** Collects the interests of this node's clients, and delivers what the feeds bring. */
+export class ClusterEvents
+  implements EventsControl<Call>, PubSubRelay, TrackingRelay {
+  readonly #parts: EventsParts;
+  readonly #links: Links;
+  readonly #feeds = new Map<string, Feed>();
+  readonly #local: LocalEvents;
+  readonly #remoteKeys: RemoteKeys;
+  readonly #keyspace: ClusterKeyspace;
+  /** This node's own notifications, on their way to its covered subscribers. */
+  readonly #notifications: Notifications;
+  readonly #inbox = new Inbox();
+  #interests = interestMaps<Set<Subscriber>>();
+  /** Changes of the interests that the feeds have not been given. */
+  #unsent: Uint8Array[] = [];
+  /** Resolves when the other nodes know the latest change; undefined when they do. */
+  #confirming: Promise<void> | undefined = undefined;
+  #isUpdateDue = false;
+  /** The client that changed the interests last. */
+  #lastChanger: Subscriber | undefined = undefined;
+  #view: ClusterView;
+  /** The other nodes that have published their facts. */
+  #others: readonly string[] = [];
+  /** Forwarding is on, and every node reads the format `events`. */
+  #isOn = false;
+  #isClosed = false;
+
+  constructor(parts: EventsParts, links: Links, view: ClusterView) {
+    const { config, pubsub, tracking } = parts;
+    this.#parts = parts;
+    this.#links = links;
+    this.#view = view;
+    this.#local = new LocalEvents(
+      parts,
+      links,
+      view,
+      (node) => this.#inbox.fence(this.#feeds.get(node)?.drained()),
+    );
+    this.#remoteKeys = new RemoteKeys(tracking, this.#feeds, view);
+    this.#keyspace = new ClusterKeyspace(parts, links);
+    const count = () =>
+      this.#interests.channels.size + this.#interests.patterns.size;
+    this.#notifications = new Notifications(this.#local, {
+      get clientCount() {
+        return count();
+      },
+      notify: (channel, text) =>
+        this.#inbox.add(() => pubsub.deliverRelayed("channel", channel, text)),
+    });
+    this.#notifications.configure(config.values.notifyKeyspaceEvents);
+    receiveSetting(config, links);
+    config.onChange([SETTING, "cluster-forward"], () => {
+      this.#switch();
+      this.#recollect();
+      config.settle(this.#confirming);
+      return null;
+    });
+    pubsub.relay = tracking.relay = this;
+    this.follow(view);
+  }
+
+  follow(view: ClusterView): void {
+    this.#view = view;
+    this.#local.follow(view);
+    this.#remoteKeys.follow(view);
+    this.#switch();
+    if (this.#feeds.size > 0 || this.#isWanted) this.#updateFeeds();
+    for (const feed of this.#feeds.values()) {
+      if (!this.#mayServe(feed.node)) feed.giveUp();
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#updateFeeds();
+  }
+
+  /** Opens or closes the version gate (decision 0075). */
+  #switch(): void {
+    const { config, pubsub } = this.#parts;
+    const view = this.#view;
+    const others = [...view.nodes.values()].filter(({ id, facts }) =>
+      id !== view.me && facts !== UNKNOWN_FACTS
+    );
+    this.#others = others.map(({ id }) => id);
+    const isOn = config.values.clusterForward &&
+      writableFormats(others.map(({ facts }) => facts.formats)).events >= 1;
+    if (isOn === this.#isOn) return;
+    this.#isOn = isOn;
+    this.#remoteKeys.flush();
+    this.#recollect();
+    if (isOn) return;
+    pubsub.endShardChannels((name) =>
+      view.ownerOf(slotOfName(name)) !== view.myShard
+    );
+  }
+
+  /** `aikv-follow` is not covered: it needs each node's events in order with its replies. */
+  covers(subscriber: Subscriber): boolean {
+    const client = subscriber as Client;
+    return this.#isOn && !client.isDirect && !client.isClusterTool &&
+      client.origin === undefined &&
+      !this.#parts.replication.traitsOf(client).isRelay;
+  }
+
+  // ---------------------------------------------------------------- interests
+
+  onSubscription(
+    client: Subscriber,
+    kind: SubscriptionKind,
+    name: string,
+    isAdded: boolean,
+  ): void {
+    const isLocal = isAdded && kind !== "shardChannels" &&
+      !(this.#notifications.isConfigured && mayHearNotifications(kind, name));
+    if (!isLocal) this.#setInterest(client, kind, name, isAdded);
+  }
+
+  onTracking(client: Client, isOn: boolean): void {
+    for (const prefix of client.tracking!.prefixes) {
+      this.#setInterest(client, "prefixes", prefix, isOn);
+    }
+    const { hasClients } = this.#remoteKeys;
+    if (isOn && this.covers(client)) this.#remoteKeys.add(client);
+    else this.#remoteKeys.remove(client);
+    if (hasClients !== this.#remoteKeys.hasClients) this.#noteChange(client);
+  }
+
+  #setInterest(
+    client: Subscriber,
+    kind: InterestKind,
+    name: string,
+    isAdded: boolean,
+  ): void {
+    const byName = this.#interests[kind];
+    let clients = byName.get(name);
+    if (isAdded) {
+      if (!this.covers(client)) return;
+      byName.set(
+        name,
+        clients = (clients ?? new Set<Subscriber>()).add(client),
+      );
+    } else if (!clients?.delete(client)) return;
+    if (clients.size === 0) byName.delete(name);
+    this.#unsent.push(frameOf([kind, name, String(clients.size)]));
+    this.#notifications.update();
+    this.#noteChange(client);
+  }
+
+  /** Collects the interests again, because other clients or channels count now. */
+  #recollect(): void {
+    const { clients, config } = this.#parts;
+    this.#notifications.configure(config.values.notifyKeyspaceEvents);
+    for (const kind of INTEREST_KINDS) {
+      for (const name of this.#interests[kind].keys()) {
+        this.#unsent.push(frameOf([kind, name, "0"]));
+      }
+    }
+    this.#unsent.push(this.#classesFrame());
+    this.#interests = interestMaps();
+    for (const client of clients.all()) {
+      if (client.tracking !== undefined) this.onTracking(client, true);
+      for (const kind of ["channels", "patterns", "shardChannels"] as const) {
+        for (const name of client.subscriptions?.[kind] ?? []) {
+          this.onSubscription(client, kind, name, true);
+        }
+      }
+    }
+    this.#notifications.update();
+    this.#noteChange(undefined);
+  }
+
+  #classesFrame(): Uint8Array {
+    const bits = this.#parts.config.values.notifyKeyspaceEvents;
+    return frameOf(["classes", String(bits)]);
+  }
+
+  get #isWanted(): boolean {
+    return this.#remoteKeys.hasClients ||
+      INTEREST_KINDS.some((kind) => this.#interests[kind].size > 0);
+  }
+
+  /** The changes of one turn are sent and confirmed together. */
+  #noteChange(client: Subscriber | undefined): void {
+    this.#lastChanger = client;
+    const isUnheard = this.#feeds.size === 0 &&
+      (this.#others.length === 0 || !this.#isWanted);
+    if (isUnheard) this.#unsent = [];
+    if (isUnheard || this.#isUpdateDue) return;
+    this.#isUpdateDue = true;
+    const confirming = Promise.resolve().then(() => this.#sendChanges())
+      .then(() => {
+        if (this.#confirming !== confirming) return;
+        this.#confirming = undefined;
+        this.#updateFeeds();
+      });
+    this.#confirming = confirming;
+  }
+
+  #sendChanges(): Promise<unknown> {
+    const frames = this.#unsent;
+    this.#unsent = [];
+    this.#isUpdateDue = false;
+    this.#updateFeeds();
+    return Promise.all([...this.#feeds.values()].map((feed) => {
+      feed.send(frames);
+      return this.#mayServe(feed.node) ? feed.confirmed() : undefined;
+    }));
+  }
+
+  /** Whether a node runs and is a master, or could become one at any moment. */
+  #mayServe(node: string): boolean {
+    const { nodes, shardsByNode } = this.#view;
+    const shard = shardsByNode.get(node);
+    return nodes.get(node)?.health === "online" &&
+      (shard!.master.id === node || shard!.inSync.includes(node));
+  }
+
+  #updateFeeds(): void {
+    const isNeeded = this.#isOn && !this.#isClosed &&
+      (this.#isWanted || this.#confirming !== undefined);
+    const nodes = new Set(isNeeded ? this.#others : []);
+    for (const [node, feed] of this.#feeds) {
+      if (nodes.delete(node)) continue;
+      this.#feeds.delete(node);
+      feed.close();
+    }
+    for (const node of nodes) {
+      this.#feeds.set(node, new Feed(this.#feedParts(), node));
+    }
+  }
+
+  #feedParts(): FeedParts {
+    const { clients, pubsub, tracking } = this.#parts;
+    const remoteKeys = this.#remoteKeys;
+    return {
+      links: this.#links,
+      interests: () => [
+        this.#classesFrame(),
+        ...INTEREST_KINDS.flatMap((kind) =>
+          [...this.#interests[kind]].map(([name, { size }]) =>
+            frameOf([kind, name, String(size)])
+          )
+        ),
+      ],
+      deliver: (...message) => pubsub.deliverRelayed(...message),
+      onChanged: (key, id) => {
+        remoteKeys.outdate(key, clients.get(id));
+        tracking.changedElsewhere(key, clients.get(id));
+      },
+      onGone: (key) => {
+        remoteKeys.outdate(key);
+        tracking.invalidate(key);
+      },
+      onFlushed: () => remoteKeys.flush(),
+      onGap: (node) => remoteKeys.noteGap(node),
+      drained: (node) => this.#feeds.get(node)?.drained(),
+    };
+  }
+
+  // ----------------------------------------------------------------- commands
+
+  holdUntilConfirmed(client: Client): void {
+    if (this.#lastChanger !== client) return;
+    this.#lastChanger = undefined;
+    if (this.#confirming) client.port.holdReplies(this.#confirming);
+  }
+
+  shareSetting(client: Client): void {
+    if (!this.covers(client)) return;
+    const { config } = this.#parts;
+    const waits = this.#others.flatMap((node) => {
+      const applied = sendSetting(config, this.#links, node);
+      return this.#mayServe(node) ? [applied] : [];
+    });
+    client.port.holdReplies(Promise.all(waits).then(() => {}));
+  }
+
+  remoteSubscribers(client: Client, name: string): number {
+    const isCounted = client.origin !== undefined || this.covers(client);
+    return isCounted ? this.#local.subscriberCount(name) : 0;
+  }
+
+  remoteShardChannels(client: Client): Iterable<string> {
+    return this.covers(client) ? this.#local.shardChannels() : [];
+  }
+
+  gatherKeyspace(
+    call: Call,
+    reply: (call: Call, whole: WholeKeyspace) => void,
+  ): boolean {
+    return call.canBlock && this.covers(call.client) &&
+      !call.client.isConsole && this.#keyspace.gather(call, this.#view, reply);
+  }
+
+  publishShard(name: string, message: Uint8Array): void {
+    this.#local.publish(name, message);
+  }
+
+  // ----------------------------------------------------------------- tracking
+
+  track(client: Client, keys: readonly string[]): () => void {
+    return this.#remoteKeys.track(client, keys);
+  }
+
+  authorOf(client: Client): Client | undefined {
+    const author = client.origin?.author;
+    return author?.node === this.#view.me
+      ? this.#parts.clients.get(author.id)
+      : client;
+  }
+
+  hearsMaster(client: Client): boolean {
+    return this.#parts.followsMaster && !client.isReadOnly &&
+      this.covers(client);
+  }
+
+  onTouched(key: string, author: Client | undefined): void {
+    this.#remoteKeys.outdate(key, author);
+  }
+
+  onFlushed(): void {
+    this.#remoteKeys.outdateAll();
+    this.#local.everythingTouched();
+  }
+}

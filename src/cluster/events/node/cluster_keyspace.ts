@@ -1,0 +1,90 @@
+/** INFO keyspace for the whole cluster, from the masters of the other shards. */
+
+import type { Call } from "../../../commands/call.ts";
+import {
+  keyspaceLines,
+  type KeyspaceSources,
+} from "../../../commands/server/info_keyspace.ts";
+import type { WholeKeyspace } from "../../../commands/services/cluster.ts";
+import {
+  UnfinishedCommand,
+  type UnfinishedParts,
+} from "../../../server/clients/unfinished_command.ts";
+import type { Links } from "../../bus/links.ts";
+import {
+  ownKeyspaceField,
+  summedKeyspace,
+} from "../../topology/keyspace_figures.ts";
+import type { ClusterView, ShardView } from "../../topology/view.ts";
+
+const QUESTION = "keyspace";
+/** INFO waits so long for a shard, and then uses its last answer. */
+const ANSWER_MS_MAX = 250;
+
+/** Parts of the server that the figures use. */
+export interface ClusterKeyspaceParts extends KeyspaceSources, UnfinishedParts {
+  whenSettled(callback: () => void): void;
+}
+
+/** Asks the other shards for their figures, and remembers their last answers. */
+export class ClusterKeyspace {
+  readonly #parts: ClusterKeyspaceParts;
+  readonly #links: Links;
+  /** The last answer of each shard. */
+  #lines = new Map<string, readonly string[]>();
+  /** Nodes with an overdue answer, which are not asked again until it comes or fails. */
+  readonly #overdue = new Set<string>();
+
+  constructor(parts: ClusterKeyspaceParts, links: Links) {
+    this.#parts = parts;
+    this.#links = links;
+    links.answer(QUESTION, () => keyspaceLines(parts).join("\n"));
+  }
+
+  /** Blocks the client until the figures are there. False if no other shard has slots. */
+  gather(
+    call: Call,
+    view: ClusterView,
+    reply: (call: Call, whole: WholeKeyspace) => void,
+  ): boolean {
+    const parts = this.#parts;
+    const others = view.shards.filter((shard) =>
+      shard !== view.myShard && shard.slotCount > 0
+    );
+    if (others.length === 0) return false;
+    const command = UnfinishedCommand.begin(call);
+    if (command === undefined) return true;
+    this.#lines = new Map(
+      others.map(({ id }) => [id, this.#lines.get(id) ?? []]),
+    );
+    const finish = (later: Call) => {
+      const own = keyspaceLines(parts);
+      reply(later, {
+        lines: summedKeyspace([own, ...this.#lines.values()].flat()),
+        ownField: ownKeyspaceField(own),
+      });
+    };
+    Promise.all(others.map((shard) => this.#ask(shard)))
+      .then(() => parts.whenSettled(() => command.end(parts, finish)));
+    return true;
+  }
+
+  #ask({ id, master: { id: node } }: ShardView): Promise<void> | undefined {
+    if (this.#overdue.has(node)) return undefined;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        this.#overdue.add(node);
+        resolve();
+      }, ANSWER_MS_MAX);
+      const end = () => {
+        clearTimeout(timer);
+        this.#overdue.delete(node);
+        resolve();
+      };
+      this.#links.ask(node, QUESTION, "").then((text) => {
+        if (this.#lines.has(id)) this.#lines.set(id, text.split("\n"));
+        end();
+      }, end);
+    });
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * The events that originate on this node, and their way to the outgoing feeds. An event
+ * originates where its write is first executed, so replication and slot migration
+ * repeat none.
+ */
+
+import { toBytes } from "../../../base/byte_string.ts";
+import { keySlot } from "../../../base/key_slot.ts";
+import type { CommandEntry } from "../../../commands/entries.ts";
+import type { EventClass, EventListener } from "../../../keyspace/mod.ts";
+import type { EventSource, PubSub } from "../../../pubsub/mod.ts";
+import type {
+  TouchedKeys,
+  TouchedListener,
+} from "../../../server/changes/touched.ts";
+import type { Tracking } from "../../../server/changes/tracking.ts";
+import type { Links } from "../../bus/links.ts";
+import { SLOT_COUNT } from "../../topology/slots.ts";
+import type { ClusterView } from "../../topology/view.ts";
+import { FEED_FLOWS } from "../frame_stream.ts";
+import {
+  type FeedOwner,
+  OutgoingFeed,
+  type OutgoingFeedParts,
+} from "./outgoing_feed.ts";
+
+/** Parts of the server that local events use. */
+export interface LocalEventsParts extends OutgoingFeedParts {
+  readonly keyspace: EventSource;
+  readonly pubsub: PubSub;
+  readonly touched: TouchedKeys;
+  readonly tracking: Tracking;
+  readonly followsMaster: boolean;
+  /** `call` is the command that runs, or ran last. */
+  readonly executor: {
+    readonly call: { readonly entry: CommandEntry; readonly isReplay: boolean };
+  };
+  updateLane(): void;
+}
+
+/** The slot of a byte string. */
+export function slotOfName(name: string): number {
+  return keySlot(toBytes(name));
+}
+
+/** Listens to the key space only while a feed or a local subscriber needs it. */
+export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
+  readonly #parts: LocalEventsParts;
+  readonly #fenceLocally: (node: string) => void;
+  readonly #feeds = new Set<OutgoingFeed>();
+  readonly #listeners = new Set<EventListener>();
+  #view: ClusterView;
+
+  /** @param fenceLocally has local subscribers' events wait for those of a node */
+  constructor(
+    parts: LocalEventsParts,
+    links: Links,
+    view: ClusterView,
+    fenceLocally: (node: string) => void,
+  ) {
+    this.#parts = parts;
+    this.#view = view;
+    this.#fenceLocally = fenceLocally;
+    links.accept(FEED_FLOWS, (flow, _words, { node }) => {
+      const feed = new OutgoingFeed(parts, this, flow, node);
+      this.#feeds.add(feed);
+      return feed;
+    });
+  }
+
+  follow(view: ClusterView): void {
+    const before = this.#view;
+    this.#view = view;
+    if (this.#feeds.size + this.#listeners.size === 0) return;
+    const formerOwners = new Set<string>();
+    let hasLost = false;
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      hasLost ||= before.served[slot] > view.served[slot];
+      if (view.ownerOf(slot)?.master.id !== view.me) continue;
+      const former = before.ownerOf(slot)?.master.id;
+      if (former !== undefined && former !== view.me) formerOwners.add(former);
+    }
+    for (const node of formerOwners) this.#fence(node);
+    if (hasLost) { for (const feed of this.#feeds) feed.dropUnserved(); }
+  }
+
+  #fence(node: string): void {
+    this.#fenceLocally(node);
+    for (const feed of this.#feeds) feed.send(["fence", node]);
+  }
+
+  serves(key: string): boolean {
+    return this.#view.served[slotOfName(key)] === 1;
+  }
+
+  onChange(feed: OutgoingFeed): void {
+    if (feed.isEnded) this.#feeds.delete(feed);
+    const { touched, tracking } = this.#parts;
+    tracking.isObserved = [...this.#feeds].some((one) => one.isTracking);
+    if (tracking.isObserved) touched.add(this);
+    else touched.remove(this);
+  }
+
+  // ----------------------------------------------------------- shard channels
+
+  /** Sends a message of SPUBLISH to the nodes that have subscribers. */
+  publish(name: string, message: Uint8Array): void {
+    for (const feed of this.#feeds) {
+      if (!feed.interests.shardChannels.has(name)) continue;
+      feed.send(["message", name, message]);
+    }
+  }
+
+  /** The number of a shard channel's subscribers on other nodes. */
+  subscriberCount(name: string): number {
+    let count = 0;
+    for (const { interests } of this.#feeds) {
+      count += interests.shardChannels.get(name) ?? 0;
+    }
+    return count;
+  }
+
+  /** The shard channels that have subscribers on other nodes, possibly repeated. */
+  *shardChannels(): Iterable<string> {
+    for (const { interests } of this.#feeds) {
+      yield* interests.shardChannels.keys();
+    }
+  }
+
+  // ------------------------------------------------------------ notifications
+
+  addListener(listener: EventListener): void {
+    this.#listeners.add(listener);
+    this.#parts.keyspace.addListener(this);
+    this.#parts.updateLane();
+  }
+
+  removeListener(listener: EventListener): void {
+    this.#listeners.delete(listener);
+    if (this.#listeners.size > 0) return;
+    this.#parts.keyspace.removeListener(this);
+    this.#parts.updateLane();
+  }
+
+  get wantsFields(): boolean {
+    return [...this.#listeners].some(({ wantsFields }) => wantsFields);
+  }
+
+  event(
+    eventClass: EventClass,
+    event: string,
+    db: number,
+    key: string,
+    fields: readonly string[],
+  ): void {
+    const { executor: { call }, followsMaster, pubsub } = this.#parts;
+    if (followsMaster && (eventClass !== "keymiss" || call.isReplay)) return;
+    const { myShard } = this.#view;
+    const slot = slotOfName(key);
+    const owner = this.#view.ownerOf(slot);
+    const isImporting = owner !== myShard;
+    if (isImporting && !myShard.importing.has(slot)) return;
+    if (isImporting || myShard.migrating.has(slot)) {
+      // A key that MIGRATE takes to the slot's next owner has not changed.
+      const isRemoval = eventClass === "expired" || eventClass === "evicted";
+      const mover = isImporting ? "restore-asking" : "migrate";
+      if (!isRemoval && call.entry?.fullName === mover) return;
+    }
+    const deliver = () => {
+      if (isImporting && owner !== undefined) this.#fence(owner.master.id);
+      for (const listener of this.#listeners) {
+        listener.event(eventClass, event, db, key, fields);
+      }
+    };
+    if (pubsub.hold === undefined) deliver();
+    else pubsub.hold(deliver);
+  }
+
+  // ----------------------------------------------------------------- tracking
+
+  touched(_db: number, key: string): void {
+    const { followsMaster, tracking } = this.#parts;
+    const author = tracking.author?.origin?.author;
+    for (const feed of this.#feeds) {
+      const id = author?.node === feed.node ? String(author.id) : "";
+      feed.changed(key, id, !followsMaster);
+    }
+  }
+
+  everythingTouched(): void {
+    if (this.#parts.followsMaster) return;
+    for (const feed of this.#feeds) feed.flushed();
+  }
+}
