@@ -9,7 +9,7 @@
  * @module
  */
 
-import { encodeCommand, RawClient, sleep } from "./_client.ts";
+import { RawClient, sleep } from "./_client.ts";
 import { percentile } from "./_statistics.ts";
 
 /** From before the master has a message until a replica's client has it, in milliseconds. */
@@ -52,7 +52,7 @@ async function main(
 ): Promise<void> {
   const subscriber = await RawClient.connect(replicaPort);
   await subscriber.call("CONFIG", "SET", "notify-keyspace-events", "El");
-  await subscriber.write(encodeCommand("SUBSCRIBE", CHANNEL));
+  await subscriber.call("SUBSCRIBE", CHANNEL);
   const lags: number[] = [];
   listen(subscriber, lags).catch(() => {});
   using publisher = await RawClient.connect(masterPort);
