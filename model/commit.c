@@ -129,7 +129,7 @@ static void serve(const State *s, int n) {
   step(t, (Step){ FAULT, n }, "a request to %c is lost", NAME(n));
   *t = *s; y->request = NOTHING;
   switch (x->request) {
-  case EXECUTE: y->isLocked = true; y->seen = countIn(x, x->length, WRITE); reply(y, EXECUTED, true); break;
+  case EXECUTE: y->isLocked = true; y->seen = countIn(x, x->length, WRITE); reply(y, EXECUTED, false); break;
   case PREPARE:
     if (x->isLocked && IS_READER(n)) y->isLocked = false; else if (x->isLocked) append(y, PREPARED);
     reply(y, x->isLocked ? YES : NO, KEPT(T5a));
