@@ -55,7 +55,7 @@ function finishInstruction(state: LuaState): void {
       return;
     case Op.Call:
       // All its results, up to the top, are for the next instruction.
-      if (code[at + 3] === 0) return;
+      if (code[at + 3] === 0) return fillSlots(stack, ci.l_base, ci.top);
       break;
     case Op.TailCall:
       return;
