@@ -197,6 +197,10 @@ export const GATHERED_BYTES_MAX = 512 * 1024 * 1024;
 /** Commands of one client that wait for other nodes, and their bytes; later ones are held up. */
 export const FORWARDED_COMMANDS_MAX = 1000;
 export const FORWARDED_BYTES_MAX = 1024 * 1024;
+/** Bytes of a cross-shard transaction: what it sends, what it receives, and one shard's effects. */
+export const TRANSACTION_BYTES_MAX = 256 * 1024 * 1024;
+/** Time for a cross-shard transaction, and for a command that waits for its locks. */
+export const TRANSACTION_MS_MAX = 10_000;
 
 /** Bytes of slots on their way that wait for the other node before more keys are taken. */
 export const MOVE_WAITING_BYTES = 1024 * 1024;

@@ -4,6 +4,7 @@
  */
 
 import type { User } from "../acl/mod.ts";
+import type { Reply } from "../core/mod.ts";
 import type { Subscriber, Subscriptions } from "../pubsub/mod.ts";
 import type { CommandEntry } from "./entries.ts";
 
@@ -55,6 +56,24 @@ export interface ReplyBuffers {
   readonly blocks: number;
   /** Memory of the further buffers. */
   readonly blockBytes: number;
+}
+
+/** Keys that a command waits for, and the reply if nothing happens to them. */
+export interface BlockOptions {
+  /** Argument indexes of the keys, in the order they are looked at. */
+  readonly keys: readonly number[];
+  /** The type (TYPE_* of the core) that a key must have to wake the command, if it has keys. */
+  readonly type?: number;
+  /** 0 waits for ever. */
+  readonly timeoutMs: number;
+  /** Replies what the command replies when the time is up. */
+  readonly onTimeout: (reply: Reply) => void;
+  /** A key that is deleted, or becomes another type, wakes the command, too. */
+  readonly wakeOnDelete?: boolean;
+  /** The command is run again after so many milliseconds even if no key has changed. */
+  readonly againMs?: number;
+  /** A master goes on with it as a replica: it has nothing to do with data. */
+  readonly outlastsDemotion?: boolean;
 }
 
 /** A command that waits for something to happen. */
@@ -238,6 +257,8 @@ export class Client implements Subscriber {
   forwarded: ForwardedCommands | undefined = undefined;
   /** Present if it stands for a client of another node. */
   origin: ClientOrigin | undefined = undefined;
+  /** Present if it runs the commands of cross-shard transactions, which wait elsewhere. */
+  trial: { block(options: BlockOptions): void } | undefined = undefined;
 
   replyMode: ReplyMode = "on";
   isMonitor = false;

@@ -3,7 +3,13 @@
  * at those of other slots (docs/internals/decisions/0041).
  */
 
-import { type Core, SCAN_SLOT, SLOT_COUNT } from "../core/mod.ts";
+import {
+  type Core,
+  SCAN_SLOT,
+  SLOT_COUNT,
+  SLOT_OPEN,
+  SLOT_STILL,
+} from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
 
 /** Keys removed at once between two looks at the clock. */
@@ -56,6 +62,11 @@ interface SlotKeyspace {
 /** See the top of the file. Slots are numbers below {@linkcode SLOT_COUNT}. */
 export class SlotKeys {
   readonly #keyspace: SlotKeyspace;
+  /** As `setStates` gave them, and a byte a slot that `pin` has set. */
+  #states: Uint8Array = new Uint8Array(SLOT_COUNT);
+  readonly #pins = new Uint8Array(SLOT_COUNT);
+  /** Whether the core knows that some slot is not open. */
+  #isAnyStill = false;
 
   constructor(keyspace: SlotKeyspace) {
     this.#keyspace = keyspace;
@@ -90,8 +101,57 @@ export class SlotKeys {
    * anybody see them who looks at all keys).
    */
   setStates(states: Uint8Array): void {
+    this.#states = states;
+    this.#writeStates();
+  }
+
+  /** A pinned slot is still, whatever else it is. Transactions pin what they have locked. */
+  pin(slot: number, isPinned: boolean): void {
+    this.#pins[slot] = isPinned ? 1 : 0;
+    if (isPinned && !this.#isAnyStill) this.#writeStates();
+    else this.#writeState(slot, isPinned);
+  }
+
+  pinAll(isPinned: (slot: number) => boolean): void {
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      this.#pins[slot] = isPinned(slot) ? 1 : 0;
+    }
+    this.#writeStates();
+  }
+
+  /** Lifts the pins of slots until `resumePins`. */
+  suspendPins(slots: readonly number[] | "all"): void {
     const { core } = this.#keyspace;
-    core.u8.set(states, core.x.slotStates() >>> 0);
+    if (slots === "all") core.u8.set(this.#states, core.x.slotStates() >>> 0);
+    else for (const slot of slots) this.#writeState(slot, false);
+  }
+
+  resumePins(slots: readonly number[] | "all"): void {
+    if (slots === "all") this.#writeStates();
+    else {for (const slot of slots) {
+        this.#writeState(slot, this.#pins[slot] === 1);
+      }}
+  }
+
+  #writeState(slot: number, isPinned: boolean): void {
+    const { core } = this.#keyspace;
+    core.u8[(core.x.slotStates() >>> 0) + slot] = this.#states[slot] ||
+      (isPinned ? SLOT_STILL : SLOT_OPEN);
+  }
+
+  #writeStates(): void {
+    const { core } = this.#keyspace;
+    const table = core.view(core.x.slotStates(), SLOT_COUNT);
+    table.set(this.#states);
+    const pins = this.#pins;
+    for (
+      let slot = pins.indexOf(1);
+      slot >= 0;
+      slot = pins.indexOf(1, slot + 1)
+    ) {
+      table[slot] ||= SLOT_STILL;
+    }
+    this.#isAnyStill = table.some((state) => state !== SLOT_OPEN);
     core.x.slotStatesChanged();
   }
 

@@ -3,6 +3,24 @@
 import type { Core } from "../core/mod.ts";
 import type { InterruptAction } from "./lua/mod.ts";
 
+/** A script's call of a command. */
+export interface CallSite {
+  /** It is `redis.call`, which raises errors. */
+  readonly isRaising: boolean;
+  /** The script ignores the reply, and could not catch an error. */
+  readonly isResultIgnored: boolean;
+  /** The script can be suspended in it. */
+  readonly canWait: boolean;
+  /** The call's chunk and line, as errors name them. */
+  place(): string;
+}
+
+/**
+ * The fate of a call: `command` runs it now, the script passes it without a reply, or
+ * the script is suspended and makes the call again when it is resumed.
+ */
+export type Relay = "here" | "passed" | "awaited";
+
 /** Error texts begin with their code. */
 export interface ScriptHost {
   readonly core: Core;
@@ -12,6 +30,8 @@ export interface ScriptHost {
    * run, the error, which has been counted.
    */
   command(id: number): string | undefined;
+  /** Present if other nodes run commands. It is asked first, with `count` arguments in the frame. */
+  relay?(count: number, site: CallSite): Relay;
   /** A kernel has run a command instead. */
   ran(kernel: number): void;
   /** Reports the duration of a kernel that was timed. */

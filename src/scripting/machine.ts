@@ -146,6 +146,17 @@ export class Machine {
     return "done";
   }
 
+  /** Takes a suspended script out, so that others can run. The result continues it. */
+  park(): () => Outcome {
+    const [thread, host] = [this.#thread, this.#host];
+    this.#thread = this.#host = undefined;
+    return () => {
+      this.#thread = thread;
+      this.#host = host;
+      return this.resume();
+    };
+  }
+
   #newThread(): LuaState {
     const thread = newThread(this.state);
     api.lua_pop(this.state, 1);

@@ -6,8 +6,13 @@
  */
 
 export { ArgumentWriter } from "./arguments.ts";
-export type { ScriptEnvironment, ScriptHost } from "./context.ts";
-export { errorFacts } from "./error_object.ts";
+export type {
+  CallSite,
+  Relay,
+  ScriptEnvironment,
+  ScriptHost,
+} from "./context.ts";
+export { errorFacts, errorText } from "./error_object.ts";
 export {
   ALLOW_CROSS_SLOT,
   ALLOW_OOM,
@@ -36,7 +41,11 @@ export type { MachineParts, Outcome } from "./machine.ts";
 export { decodePayload, encodePayload, joinParts } from "./payload.ts";
 export { ReplyReader } from "./reply_to_lua.ts";
 export type { Runnable } from "./runnable.ts";
-export { type ScriptArguments, ScriptMachine } from "./script_machine.ts";
+export {
+  type CompilingMachine,
+  type ScriptArguments,
+  ScriptMachine,
+} from "./script_machine.ts";
 export { type CachedScript, ScriptCache } from "./scripts.ts";
 export { scriptHeader } from "./shebang.ts";
 export { argumentArray, push, textOf } from "./values.ts";

@@ -4,6 +4,7 @@ import { toBytes } from "../base/byte_string.ts";
 import { sha1 } from "../base/sha1.ts";
 import { REDIS_VERSION, SERVER_NAME } from "../base/version.ts";
 import type { ArgumentWriter } from "./arguments.ts";
+import { callSiteOf } from "./call_site.ts";
 import { CommandCalls } from "./command_calls.ts";
 import type { ScriptEnvironment, ScriptHost } from "./context.ts";
 import { pushError, raise } from "./error_object.ts";
@@ -17,6 +18,7 @@ import {
   type LuaFunction,
   type LuaState,
   pushBoolean,
+  suspend,
   tagged,
   textToNumber,
   type TValue,
@@ -144,6 +146,11 @@ export class RedisApi {
     }
     const count = this.#fill(state);
     if (count === 0) return isRaising ? api.lua_error(state) : 1;
+    const relay = host.relay?.(count, callSiteOf(state, isRaising));
+    if (relay === "passed") return 0;
+    if (relay === "awaited") {
+      return suspend(state, (state) => this.#call(state, isRaising));
+    }
     const value = this.#calls.run(host, count);
     state.stack[state.top++] = tagged(value);
     return isRaising && this.#calls.isError ? api.lua_error(state) : 1;

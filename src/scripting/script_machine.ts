@@ -78,6 +78,17 @@ export class ScriptMachine extends CompilingMachine {
     this.globals.setNode("ARGV", args);
     return this.start(host, script.value);
   }
+
+  override park(): () => Outcome {
+    const { globals } = this;
+    const [keys, args] = [globals.getString("KEYS"), globals.getString("ARGV")];
+    const proceed = super.park();
+    return () => {
+      globals.setNode("KEYS", keys);
+      globals.setNode("ARGV", args);
+      return proceed();
+    };
+  }
 }
 
 /** The machine of FCALL: its functions are given their keys and arguments. */

@@ -325,6 +325,7 @@ export class Server implements Services, ServerFigures {
     clients.onClose((client) => this.forwarding?.remove(client));
     clients.onClose((client) => this.engine?.forget(client));
     clients.onClose((client) => this.cluster?.routing.holds.remove(client));
+    clients.onClose((client) => this.cluster?.routing.guard.remove(client));
     clients.onClose((client) => this.blocking.remove(client));
     clients.onClose((client) => this.tracking.remove(client));
     clients.onClose((client) => this.pubsub.unsubscribeAll(client));

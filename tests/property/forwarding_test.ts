@@ -1,8 +1,8 @@
 /**
  * A cluster that forwards, beside a single server: whatever clients send to any of its
  * nodes, in pipelines and transactions, over networks of any quality, they get the
- * replies that one server gives. Only commands that need keys of several shards at
- * once are refused, and then change nothing. `AIKV_FORWARDING_PIPELINES` says how many.
+ * replies that one server gives. The few commands that a cluster refuses change
+ * nothing. `AIKV_FORWARDING_PIPELINES` says how many.
  */
 
 import { strict as assert } from "node:assert";
@@ -24,11 +24,11 @@ const CLIENTS = 4;
 
 type Words = readonly string[];
 
-/** They draw lots, read the clock, or are undone whole where a cluster cannot. */
-const UNEQUAL = new Set(["SPOP", "JSON.MSET"]);
+/** It draws lots. */
+const UNEQUAL = new Set(["SPOP"]);
 /** The order of their replies depends on secrets of the server. */
 const UNORDERED = /^(KEYS|SMEMBERS|HGETALL|SUNION)$/;
-const REFUSED = /^(CROSSSLOT |ERR '.*' runs on |ERR SWAPDB is not allowed)/;
+const REFUSED = /^ERR (SWAPDB is not allowed|'swapdb' runs on)/;
 
 /**
  * They delete messages. One that a consumer has not acknowledged is pending no longer

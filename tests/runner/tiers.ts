@@ -77,6 +77,8 @@ export const NOT_QUICK: readonly string[] = [
   "unit/cluster/events/node/shard_channels",
   "unit/cluster/events/node/tracking",
   "unit/cluster/forwarding/node/changes",
+  "unit/cluster/transactions/node/blocking",
+  "unit/cluster/transactions/node/transactions",
   "unit/server/full_heap",
   "unit/server/retained_memory",
   "unit/persistence/aof/check",

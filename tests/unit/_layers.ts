@@ -12,6 +12,7 @@ const CLUSTER = [
   "cluster/bus",
   "cluster/forwarding",
   "cluster/events",
+  "cluster/transactions",
 ];
 const FIGURES = ["monitoring/log", "monitoring/stats"];
 const COMMANDS = ["commands", "types"];
@@ -39,12 +40,19 @@ const SERVER_PARTS: Record<string, readonly string[]> = {
   "persistence/node": ["server/execution", "server/clients"],
   "replication/node": ["server/execution", "server/clients"],
   "cluster/bus/node": ["server/clients"],
-  "cluster/forwarding/node": ["server/execution", "server/clients"],
   "cluster/events/node": ["server/changes", "server/clients"],
+  "cluster/transactions/node": [
+    ...["server/execution", "server/clients", "server/changes"],
+    "server/scripts",
+  ],
+  "cluster/forwarding/node": [
+    ...["server/execution", "server/clients", "cluster/transactions/node"],
+  ],
   "cluster/node": [
     "cluster/events/node",
     ...["server/clients", "server/execution", "cluster/bus/node"],
     ...["cluster/forwarding/node", "cluster/slot_migration/node"],
+    "cluster/transactions/node",
   ],
   "cluster/slot_migration/node": [
     "server/clients",

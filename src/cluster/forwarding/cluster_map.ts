@@ -27,12 +27,21 @@ export interface MapSources {
   readonly gone: ReadonlySet<string>;
   /** Nodes that are in the in-sync sets of their shards. */
   readonly inSync?: ReadonlySet<string>;
+  /** For each slot that moves key by key, the place of its target in `shards`. */
+  readonly targets?: ReadonlyMap<number, number>;
+  /** Every node takes part in cross-shard transactions. */
+  readonly hasTransactions?: boolean;
 }
 
 /** See the top of the file. */
 export class ClusterMap implements Division, NodeMap, Places {
   readonly own: number;
   readonly shardCount: number;
+  /** Slots that some shard has. */
+  readonly slotCount: number;
+  readonly spansShards: boolean;
+  readonly hasOpenSlots: boolean;
+  readonly #targets: ReadonlyMap<number, number> | undefined;
   readonly #shards: readonly MappedShard[];
   readonly #owners: Int16Array;
   readonly #gone: ReadonlySet<string>;
@@ -40,7 +49,10 @@ export class ClusterMap implements Division, NodeMap, Places {
   readonly #places: readonly ShardPlace[];
   readonly #nodes: ReadonlySet<string>;
 
-  constructor({ self, shards, owners, gone, inSync }: MapSources) {
+  constructor(sources: MapSources) {
+    const { self, shards, owners, gone, inSync, targets } = sources;
+    this.#targets = targets;
+    this.hasOpenSlots = (targets?.size ?? 0) > 0;
     this.#shards = shards;
     this.#owners = owners;
     this.#gone = gone;
@@ -51,6 +63,11 @@ export class ClusterMap implements Division, NodeMap, Places {
       return slot < 0 ? [] : [{ id, slot }];
     });
     this.shardCount = this.#places.length;
+    this.slotCount = owners.reduce(
+      (sum, owner) => owner === NOBODY ? sum : sum + 1,
+      0,
+    );
+    this.spansShards = sources.hasTransactions === true && this.shardCount > 1;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
 
@@ -61,6 +78,19 @@ export class ClusterMap implements Division, NodeMap, Places {
   leaderOf(slot: number): string | undefined {
     const owner = this.#owners[slot];
     return owner === NOBODY ? undefined : this.#shards[owner].leader;
+  }
+
+  /** The shard to which a slot is moving key by key, or NOBODY. */
+  targetOf(slot: number): number {
+    return this.#targets?.get(slot) ?? NOBODY;
+  }
+
+  idOf(shard: number): string {
+    return this.#shards[shard].id;
+  }
+
+  leaderOfShard(shard: number): string | undefined {
+    return this.#shards[shard].leader;
   }
 
   has(node: string): boolean {

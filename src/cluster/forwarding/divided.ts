@@ -49,7 +49,7 @@ const NO_SHARDS = errorReply(UNSERVED);
 export async function runDivided(
   command: DividedCommand,
   places: Places,
-  errands: Errands,
+  errands: Pick<Errands, "run">,
   random: Random,
 ): Promise<Uint8Array> {
   if (places.shards().length === 0) return NO_SHARDS;
@@ -67,7 +67,7 @@ export async function runDivided(
 async function run(
   { plan, command }: DividedCommand,
   places: Places,
-  errands: Errands,
+  errands: Pick<Errands, "run">,
   random: Random,
 ): Promise<Uint8Array> {
   switch (plan.kind) {
@@ -105,7 +105,7 @@ async function runPart(
   part: readonly Group[],
   { trailing, joining }: Extract<Plan, { readonly kind: "parts" }>,
   command: readonly Uint8Array[],
-  errands: Errands,
+  errands: Pick<Errands, "run">,
 ): Promise<Uint8Array> {
   const run = (groups: readonly Group[]) => {
     const places = [...groups.flatMap((group) => group.arguments), ...trailing];
@@ -124,7 +124,7 @@ async function runPart(
 
 function runInAll(
   places: Places,
-  errands: Errands,
+  errands: Pick<Errands, "run">,
   command: readonly Uint8Array[],
 ): Promise<Uint8Array[]> {
   return Promise.all(
@@ -136,7 +136,7 @@ function runInAll(
 async function scan(
   [name, cursor, ...options]: readonly Uint8Array[],
   places: Places,
-  errands: Errands,
+  errands: Pick<Errands, "run">,
 ): Promise<Uint8Array> {
   const place = placeOf(fromBytes(cursor));
   if (place === undefined) return errorReply("ERR invalid cursor");
@@ -179,7 +179,7 @@ function stepOf(cursor: string, keys: Uint8Array): Uint8Array {
 async function randomKey(
   command: readonly Uint8Array[],
   places: Places,
-  errands: Errands,
+  errands: Pick<Errands, "run">,
   random: Random,
 ): Promise<Uint8Array> {
   const shards = places.shards();

@@ -41,8 +41,10 @@ export interface Order {
   /** Running it twice does no harm. */
   readonly isRepeatable: boolean;
   readonly taker: Taker;
-  /** For one that can be divided: makes its reply where its keys have moved apart. */
-  readonly whenApart?: (() => Promise<Uint8Array>) | undefined;
+  /** Makes its reply in another way if no one shard can run it, for the reason given. */
+  readonly whenApart?:
+    | ((order: Order, reason: string) => Promise<Uint8Array>)
+    | undefined;
   /** It is WATCH, whose node remembers the client's keys, or EXEC, which ends that. */
   readonly watch?: "begins" | "ends";
   /** For EXEC: what to do when the watched keys may have changed unnoticed. */
@@ -195,6 +197,7 @@ export class Pipeline implements SessionUser {
       if (isFirst) {
         if (node === undefined) return this.#retryLater(UNSERVED);
         if (this.#sinceMs !== undefined && this.#isApart(order)) {
+          if (order.whenApart !== undefined) return this.#runApart(APART);
           this.#shift().taker.refuse(APART);
           if (!this.isBusy) this.#rest();
           continue;
@@ -318,6 +321,13 @@ export class Pipeline implements SessionUser {
     this.#follow();
   }
 
+  #runApart(reason: string): void {
+    const [order] = this.#orders;
+    this.#pause();
+    order.whenApart!(order, reason)
+      .then((reply) => this.#answerFirst(reply), () => this.#fail());
+  }
+
   /** The first order has got a reply that no session has brought. */
   #answerFirst(reply: Uint8Array): void {
     this.#isWaiting = false;
@@ -409,11 +419,8 @@ export class Pipeline implements SessionUser {
     this.#forgetSession();
     if (rest !== undefined) this.#orders[0] = this.#waitedOn(rest);
     const [word, , node = ""] = text.split(" ");
-    const { whenApart } = this.#orders[0];
-    if (word === "TRYAGAIN" && whenApart !== undefined) {
-      this.#pause();
-      whenApart().then((reply) => this.#answerFirst(reply), () => this.#fail());
-      return;
+    if (word === "TRYAGAIN" && this.#orders[0].whenApart !== undefined) {
+      return this.#runApart(text);
     }
     const isRedirected = word === "MOVED" || word === "ASK";
     const isKnown = isRedirected && this.#parts.map.has(node);

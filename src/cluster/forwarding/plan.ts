@@ -3,7 +3,12 @@
  * command, its keys, and which shard has which slot, and from nothing else.
  */
 
-import { POLICIES, type Policy, TRAVELLERS } from "./policies.ts";
+import {
+  POLICIES,
+  type Policy,
+  TRAVELLERS,
+  WHOLE_KEYSPACE,
+} from "./policies.ts";
 
 /** A command with its arguments; 0 is its name. */
 export interface Request {
@@ -26,6 +31,8 @@ export interface Division {
   readonly shardCount: number;
   /** The shard that this node leads, or NOBODY. */
   readonly own: number;
+  /** Whether a transaction may use several shards. */
+  readonly spansShards?: boolean;
 }
 
 /** No shard. */
@@ -65,10 +72,13 @@ export type Plan =
   }
   | Everywhere
   | { readonly kind: "scan" | "random" }
+  /** As a cross-shard transaction. */
+  | { readonly kind: "spanning" }
   /** By nobody. */
   | { readonly kind: "refused"; readonly text: string };
 
 const HERE: Plan = { kind: "here" };
+export const SPANNING: Plan = { kind: "spanning" };
 /** Error for a slot that nobody has. */
 export const UNSERVED = "CLUSTERDOWN Hash slot not served";
 const REFUSED: Plan = { kind: "refused", text: UNSERVED };
@@ -125,6 +135,7 @@ function planWhole(
     const otherOwner = division.ownerOf(otherSlot);
     if (otherOwner === NOBODY) return REFUSED;
     if (otherOwner !== owner) {
+      if (division.spansShards && request.name !== "migrate") return SPANNING;
       const text = crossSlot(request.text(key), request.text(keys[i]));
       return { kind: "refused", text };
     }
@@ -198,11 +209,18 @@ function places(start: number, end: number): number[] {
   return Array.from({ length: end - start }, (_, index) => start + index);
 }
 
+/** Commands for every shard that a cross-shard transaction runs on its own node. */
+const LOCAL_IN_TRANSACTION = /^(script\|.*|wait|waitaof)$/;
+
 /**
  * The plan for a transaction, made as its commands are queued: it runs whole in the
- * shard that has all of its keys.
+ * shard that has all of its keys, or else as a cross-shard transaction.
  */
 export class TransactionPlan {
+  /** It needs a cross-shard transaction. */
+  isSpanning = false;
+  /** The slots of the watched keys, each with the node that was to watch it. */
+  readonly watched: Map<number, string | undefined> = new Map();
   /** Slot of a key; undefined as long as there is none. */
   slot: number | undefined = undefined;
   /** Slots of all other keys. */
@@ -219,16 +237,25 @@ export class TransactionPlan {
     switch (found.kind) {
       case "refused":
         return found.text;
+      case "spanning":
+        return this.#span(division, "");
       case "parts": {
         const [one, other] = found.parts.map(([group]) => group.arguments[0]);
-        return crossSlot(request.text(one), request.text(other));
+        return this.#span(
+          division,
+          crossSlot(request.text(one), request.text(other)),
+        );
       }
       case "everywhere":
       case "scan":
-      case "random":
-        return division.shardCount > 1
-          ? `ERR '${name}' runs on all shards and is not allowed in a transaction`
-          : undefined;
+      case "random": {
+        if (division.shardCount <= 1) return undefined;
+        const refusal =
+          `ERR '${name}' runs on all shards and is not allowed in a transaction`;
+        const isPossible = WHOLE_KEYSPACE.has(name) ||
+          LOCAL_IN_TRANSACTION.test(name);
+        return isPossible ? this.#span(division, refusal) : refusal;
+      }
       case "here":
         if (!TRAVELLERS.has(name)) this.#stayer ??= name;
         return this.#checkStayer(division);
@@ -244,7 +271,7 @@ export class TransactionPlan {
       this.slot = slot;
       this.#key = key;
     } else if (division.ownerOf(slot) !== division.ownerOf(this.slot)) {
-      return crossSlot(this.#key, key);
+      return this.#span(division, crossSlot(this.#key, key));
     } else this.others.add(slot);
     return this.#checkStayer(division);
   }
@@ -253,7 +280,16 @@ export class TransactionPlan {
     const isElsewhere = this.slot !== undefined &&
       division.ownerOf(this.slot) !== division.own;
     return this.#stayer !== undefined && isElsewhere
-      ? `ERR '${this.#stayer}' runs on this node and is not allowed in a transaction on another shard`
+      ? this.#span(
+        division,
+        `ERR '${this.#stayer}' runs on this node and is not allowed in a transaction on another shard`,
+      )
       : undefined;
+  }
+
+  /** One shard is not enough; returns the refusal if there are no cross-shard transactions. */
+  #span({ spansShards }: Division, refusal: string): string | undefined {
+    this.isSpanning ||= spansShards === true;
+    return spansShards ? undefined : refusal;
   }
 }

@@ -101,3 +101,8 @@ export const TRAVELLERS: ReadonlySet<string> = new Set([
   ...["ping", "echo", "time", "select", "publish", "lolwut"],
   ...["eval", "eval_ro", "evalsha", "evalsha_ro", "fcall", "fcall_ro"],
 ]);
+
+/** Commands without keys whose subject is the whole key space. */
+export const WHOLE_KEYSPACE: ReadonlySet<string> = new Set(
+  ["dbsize", "flushall", "flushdb", "keys", "randomkey", "scan"],
+);

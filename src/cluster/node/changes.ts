@@ -63,6 +63,11 @@ export interface ChangeParts {
    * is not certain whether the shard has them still.
    */
   hold(slots: readonly number[]): () => void;
+  /** Transactions keep their slots in this shard (T9). */
+  readonly transactions: {
+    drain(slots: readonly number[]): boolean;
+    whenDrained(slots: readonly number[]): Promise<boolean>;
+  };
 }
 
 /** A node that others have been told of by an address. */
@@ -92,6 +97,10 @@ const UNWRITABLE: Answer = {
 
 const NOT_LEADING: Answer = {
   error: "TRYAGAIN This node is not currently the master of its shard",
+};
+
+const LOCKED: Answer = {
+  error: "TRYAGAIN A slot is locked by a cross-shard transaction",
 };
 
 const UNCONFIRMED: Answer = {
@@ -189,6 +198,7 @@ export class ClusterChanges {
         const outcome = await this.#swap(stored!, document);
         if (outcome === "done") return answers;
         if (outcome === "not leading") return requests.map(() => NOT_LEADING);
+        if (outcome === "locked") return requests.map(() => LOCKED);
         if (outcome === "journaled") journaled = answers;
       }
       isFresh = true;
@@ -217,7 +227,7 @@ export class ClusterChanges {
   async #swap(
     { key, revision, document: before }: DocumentEntry,
     after: ClusterDocument,
-  ): Promise<"done" | "refused" | "journaled" | "not leading"> {
+  ): Promise<"done" | "refused" | "journaled" | "not leading" | "locked"> {
     const { hold, identity: { ids }, journal, leads, mirror } = this.#parts;
     const mine = shardOf(before, ids.node);
     const lost = before.owners.flatMap((owner, slot) =>
@@ -234,7 +244,13 @@ export class ClusterChanges {
       await this.#parts.settled();
       return leads() ? "refused" : "not leading";
     }
-    const release = hold([...lost, ...opened]);
+    const leaving = [...lost, ...opened];
+    const { transactions } = this.#parts;
+    if (!transactions.drain(leaving)) {
+      // A transaction may add keys meanwhile, so the change is evaluated again.
+      return await transactions.whenDrained(leaving) ? "refused" : "locked";
+    }
+    const release = hold(leaving);
     try {
       if (lost.length > 0 && journal.isInUse) {
         await this.#checkStore();

@@ -5,12 +5,11 @@
 
 import { fromBytes } from "../../base/byte_string.ts";
 import type { Clock, Files, Network, Random } from "../../base/interfaces.ts";
-import { randomId } from "../../base/random_id.ts";
 import { FrameError } from "../bus/frame_reader.ts";
 import type { Secrets } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
 import { parseMessage } from "../election/messages.ts";
-import { StoreCompactor } from "../metadata_store/compactor.ts";
+import type { StoreCompactor } from "../metadata_store/compactor.ts";
 import type { Store } from "../metadata_store/store.ts";
 import type { ClusterRequest } from "../topology/changes.ts";
 import type { Standing } from "../topology/standing.ts";
@@ -62,12 +61,23 @@ import { NodeShard, type NodeShardParts } from "./node_shard.ts";
 import { SlotJournal } from "../slot_migration/node/slot_journal.ts";
 import { NodeSlotKeys } from "./slot_keys.ts";
 import { SlotUsage } from "./slot_usage.ts";
+import { newCompactor } from "./store_compaction.ts";
+import { standingOf } from "./standing_of.ts";
+import {
+  Transactions,
+  type TransactionsServer,
+} from "../transactions/node/transactions.ts";
 import { StrayKeys } from "./stray_keys.ts";
 import { ViewKeeper } from "./view_keeper.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
 
 /** Parts of the server that belong to its being a node. */
-export type ClusterNodeParts = OwnParts & MovingParts & events.EventsParts;
+export type ClusterNodeParts =
+  & OwnParts
+  & MovingParts
+  & events.EventsParts
+  & ForwardingParts
+  & TransactionsServer;
 
 interface OwnParts extends UnfinishedParts {
   readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
@@ -151,6 +161,7 @@ export class ClusterNode implements ClusterControl {
   /** The way of clients' commands to other nodes. */
   readonly forwarding: Forwarding;
   readonly events: events.ClusterEvents;
+  readonly transactions: Transactions;
   readonly moves: NodeMoves;
   readonly health: NodeHealth;
   readonly #documents: DeltaStore;
@@ -223,7 +234,19 @@ export class ClusterNode implements ClusterControl {
     );
     const { membership, mirror, view } = this.#keeper;
     this.routing = new Routing(parts, view);
-    this.forwarding = new Forwarding(parts, this.routing, this.links);
+    const transactions = this.transactions = new Transactions(parts, {
+      links: this.links,
+      routing: this.routing,
+      map: () => this.forwarding.map,
+      onDrained: () => this.moves.noteDrained(),
+    });
+    this.routing.guard = transactions.guard;
+    this.forwarding = new Forwarding(
+      parts,
+      this.routing,
+      this.links,
+      transactions,
+    );
     this.events = new events.ClusterEvents(parts, this.links, view);
     receiveStandIns(parts, this.links, () => this.#hasData);
     this.#shard = new NodeShard({
@@ -241,6 +264,7 @@ export class ClusterNode implements ClusterControl {
       health: this.health,
       onOutage: (isDown) => this.routing.isDown = isDown,
       onLead: () => {
+        transactions.lead(this.#shard.leadingEpoch);
         this.#journal.follow();
         this.moves.noteLead();
       },
@@ -275,6 +299,7 @@ export class ClusterNode implements ClusterControl {
       onSettled: () => this.moves.follow(this.view),
     });
     this.#changes = new ClusterChanges({
+      transactions,
       journal,
       leads: () => this.#shard.leadingEpoch !== undefined,
       identity,
@@ -310,6 +335,7 @@ export class ClusterNode implements ClusterControl {
     const shard = this.#shard;
     this.moves = new NodeMoves({
       server: parts,
+      transactions,
       log: parts.log,
       random: parts.random,
       links: this.links,
@@ -404,6 +430,7 @@ export class ClusterNode implements ClusterControl {
   }
 
   async close(): Promise<void> {
+    this.transactions.close();
     this.#journal.close();
     this.moves.close();
     this.#strayKeys.close();
@@ -441,6 +468,7 @@ export class ClusterNode implements ClusterControl {
     this.#journal.follow();
     this.moves.follow(view);
     this.#reach(view);
+    this.transactions.follow();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);
     this.#strayKeys.follow(view, before);
@@ -571,25 +599,17 @@ export class ClusterNode implements ClusterControl {
   }
 
   #standing(): Standing {
-    const { view, keys } = this;
-    const { keyspace } = this.#parts;
-    const databases = Array.from({ length: keyspace.databases }, (_, db) => db)
-      .filter((db) => keyspace.size(db) > 0);
-    return {
+    return standingOf({
+      keyspace: this.#parts.keyspace,
+      random: this.#parts.random,
+      view: this.view,
+      keys: this.keys,
       // After a reset the view may be still to come.
       node: this.#identity.ids.node,
-      isMaster: (node) => view.shardsByNode.get(node)?.master.id === node,
-      keysIn: (slot) =>
-        databases.reduce((sum, db) => sum + keys.count(db, slot), 0),
-      otherDatabaseOf: (slot) =>
-        databases.find((db) => db !== 0 && keys.count(db, slot) > 0),
       isMoving: (slot) => this.moves.isMoving(slot),
-      hasLeftOvers: (slot) =>
-        this.#hasLeftOvers(slot) && keyspace.slots!.count(slot) > 0,
-      hasKeys: () => databases.length > 0,
+      hasLeftOvers: (slot) => this.#hasLeftOvers(slot),
       hasLeft: (node) => this.#keeper.hasLeft(node),
-      newId: () => randomId(this.#parts.random),
-    };
+    });
   }
 
   change(call: Call, request: ClusterRequest): void {
@@ -663,23 +683,6 @@ export class ClusterNode implements ClusterControl {
   saveConfig(): string | undefined {
     return this.#identity.become(this.#identity.ids);
   }
-}
-
-/** Of the nodes that run, the one with the lowest id compacts the store. */
-function newCompactor(
-  { config, log }: ClusterNodeParts,
-  store: Store,
-  view: () => ClusterView,
-): StoreCompactor {
-  return new StoreCompactor({
-    store,
-    log: log.cluster,
-    policy: () => config.values.clusterStoreCompaction,
-    isResponsible: () =>
-      [...view().nodes.values()].every(({ id, health }) =>
-        health !== "online" || id >= view().me
-      ),
-  });
 }
 
 function answer({ reply }: Call, result: Answer): void {

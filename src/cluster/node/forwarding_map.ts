@@ -2,6 +2,7 @@
 
 import { ClusterMap, type MappedShard } from "../forwarding/cluster_map.ts";
 import { NOBODY } from "../forwarding/plan.ts";
+import { parseFormats } from "../topology/formats.ts";
 import { SLOT_COUNT } from "../topology/slots.ts";
 import type { ClusterView } from "../topology/view.ts";
 
@@ -18,7 +19,16 @@ export function forwardingMap(view: ClusterView): ClusterMap {
   );
   const gone = [...view.nodes.values()]
     .filter(({ health }) => health === "failed").map(({ id }) => id);
+  const targets = view.shards.flatMap(({ migrating }) => [...migrating])
+    .map(([slot, node]) =>
+      [
+        slot,
+        view.shards.findIndex((one) => one === view.shardsByNode.get(node)),
+      ] as const
+    );
   return new ClusterMap({
+    targets: new Map(targets),
+    hasTransactions: parseFormats(view.formats).transactions >= 1,
     self: view.me,
     shards,
     owners,

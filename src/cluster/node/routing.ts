@@ -29,7 +29,13 @@ import {
   READ_ONLY,
   type ScriptRights,
 } from "../../server/execution/refusals.ts";
-import { scriptScopeRefusal } from "../forwarding/node/script_scope.ts";
+import { SCRIPT_LOCKED, SCRIPT_SPANS } from "../../server/execution/refusal.ts";
+import type { SlotGuard } from "../transactions/node/slot_guard.ts";
+import {
+  followsPatterns,
+  scriptScopeRefusal,
+} from "../forwarding/node/script_scope.ts";
+import { isWatchCheck } from "../forwarding/watches.ts";
 import { SlotHolds } from "../slot_migration/node/slot_holds.ts";
 
 const WRITE = FLAG_BITS.write;
@@ -78,7 +84,11 @@ export class Routing {
   #served: Uint8Array;
   /** By slot: 1 where another shard serves all that is asked, as far as is known here. */
   #far = new Uint8Array(SLOT_COUNT);
+  /** By slot: 1 where the fast lane is closed for a transaction's sake. */
+  readonly #closed = new Uint8Array(SLOT_COUNT);
   readonly #places: Uint8Array;
+  /** The locks of transactions; set before any command runs. */
+  guard!: SlotGuard;
   /** Slots that are changing hands. */
   readonly holds = new SlotHolds(() => this.#update());
 
@@ -100,12 +110,71 @@ export class Routing {
 
   /** Has this and the fast lane know which slots are served with nothing to look at. */
   #update(): void {
-    const { core } = this.#parts;
     const served = this.#view.served.slice();
     this.holds.close(served);
     this.#served = served;
-    core.u8.set(served, core.x.laneSlots() >>> 0);
     this.#far = farSlots(this.#view);
+    this.#writeLanes();
+  }
+
+  #writeLanes(): void {
+    const { core } = this.#parts;
+    const lanes = core.view(core.x.laneSlots(), SLOT_COUNT);
+    lanes.set(this.#served);
+    const closed = this.#closed;
+    for (
+      let slot = closed.indexOf(1);
+      slot >= 0;
+      slot = closed.indexOf(1, slot + 1)
+    ) {
+      lanes[slot] = 0;
+    }
+  }
+
+  /** Sends a slot's commands to their handlers, or lets the fast lane have them again. */
+  closeLane(slot: number, isClosed: boolean): void {
+    const { core } = this.#parts;
+    this.#closed[slot] = isClosed ? 1 : 0;
+    core.u8[(core.x.laneSlots() >>> 0) + slot] = isClosed
+      ? 0
+      : this.#served[slot];
+  }
+
+  closeLanes(isClosed: (slot: number) => boolean): void {
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      this.#closed[slot] = isClosed(slot) ? 1 : 0;
+    }
+    this.#writeLanes();
+  }
+
+  /** Whether the command in the current frame has to wait for a cross-shard transaction. */
+  isLocked(client: Client, entry: CommandEntry): boolean {
+    const flags = this.#parts.refusals.flagsOf(client, entry);
+    return this.guard.holdsUp(
+      client,
+      entry,
+      flags,
+      this.#slotsOf(client, entry),
+    );
+  }
+
+  /** The slots that the command in the current frame depends on. */
+  #slotsOf(client: Client, entry: CommandEntry): number[] {
+    const places = this.#places[entry.id];
+    if (places === NO_KEYS) return [];
+    const slot = this.#rowSlotOf(entry);
+    if (slot >= 0) return [slot];
+    const keys: SlottedKey[] = [];
+    if (places !== QUEUED) this.#add(entry, keys);
+    else if (client.inMulti) this.#addQueue(client, keys);
+    const slots = keys.map(({ slot }) => slot);
+    const isCheck = client.origin !== undefined && isWatchCheck(client.queue);
+    if (places !== QUEUED || isCheck) return slots;
+    const { core } = this.#parts;
+    for (const { key } of client.watched) {
+      slots.push(core.x.keySlot(core.putText(key), key.length));
+    }
+    return slots;
   }
 
   /**
@@ -141,7 +210,7 @@ export class Routing {
   }
 
   /** Whether a client expects keyless commands to cover all shards. */
-  #seesOneServer(client: Client): boolean {
+  seesOneServer(client: Client): boolean {
     return this.crossesSlots(client) && !client.isDirect &&
       !client.isClusterTool;
   }
@@ -365,11 +434,36 @@ export class Routing {
     entry: CommandEntry,
     script: ScriptRights,
   ): string | undefined {
+    // A participant has checked the slots when it locked them.
+    if (client.trial !== undefined) return undefined;
+    const refusal = this.#scriptRefusal(client, entry, script);
+    const maySpan = script.mayEscape && this.seesOneServer(client);
+    if (refusal !== undefined) {
+      return maySpan && this.#view.isOk ? SCRIPT_SPANS : refusal;
+    }
+    if (maySpan && followsPatterns(this.#parts.core, entry)) {
+      return SCRIPT_SPANS;
+    }
+    const isLocked = this.guard.isAny &&
+      this.guard.isLocked(
+        client,
+        entry,
+        entry.flagBits,
+        this.#slotsOf(client, entry),
+      );
+    return isLocked ? SCRIPT_LOCKED : undefined;
+  }
+
+  #scriptRefusal(
+    client: Client,
+    entry: CommandEntry,
+    script: ScriptRights,
+  ): string | undefined {
     if (this.#places[entry.id] === NO_KEYS) {
       if (this.holds.isAny && this.holds.holds(entry, NO_SLOT, 0)) {
         return MOVING;
       }
-      return this.#seesOneServer(client)
+      return this.seesOneServer(client)
         ? scriptScopeRefusal(this.#parts.core, this.#view, entry)
         : undefined;
     }

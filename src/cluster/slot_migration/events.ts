@@ -12,6 +12,8 @@ export interface MoveSettings {
   readonly pauseMsMax: number;
   /** Between attempts at anything. */
   readonly retryMs: number;
+  /** Whether no transaction keeps slots here (T9). If one does, a tick follows its end. */
+  isFree?(slots: readonly number[]): boolean;
 }
 
 /** The part of the cluster's document that says who owns the slots. */

@@ -257,6 +257,7 @@ export class OutgoingMove {
       (there !== undefined && nowMs - there.atMs <= pauseMsMax / 4);
     if (!isNear) return;
     if (!this.#state.isPast(this.#patientUntilMs)) return;
+    if (this.#state.settings.isFree?.(this.slots) === false) return; // T9
     this.#open("reads"); // S3
     this.#lastOffset = offset;
     this.#pauseEndMs = nowMs + pauseMsMax;

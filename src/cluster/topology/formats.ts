@@ -23,6 +23,8 @@ export const FORMATS = {
   record: 1,
   /** The store's keys, and the log of a `file:` store. */
   store: 1,
+  /** The messages and records of cross-shard transactions (T1 to T10). */
+  transactions: 1,
 } as const;
 
 /** One of the formats that this release knows. */
@@ -38,6 +40,7 @@ const TITLES: Readonly<Record<FormatName, string>> = {
   journal: "slot journal",
   record: "shard record",
   store: "cluster store",
+  transactions: "transaction protocol",
 };
 
 /** Formats as nodes publish and show them: `bus=1,document=2`. */

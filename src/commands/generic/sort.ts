@@ -183,7 +183,10 @@ function readOptions(call: Call, mayStore: boolean): SortOptions | undefined {
 
 /** Whether a pattern may lead to keys that are no arguments; if not, says so. */
 function mayFollow(call: Call, option: "BY" | "GET", index: number): boolean {
-  if (call.services.cluster !== undefined && !staysInSlot(call, index)) {
+  // A cross-shard transaction has brought the patterns' keys along.
+  const isConfined = call.services.cluster !== undefined &&
+    call.client.trial === undefined;
+  if (isConfined && !staysInSlot(call, index)) {
     call.reply.error(
       `ERR ${option} option of SORT denied in Cluster mode when keys formed by the pattern may be in different slots.`,
     );

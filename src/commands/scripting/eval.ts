@@ -112,7 +112,11 @@ function evalHandler(
   const script = isDigest
     ? scripting.find(ptr)
     : scripting.load(ptr, call.argLength(1), false);
-  if (script === undefined) call.reply.error(text);
-  else if (typeof script === "string") call.reply.error(script);
+  if (script === undefined) {
+    const forwarding = call.canBlock
+      ? call.services.cluster?.forwarding
+      : undefined;
+    if (!forwarding?.returnsUnknownScript(call.client)) call.reply.error(text);
+  } else if (typeof script === "string") call.reply.error(script);
   else scripting.run(call, script, keyCount, isReadOnly);
 }

@@ -179,6 +179,7 @@ export function clusterLines({ cluster }: Services): string[] {
     `cluster_store_state:${cluster.health.storeState}`,
     `cluster_node_name:${facts.nodename}`,
     `cluster_peers:${cluster.neighbours.peerCheck.text}`,
+    ...cluster.transactions.infoLines(),
     `cluster_node_formats:${facts.formats}`,
     `cluster_formats:${formats}`,
     `cluster_format_error:${cluster.health.formatProblem ?? ""}`,

@@ -1,7 +1,8 @@
 /** Changes of keys, for clients that watch them, cache them or wait for them. */
 
-import type { Reply } from "../../core/mod.ts";
-import type { Client } from "../client.ts";
+import type { BlockOptions, Client } from "../client.ts";
+
+export type { BlockOptions };
 
 /** WATCH and the log of touched keys. */
 export interface WatchControl {
@@ -39,24 +40,6 @@ export interface TrackingControl {
   readonly itemCount: number;
   /** Prefixes of the broadcasting mode. */
   readonly prefixCount: number;
-}
-
-/** Keys that a command waits for, and the reply if nothing happens to them. */
-export interface BlockOptions {
-  /** Argument indexes of the keys, in the order they are looked at. */
-  readonly keys: readonly number[];
-  /** The type (TYPE_* of the core) that a key must have to wake the command, if it has keys. */
-  readonly type?: number;
-  /** 0 waits for ever. */
-  readonly timeoutMs: number;
-  /** Replies what the command replies when the time is up. */
-  readonly onTimeout: (reply: Reply) => void;
-  /** A key that is deleted, or becomes another type, wakes the command, too. */
-  readonly wakeOnDelete?: boolean;
-  /** The command is run again after so many milliseconds even if no key has changed. */
-  readonly againMs?: number;
-  /** A master goes on with it as a replica: it has nothing to do with data. */
-  readonly outlastsDemotion?: boolean;
 }
 
 /** Commands that wait for keys. */

@@ -139,6 +139,11 @@ export interface ClusterControl<Call> {
   /** `text` has the state of each node in `cluster-peers`. */
   readonly neighbours: { readonly peerCheck: { readonly text: string } };
   readonly keys: SlotKeys;
+  readonly forwarding: {
+    /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */
+    returnsUnknownScript(client: Client): boolean;
+  };
+  readonly transactions: { infoLines(): string[] };
   readonly moves: MoveControl<Call>;
   readonly usage: {
     /** Whether anybody counts. */

@@ -77,13 +77,21 @@ export function giveWay(
   const canYield = isYieldable(state);
   const action = control.ask(canYield);
   if (typeof action === "object") killScript(state, action.error);
-  if (action !== "yield" || !canYield) return;
-  control.isInterrupted = true;
-  ldo.lua_yieldk(state, 0, context, then);
+  if (action === "yield" && canYield) suspend(state, then, context);
+}
+
+/** Suspends the script in a library function, which `then` continues with the context. */
+export function suspend(
+  state: LuaState,
+  then: Continuation,
+  context: unknown = null,
+): number {
+  state.l_G.control.isInterrupted = true;
+  return ldo.lua_yieldk(state, 0, context, then);
 }
 
 /** Whether this thread, and those that wait for it, can all be left. */
-function isYieldable(state: LuaState): boolean {
+export function isYieldable(state: LuaState): boolean {
   let thread: LuaState | null = state;
   for (; thread !== null; thread = thread.resumer) {
     if (thread.nny > 0) return false;

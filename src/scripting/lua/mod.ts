@@ -78,7 +78,7 @@ export {
   spend,
 } from "./meter.ts";
 export { modulo, power } from "./arithmetic.ts";
-export { countValue, work } from "./interrupt.ts";
+export { countValue, isYieldable, suspend, work } from "./interrupt.ts";
 export { callFunction } from "./frames.ts";
 export { SyntaxProblem } from "./lexer.ts";
 export { LuaClosure } from "./proto.ts";

@@ -56,6 +56,15 @@ export interface BlockingParts {
     | undefined;
 }
 
+/** One key of a client that is blocked on another node, in line with this node's own. */
+export interface KeyWatcher {
+  readonly options: Pick<BlockOptions, "type" | "wakeOnDelete">;
+  /** The key has changed since the client last looked at it. */
+  hasNews: boolean;
+  /** Has the client look again; false if it must wait for an earlier one's turn to end. */
+  wake(): boolean;
+}
+
 /** A client that waits. */
 class Waiting implements BlockedCommand {
   readonly client: Client;
@@ -116,11 +125,13 @@ function nameOf(db: number, key: string): string {
 export class BlockedKeys implements Blocking, TouchedListener {
   readonly #parts: BlockingParts;
   /** By `db:key`, in the order in which they began to wait. */
-  readonly #waiting = new Map<string, Set<Waiting>>();
+  readonly #waiting = new Map<string, Set<Waiting | KeyWatcher>>();
   /** `db:key` of what has changed and is waited for, in order. */
   #ready = new Set<string>();
   /** `db:key` of what has changed while whoever waits for it was held up. */
   readonly #paused = new Set<string>();
+  /** Those of `#ready` that have changed since they were last served. */
+  readonly #changed = new Set<string>();
   /** Those that wait until a time. */
   readonly #timed = new Set<Waiting>();
   /** The client whose command is being run again. */
@@ -141,13 +152,13 @@ export class BlockedKeys implements Blocking, TouchedListener {
   }
 
   get timedCount(): number {
-    const timed = new Set<Client>();
-    for (const clients of this.#waiting.values()) {
-      for (const { client, untilMs } of clients) {
-        if (untilMs !== Infinity) timed.add(client);
-      }
-    }
-    return timed.size;
+    return this.#clients().filter(({ untilMs }) => untilMs !== Infinity).length;
+  }
+
+  /** This node's own clients that wait for keys. */
+  #clients(): Waiting[] {
+    const all = new Set([...this.#waiting.values()].flatMap((one) => [...one]));
+    return [...all].filter((one) => one instanceof Waiting);
   }
 
   /** Whether clients may have to be served. */
@@ -161,6 +172,9 @@ export class BlockedKeys implements Blocking, TouchedListener {
   }
 
   block(call: Call, options: BlockOptions): void {
+    if (call.client.trial !== undefined) {
+      return call.client.trial.block(options);
+    }
     const woken = this.#woken;
     if (woken !== undefined && woken.client === call.client) {
       call.client.blocked = woken;
@@ -183,14 +197,31 @@ export class BlockedKeys implements Blocking, TouchedListener {
     call.client.blocked = waiting;
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
     this.#count(waiting, 1);
-    for (const name of names) {
-      const others = this.#waiting.get(name);
-      if (others === undefined) this.#waiting.set(name, new Set([waiting]));
-      else others.add(waiting);
-    }
     // Other waits, such as WAIT's, have nothing to do with keys.
-    if (names.length > 0) this.#parts.touched.add(this);
+    for (const name of names) this.#add(name, waiting);
     this.#armAgain(waiting, options);
+  }
+
+  watch(watcher: KeyWatcher, db: number, key: string): void {
+    this.#add(nameOf(db, key), watcher);
+  }
+
+  unwatch(watcher: KeyWatcher, db: number, key: string): void {
+    this.#delete(nameOf(db, key), watcher);
+  }
+
+  #add(name: string, one: Waiting | KeyWatcher): void {
+    const others = this.#waiting.get(name);
+    if (others === undefined) this.#waiting.set(name, new Set([one]));
+    else others.add(one);
+    this.#parts.touched.add(this);
+  }
+
+  #delete(name: string, one: Waiting | KeyWatcher): void {
+    const others = this.#waiting.get(name);
+    others?.delete(one);
+    if (others?.size === 0) this.#waiting.delete(name);
+    if (this.#waiting.size === 0) this.#parts.touched.remove(this);
   }
 
   signal(db: number, key: string): void {
@@ -247,17 +278,22 @@ export class BlockedKeys implements Blocking, TouchedListener {
 
   touched(db: number, key: string): void {
     const name = nameOf(db, key);
-    if (this.#waiting.has(name)) this.#ready.add(name);
+    if (this.#waiting.has(name)) this.#change(name);
+  }
+
+  #change(name: string): void {
+    this.#ready.add(name);
+    this.#changed.add(name);
   }
 
   everythingTouched(): void {
-    for (const name of this.#waiting.keys()) this.#ready.add(name);
+    for (const name of this.#waiting.keys()) this.#change(name);
   }
 
   databaseTouched(db: number): void {
     const prefix = `${db}:`;
     for (const name of this.#waiting.keys()) {
-      if (name.startsWith(prefix)) this.#ready.add(name);
+      if (name.startsWith(prefix)) this.#change(name);
     }
   }
 
@@ -278,18 +314,26 @@ export class BlockedKeys implements Blocking, TouchedListener {
 
   #serveKey(name: string): void {
     const waiting = this.#waiting.get(name);
+    const hasChanged = this.#changed.delete(name);
     if (waiting === undefined) return;
     this.#parts.turns.tick();
     const { touched } = this.#parts;
     for (const one of [...waiting]) {
-      const { client, options } = one;
-      if (client.blocked !== one) continue;
-      const isReady = one.isDue || options.wakeOnDelete ||
-        (this.#typeOf(name) ?? options.type) === options.type;
-      if (!isReady) continue;
-      this.#wake(one, name);
-      touched.drain();
+      if (one instanceof Waiting) {
+        if (one.client.blocked !== one) continue;
+        if (!one.isDue && !this.#mayServe(name, one)) continue;
+        this.#wake(one, name);
+        touched.drain();
+      } else if ((one.hasNews ||= hasChanged) && this.#mayServe(name, one)) {
+        one.hasNews = !one.wake();
+        if (one.hasNews) this.#paused.add(name);
+      }
     }
+  }
+
+  #mayServe(name: string, { options }: Waiting | KeyWatcher): boolean {
+    return options.wakeOnDelete === true ||
+      (this.#typeOf(name) ?? options.type) === options.type;
   }
 
   /**
@@ -356,10 +400,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
   endWhere(
     reasonOf: (client: Client, key: string) => string | undefined,
   ): void {
-    const waiting = new Set(
-      [...this.#waiting.values()].flatMap((clients) => [...clients]),
-    );
-    for (const one of waiting) {
+    for (const one of this.#clients()) {
       for (const name of one.names) {
         const key = name.slice(name.indexOf(":") + 1);
         const reason = reasonOf(one.client, key);
@@ -419,11 +460,6 @@ export class BlockedKeys implements Blocking, TouchedListener {
     waiting.client.argumentBytes = 0;
     this.#parts.core.x.free(waiting.frame);
     this.#count(waiting, -1);
-    for (const name of waiting.names) {
-      const others = this.#waiting.get(name);
-      others?.delete(waiting);
-      if (others?.size === 0) this.#waiting.delete(name);
-    }
-    if (this.#waiting.size === 0) this.#parts.touched.remove(this);
+    for (const name of waiting.names) this.#delete(name, waiting);
   }
 }

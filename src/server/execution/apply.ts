@@ -95,7 +95,7 @@ export const silentPort = (core: Core): ClientPort => ({
 });
 
 /** Somebody who may do everything, under the name that CLIENT LIST has for no user. */
-function almighty(table: CommandTable, config: Config): User {
+export function almighty(table: CommandTable, config: Config): User {
   const user = new User("(superuser)", userContext(table, config));
   for (const rule of ["on", "nopass", "+@all", "~*", "&*"]) user.apply(rule);
   return user;

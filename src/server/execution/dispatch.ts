@@ -51,6 +51,13 @@ export interface DispatchParts extends RejectionParts {
       };
       isHeldUp(client: Client, entry: CommandEntry, flags: number): boolean;
       isWokenHeldUp(entry: CommandEntry): boolean;
+      /** Slots that cross-shard transactions have locked. */
+      readonly guard: {
+        readonly isAny: boolean;
+        add(client: Client): void;
+        refusal(client: Client): string | undefined;
+      };
+      isLocked(client: Client, entry: CommandEntry): boolean;
     };
   } | undefined;
   /** Other nodes that run commands for clients of this one. */
@@ -168,11 +175,21 @@ export class Dispatcher {
       cluster.routing.isHeldUp(client, entry, refusals.flagsOf(client, entry))
     ) {
       this.postpone(client, entry, cluster.routing.holds);
+    } else if (this.#isLocked(client, entry)) {
+      const { guard } = cluster!.routing;
+      const overdue = guard.refusal(client);
+      if (overdue === undefined) this.postpone(client, entry, guard);
+      else this.#rejections.reject(client, entry, overdue);
     } else if (
       !engine?.prefetch.isWanted || !this.#waitForKeys(client, entry)
     ) {
       this.#executor.execute(client, entry);
     }
+  }
+
+  #isLocked(client: Client, entry: CommandEntry): boolean {
+    const routing = this.#parts.cluster?.routing;
+    return routing?.guard.isAny === true && routing.isLocked(client, entry);
   }
 
   /** The command in the frame has an unknown name. */
@@ -265,6 +282,7 @@ export class Dispatcher {
     const { cluster, migration } = this.#parts;
     return this.#mustWait(client, entry) ||
       migration.inTransit.holdsUp(client, entry) ||
+      this.#isLocked(client, entry) ||
       (cluster?.routing.holds.isAny === true &&
         cluster.routing.isWokenHeldUp(entry));
   }

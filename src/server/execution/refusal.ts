@@ -20,7 +20,14 @@ export interface ScriptRights {
   readonly crossesSlots: boolean;
   /** Otherwise, the slot of the first; negative before there was any. */
   slot: number;
+  /** It can be rolled back to wait for a lock, or to run as a cross-shard transaction. */
+  readonly mayEscape: boolean;
 }
+
+/** No errors, but the reasons why a script that may escape is rolled back. */
+export const SCRIPT_SPANS = "TRYAGAIN The script uses keys of several shards";
+export const SCRIPT_LOCKED =
+  "TRYAGAIN Script attempted to access keys that a cross-shard transaction has locked";
 
 /** The error text if the command in the current frame is refused. */
 export type Check = (client: Client, entry: CommandEntry) => string | undefined;

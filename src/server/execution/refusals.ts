@@ -662,6 +662,7 @@ const NO_SCRIPT: ScriptRights = {
   db: 0,
   crossesSlots: false,
   slot: -1,
+  mayEscape: false,
 };
 
 function noChecks(): Record<Asker, ScriptCheck[][]> {

@@ -61,6 +61,11 @@ export class KeysInTransit {
     return this.#loads.size === 0;
   }
 
+  hasAny(test: (key: string) => boolean): boolean {
+    return !this.isEmpty &&
+      [...this.#loads].some(({ keys }) => [...keys].some(test));
+  }
+
   begin(load: Load): void {
     this.#loads.add(load);
     if (this.#loads.size === 1) this.#onChange();

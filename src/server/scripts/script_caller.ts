@@ -12,12 +12,17 @@ import type {
   CommandStats,
   ServerStats,
 } from "../../monitoring/stats/stats.ts";
-import type { InterruptAction, ScriptHost } from "../../scripting/mod.ts";
+import {
+  type InterruptAction,
+  type ScriptHost,
+  spend,
+} from "../../scripting/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Access } from "../execution/access.ts";
 import type { CommandExecutor } from "../execution/executor.ts";
 import type { Lane } from "../execution/lane.ts";
 import { ScriptTrial } from "./script_trial.ts";
+import { SCRIPT_LOCKED, SCRIPT_SPANS } from "../execution/refusal.ts";
 import type { Refusals, ScriptRights } from "../execution/refusals.ts";
 
 const WRITE = FLAG_BITS.write;
@@ -28,6 +33,7 @@ export interface ScriptState extends ScriptRights {
   readonly caller: Client;
   db: number;
   hasWritten: boolean;
+  mayEscape: boolean;
   /** Those that are told of changes that the script makes. */
   audience: Audience | "nobody";
   protocol: 2 | 3;
@@ -49,6 +55,12 @@ export interface ScriptCallerParts {
       /** Whether a client may name keys of several slots at once. */
       crossesSlots(client: Client): boolean;
     };
+    readonly forwarding: {
+      /** Whether transactions may span shards. */
+      readonly spansShards: boolean;
+      /** The script of the command in the current frame has been rolled back for this reason. */
+      takeEscaped(client: Client, entry: CommandEntry, reason: string): void;
+    };
   } | undefined;
   readonly tracking: Tracking;
   readonly stats: ServerStats;
@@ -64,6 +76,8 @@ export class ScriptCaller implements ScriptHost {
   /** Asked by the script from time to time. */
   interrupt: (isYieldable: boolean) => InterruptAction = () => "continue";
   state: ScriptState;
+  /** Why the script is to be rolled back and run again, if it is. */
+  escape: string | undefined = undefined;
   readonly #parts: ScriptCallerParts;
   readonly #trial: ScriptTrial;
   #isTrial = false;
@@ -99,6 +113,7 @@ export class ScriptCaller implements ScriptHost {
       db: 0,
       crossesSlots: false,
       slot: -1,
+      mayEscape: false,
       audience: "both",
       protocol: 2,
     };
@@ -109,6 +124,7 @@ export class ScriptCaller implements ScriptHost {
     const { caller } = state;
     const { client } = this;
     this.state = state;
+    this.escape = undefined;
     this.#isWriting ??= writingKernels(this.#parts);
     client.user = caller.user;
     client.db = caller.db;
@@ -225,6 +241,7 @@ export class ScriptCaller implements ScriptHost {
     if (this.#isTrial && entry !== undefined) this.#trial.note(entry.id);
     const refusal = this.#refusal(entry);
     if (refusal !== undefined) {
+      if (this.#escapes(refusal)) return refusal;
       this.#parts.executor.noteRejected(entry, refusal);
       return refusal;
     }
@@ -246,6 +263,15 @@ export class ScriptCaller implements ScriptHost {
     return undefined;
   }
 
+  /** Whether a refusal ends the script, which is then run again in another way. */
+  #escapes(refusal: string): boolean {
+    const isEscape = refusal === SCRIPT_SPANS || refusal === SCRIPT_LOCKED;
+    if (!isEscape || !this.state.mayEscape) return false;
+    this.escape = refusal;
+    spend(Infinity);
+    return true;
+  }
+
   /** The command in the frame; undefined if there is none. */
   #entry(id: number): CommandEntry | undefined {
     if (id < 0) return undefined;
@@ -260,7 +286,8 @@ export class ScriptCaller implements ScriptHost {
       return "ERR Unknown Redis command called from script";
     }
     const { state } = this;
-    return this.#parts.refusals.forScript(state.caller, entry, state);
+    return this.escape ??
+      this.#parts.refusals.forScript(state.caller, entry, state);
   }
 
   mayRun(): boolean | undefined {

@@ -5,10 +5,13 @@ import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import {
   argumentArray,
+  type ArgumentWriter,
+  type CompilingMachine,
   HeapFull,
   type Runnable,
   type ScriptArguments,
 } from "../../scripting/mod.ts";
+import type { ScriptRights } from "../execution/refusal.ts";
 
 /** Texts for the log and for the script's client when a script is ended. */
 export const KILLED = {
@@ -64,6 +67,16 @@ export interface Run {
   /** Its command, saved when it is suspended; 0: it is not, or there was no memory. */
   frame: number;
   command: readonly string[];
+}
+
+/** A script that a command would run, with what it takes to run it elsewhere. */
+export interface FoundScript {
+  readonly script: Runnable;
+  readonly machine: CompilingMachine;
+  /** The machine's writer of command arguments. */
+  readonly writer: ArgumentWriter;
+  readonly given: ScriptArguments;
+  readonly rights: ScriptRights;
 }
 
 /** A script begins for the current command. */

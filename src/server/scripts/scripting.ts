@@ -3,7 +3,6 @@
  * one that fails has done, and serving others while one takes long.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import {
   BUSY_SLICE_MS,
   LIBRARY_LOAD_MS_MAX,
@@ -14,12 +13,10 @@ import type { Call } from "../../commands/call.ts";
 import type { Client } from "../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import type {
-  ProcessFigures,
   RunningScript,
   ScriptControl,
   ScriptFigures,
 } from "../../commands/services.ts";
-import type { Logs } from "../../monitoring/log/log.ts";
 import {
   ALLOW_CROSS_SLOT,
   ALLOW_OOM,
@@ -28,14 +25,11 @@ import {
   COMPATIBLE,
   decodePayload,
   encodePayload,
-  errorFacts,
   type InterruptAction,
   joinParts,
   Libraries,
   LibraryLoader,
-  LUA_TTABLE,
   type MachineParts,
-  NO_CLUSTER,
   NO_WRITES,
   type Outcome,
   type Program,
@@ -48,9 +42,6 @@ import {
   ScriptMachine,
   setHeapGauge,
   spend,
-  type Table,
-  textOf,
-  type TValue,
   untagged,
 } from "../../scripting/mod.ts";
 import type { ScriptNaming } from "../execution/command_times.ts";
@@ -64,7 +55,18 @@ import {
   type ScriptCallerParts,
   type ScriptState,
 } from "./script_caller.ts";
-import { argumentTables, KILLED, newRun, type Run } from "./script_run.ts";
+import { replyScriptError, startRefusal } from "./script_reply.ts";
+import {
+  argumentTables,
+  type FoundScript,
+  KILLED,
+  newRun,
+  type Run,
+} from "./script_run.ts";
+import {
+  type EnvironmentParts,
+  scriptEnvironment,
+} from "./script_environment.ts";
 import { flagsOfScript } from "./script_flags.ts";
 import { ScriptTimes } from "./script_times.ts";
 import { ScriptUndo, type ScriptUndoParts } from "./script_undo.ts";
@@ -77,10 +79,8 @@ const UNKILLABLE =
   "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command.";
 
 /** Parts of the server that scripts use. */
-export interface ScriptingParts extends ScriptCallerParts, ScriptUndoParts {
-  readonly clock: Clock;
-  readonly log: Logs;
-  readonly process: ProcessFigures;
+export interface ScriptingParts
+  extends EnvironmentParts, ScriptCallerParts, ScriptUndoParts {
   readonly memoryCheck: MemoryCheck;
   readonly heapRoom: HeapRoom;
   readonly monitors: Monitors;
@@ -108,26 +108,16 @@ export class Scripting implements ScriptControl {
   #scripts: ScriptCache | undefined = undefined;
   #loader: LibraryLoader | undefined = undefined;
   #run: Run | undefined = undefined;
+  #found: FoundScript[] | undefined = undefined;
   #suspension: Suspension | undefined = undefined;
 
   constructor(parts: ScriptingParts) {
     this.#parts = parts;
-    const { core, config, log } = parts;
+    const { core } = parts;
     this.times = new ScriptTimes((naming) => this.#named(naming));
     this.#writer = new ArgumentWriter(core);
     this.#machineParts = {
-      environment: {
-        core,
-        hasDeprecated: config.values.luaEnableDeprecatedApi,
-        log: (level, text) => log.scripting.log(LEVELS[level], text),
-        logLevel: () => LEVELS.findIndex((level) => log.scripting.isOn(level)),
-        monotonicMs: () => parts.clock.monotonicMs(),
-        cpuSeconds: () => {
-          const { user, system } = parts.process.cpuSeconds();
-          return user + system;
-        },
-        heapUsedBytes: () => parts.process.heapUsedBytes(),
-      },
+      environment: scriptEnvironment(parts),
       writer: this.#writer,
       reader: new ReplyReader(core),
     };
@@ -292,10 +282,17 @@ export class Scripting implements ScriptControl {
     keyCount: number,
     isReadOnly: boolean,
   ): void {
-    const refusal = call.isReplay
-      ? undefined
-      : this.#refusal(script, isReadOnly);
+    const { config, memoryCheck } = this.#parts;
+    const refusal = call.isReplay ? undefined : startRefusal(
+      script,
+      isReadOnly,
+      config.values.clusterEnabled,
+      memoryCheck.isOutOfMemory,
+    );
     if (refusal !== undefined) return call.reply.error(refusal);
+    if (this.#found !== undefined) {
+      return this.#find(call, script, keyCount, isReadOnly);
+    }
     const { x } = call;
     this.times.begin(script);
     this.#replies ??= new ReplyWriter(call.core, call.reply);
@@ -304,7 +301,8 @@ export class Scripting implements ScriptControl {
     const given = argumentTables(call, script, keyCount);
     if (given === undefined) return call.reply.error("ERR not enough memory");
     const program = this.#programOf(script);
-    if (x.scriptBegin(this.#undo.begin(program !== undefined)) === 0) {
+    const mayRepeat = program !== undefined || this.#caller.state.mayEscape;
+    if (x.scriptBegin(this.#undo.begin(mayRepeat)) === 0) {
       this.#undo.end(true);
       return call.reply.error("ERR commands are nested too deeply");
     }
@@ -315,6 +313,30 @@ export class Scripting implements ScriptControl {
       : this.#runProgram(call, run, program, given, keyCount, isReadOnly);
     this.times.end(run.startMs !== undefined);
     this.#leave(call, run, outcome, run.output);
+  }
+
+  /** Calls `run`, whose command finds a script, and returns that instead of running it. */
+  intercept(run: () => void): FoundScript | undefined {
+    const found: FoundScript[] = this.#found = [];
+    try {
+      run();
+    } finally {
+      this.#found = undefined;
+    }
+    return found[0];
+  }
+
+  #find(
+    call: Call,
+    script: Runnable,
+    keyCount: number,
+    isReadOnly: boolean,
+  ): void {
+    const given = argumentTables(call, script, keyCount);
+    if (given === undefined) return call.reply.error("ERR not enough memory");
+    const [machine, writer] = [this.#machineOf(script), this.#writer];
+    const rights = this.#rightsOf(call, script, isReadOnly);
+    this.#found!.push({ script, machine, writer, given, rights });
   }
 
   /**
@@ -335,7 +357,7 @@ export class Scripting implements ScriptControl {
     const machine = this.#machineOf(script);
     const isDone = machine.runProgram(this.#caller, program, given);
     call.endNested(canBlock);
-    if (isDone) return "done";
+    if (isDone || this.#caller.escape !== undefined) return "done";
     script.translation!.noteBail();
     const rest = this.#beginAgain(call, run, keyCount, isReadOnly) ?? given;
     return this.#interpret(call, script, rest);
@@ -357,7 +379,7 @@ export class Scripting implements ScriptControl {
   }
 
   #rightsOf(
-    { client, isReplay }: Call,
+    { client, isReplay, canBlock }: Call,
     { flags }: Runnable,
     isReadOnly: boolean,
   ): ScriptState {
@@ -374,6 +396,8 @@ export class Scripting implements ScriptControl {
       crossesSlots: (flags & (COMPATIBLE | ALLOW_CROSS_SLOT)) !== 0 ||
         cluster?.routing.crossesSlots(client) === true,
       slot: cluster?.routing.slot ?? -1,
+      mayEscape: canBlock && !isReplay &&
+        cluster?.forwarding.spansShards === true,
       audience: "both",
       protocol: 2,
     };
@@ -392,7 +416,7 @@ export class Scripting implements ScriptControl {
     const { x } = call;
     this.#caller.takeBack();
     this.#undo.takeBack();
-    x.scriptMark(this.#undo.begin(false));
+    x.scriptMark(this.#undo.begin(this.#caller.state.mayEscape));
     x.framePop();
     // Commands of the script have made the call theirs.
     call.become(run.client, run.entry);
@@ -412,24 +436,6 @@ export class Scripting implements ScriptControl {
     return isEval ? this.#machine! : this.#loader!.machine;
   }
 
-  /** Why a script is not even begun. */
-  #refusal(
-    { flags }: Runnable,
-    isReadOnly: boolean,
-  ): string | undefined {
-    if ((flags & COMPATIBLE) !== 0) return undefined;
-    const { config, memoryCheck } = this.#parts;
-    if ((flags & NO_CLUSTER) !== 0 && config.values.clusterEnabled) {
-      return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
-    }
-    if (isReadOnly && (flags & NO_WRITES) === 0) {
-      return "ERR Can not execute a script with write flag using *_ro command.";
-    }
-    return memoryCheck.isOutOfMemory && (flags & (ALLOW_OOM | NO_WRITES)) === 0
-      ? "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"
-      : undefined;
-  }
-
   #enter(): void {
     this.#writer.begin(this.#caller.enter());
   }
@@ -446,41 +452,35 @@ export class Scripting implements ScriptControl {
   #end(call: Call, run: Run): void {
     const { script } = run;
     const machine = this.#machineOf(script);
-    const { state } = this.#caller;
+    const { state, escape } = this.#caller;
     this.#writer.end();
     this.#run = undefined;
-    this.#undo.end(!machine.isError);
-    if (run.sliceStartMs !== undefined) this.#parts.updateLane();
-    if (machine.isError) this.#replyError(call, run, machine.result);
-    else this.#replies!.write(untagged(machine.result), state.protocol);
-  }
-
-  #replyError(call: Call, run: Run, error: TValue): void {
-    const { name } = run.script;
-    if (error.type !== LUA_TTABLE) {
-      const text = textOf(error) ?? "execution failure";
-      // The error that ends a script passes by the script's own handler of errors.
-      const killed = run.killer !== undefined
-        ? /^(\w+):(\d+): (.*)$/s.exec(text)
-        : null;
-      return call.reply.error(
-        killed === null
-          ? `ERR Error running script ${name}, ${text.slice(0, 100)}`
-          : `ERR ${killed[3]} script: ${name}, on @${killed[1]}:${killed[2]}.`,
+    if (escape !== undefined) {
+      this.#undo.takeBack();
+      return this.#parts.cluster!.forwarding.takeEscaped(
+        run.client,
+        run.entry,
+        escape,
       );
     }
-    const { text, source, line, isCounted } = errorFacts(error.value as Table);
-    const place = source !== undefined && line !== undefined
-      ? ` script: ${name}, on ${source}:${line}.`
-      : "";
-    if (isCounted) call.reply.errorAgain(text + place);
-    else call.reply.error(text + place);
+    this.#undo.end(!machine.isError);
+    if (run.sliceStartMs !== undefined) this.#parts.updateLane();
+    if (machine.isError) {
+      replyScriptError(
+        call.reply,
+        script,
+        machine.result,
+        run.killer !== undefined,
+      );
+    } else this.#replies!.write(untagged(machine.result), state.protocol);
   }
 
   // -------------------------------------------------------------- slow scripts
 
   get nowMicroseconds(): number {
-    return this.#run!.nowMicroseconds ??= this.#parts.wallMicroseconds();
+    // A script of a cross-shard transaction is not this node's one running script.
+    if (this.#run === undefined) return this.#parts.wallMicroseconds();
+    return this.#run.nowMicroseconds ??= this.#parts.wallMicroseconds();
   }
 
   get running(): RunningScript | undefined {
@@ -552,6 +552,9 @@ export class Scripting implements ScriptControl {
 
   #interrupt(isYieldable: boolean): InterruptAction {
     const run = this.#run!;
+    if (this.#caller.escape !== undefined) {
+      return { error: this.#caller.escape };
+    }
     const nowMs = this.#parts.clock.monotonicMs();
     if (run.startMs === undefined) run.startMs = run.heapLookMs = nowMs;
     if (nowMs - run.heapLookMs >= SCRIPT_HEAP_LOOK_MS) {
@@ -611,6 +614,7 @@ export class Scripting implements ScriptControl {
         this.#parts.executor.call.entry,
       );
       run.frame = this.#parts.core.x.frameSave();
+      this.#caller.state.mayEscape = false;
       this.#suspension = new Suspension(this.#parts.core, client);
       client.blocked = this.#suspension;
       this.#parts.updateLane();
@@ -679,8 +683,6 @@ export class Scripting implements ScriptControl {
     };
   }
 }
-
-const LEVELS = ["debug", "verbose", "notice", "warning"] as const;
 
 /** Bytes of V8's heap that an interpreter keeps besides its code, which all share: about. */
 const MACHINE_BYTES = 32 * 1024;

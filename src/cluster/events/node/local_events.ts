@@ -6,7 +6,7 @@
 
 import { toBytes } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
-import type { CommandEntry } from "../../../commands/entries.ts";
+import type { Call } from "../../../commands/call.ts";
 import type { EventClass, EventListener } from "../../../keyspace/mod.ts";
 import type { EventSource, PubSub } from "../../../pubsub/mod.ts";
 import type {
@@ -33,7 +33,7 @@ export interface LocalEventsParts extends OutgoingFeedParts {
   readonly followsMaster: boolean;
   /** `call` is the command that runs, or ran last. */
   readonly executor: {
-    readonly call: { readonly entry: CommandEntry; readonly isReplay: boolean };
+    readonly call: Pick<Call, "client" | "entry" | "isReplay">;
   };
   updateLane(): void;
 }
@@ -158,7 +158,8 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
     const { myShard } = this.#view;
     const slot = slotOfName(key);
     const owner = this.#view.ownerOf(slot);
-    const isImporting = owner !== myShard;
+    // A transaction's command may run with copies of other shards' keys.
+    const isImporting = owner !== myShard && call.client?.trial === undefined;
     if (isImporting && !myShard.importing.has(slot)) return;
     if (isImporting || myShard.migrating.has(slot)) {
       // A key that MIGRATE takes to the slot's next owner has not changed.

@@ -1,10 +1,18 @@
 /** Commands of one client that other nodes run, and the way of their replies to it. */
 
+import { Buffer } from "node:buffer";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
 import type { Errands } from "../errands.ts";
 import { Pipeline, type PipelineParts, type Taker } from "../pipeline.ts";
 import type { TransactionPlan } from "../plan.ts";
-import type { Client, ForwardedCommands } from "../../../commands/client.ts";
+import type { RemoteWatches } from "../watches.ts";
+import type { Running } from "../../transactions/node/client_transactions.ts";
+import {
+  AT_WORK,
+  type BlockedCommand,
+  type Client,
+  type ForwardedCommands,
+} from "../../../commands/client.ts";
 import type { Core } from "../../../core/mod.ts";
 
 /** More bytes of replies do not wait for others. */
@@ -28,6 +36,10 @@ export class ClientCommands implements ForwardedCommands {
   transaction: TransactionPlan | undefined = undefined;
   /** Parts of a command that is under way. */
   errands: Errands | undefined = undefined;
+  /** A cross-shard transaction that is under way. */
+  running: Running | undefined = undefined;
+  /** Keys that are watched besides those of the pipeline and of this node. */
+  watches: RemoteWatches | undefined = undefined;
   readonly #parts: ClientCommandsParts;
   /** The client's next commands wait until these have their replies. */
   #isHeld = false;
@@ -48,7 +60,8 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   get isBusy(): boolean {
-    return this.errands !== undefined || this.pipeline.isBusy;
+    return this.errands !== undefined || this.running !== undefined ||
+      this.pipeline.isBusy;
   }
 
   get gathersReplies(): boolean {
@@ -82,6 +95,20 @@ export class ClientCommands implements ForwardedCommands {
     });
   }
 
+  /** The state of a client whose command may wait for keys elsewhere. */
+  wait(): BlockedCommand {
+    return {
+      unblock: (reason) => {
+        // The role of this node makes no difference to the one that has the keys.
+        if (reason === "demotion") return;
+        this.pipeline.unblock(reason);
+        this.running?.unblock(reason);
+        // CLIENT UNBLOCK sees that this one is over; the reply is on its way.
+        this.client.blocked = AT_WORK;
+      },
+    };
+  }
+
   /** Ends a wait that has held the client up. */
   endWait(): void {
     const { client } = this;
@@ -93,12 +120,16 @@ export class ClientCommands implements ForwardedCommands {
     if (this.transaction === undefined) return;
     this.transaction = undefined;
     this.pipeline.unwatch();
+    this.watches?.close();
+    this.watches = undefined;
   }
 
   /** The client is gone. */
   close(): void {
     this.pipeline.close();
     this.errands?.close();
+    this.running?.cancel();
+    this.watches?.close();
   }
 
   // ------------------------------------------------------------------ replies
@@ -139,6 +170,17 @@ export class ClientCommands implements ForwardedCommands {
     }
     this.#isReplying = !isComplete;
     if (isComplete) port.endReply();
+  }
+
+  /** Adds a whole reply, given as a byte string. */
+  writeText(reply: string): void {
+    const { client: { port } } = this;
+    const { core, core: { x } } = this.#parts;
+    if (reply.length > PIECE_BYTES) {
+      return this.write(Buffer.from(reply, "latin1"), true);
+    }
+    port.selectOutput();
+    x.outputAppend(core.putText(reply), reply.length);
   }
 
   writeError(text: string): void {

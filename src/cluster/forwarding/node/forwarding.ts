@@ -12,8 +12,15 @@ import {
 } from "../../../base/limits.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { type DividedCommand, runDivided } from "../divided.ts";
-import { ErrandLost, Errands } from "../errands.ts";
-import { type Plan, plan, planApart, TransactionPlan } from "../plan.ts";
+import { ErrandLost, type ErrandParts, Errands } from "../errands.ts";
+import type { Order } from "../pipeline.ts";
+import {
+  type Plan,
+  plan,
+  planApart,
+  SPANNING,
+  TransactionPlan,
+} from "../plan.ts";
 import { POLICIES } from "../policies.ts";
 import type { Persona } from "../session.ts";
 import { Sessions } from "../sessions.ts";
@@ -22,7 +29,9 @@ import { AT_WORK, type Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { NEVER_QUEUED } from "../../../server/execution/never_queued.ts";
-import { ELSEWHERE } from "../../../server/execution/refusals.ts";
+import { SCRIPT_LOCKED } from "../../../server/execution/refusal.ts";
+import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
+import type { Transactions } from "../../transactions/node/transactions.ts";
 import { ClientCommands } from "./client_commands.ts";
 import { ClusterTools } from "./cluster_tools.ts";
 import {
@@ -33,15 +42,20 @@ import {
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
 import { trackerOf } from "./remote_reads.ts";
+import { followsPatterns } from "./script_scope.ts";
+import { Spanning, type SpanningParts } from "./spanning.ts";
 import {
   dropTransaction,
   execRefusal,
   queueRefusal,
   runTransaction,
-  type TransactionParts,
 } from "./transactions.ts";
 
-const { blocking: BLOCKING, readonly: READONLY } = FLAG_BITS;
+const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
+  FLAG_BITS;
+
+/** A shard lacks a script that the client's node may have. */
+const UNKNOWN_SCRIPT = "TRYAGAIN NOSCRIPT";
 
 /** Decides about keys that the node has itself, or may have. */
 export interface OwnKeys {
@@ -56,15 +70,23 @@ export interface OwnKeys {
 }
 
 /** Parts of the server that forwarding uses. */
-export interface ForwardingParts extends TransactionParts {
+export interface ForwardingParts extends SpanningParts {
   readonly core: Core;
   readonly clock: Clock;
   readonly random: Random;
   readonly lane: { readonly calls: number };
   /** Another number whenever users may have other rights. */
   readonly access: { readonly version: number };
-  readonly stats: { countError(text: string): void };
-  readonly dispatcher: TransactionParts["dispatcher"] & {
+  readonly scripting: {
+    find(ptr: number): { readonly source: Uint8Array } | undefined;
+    load(ptr: number, length: number, isLasting: boolean): unknown;
+  };
+  readonly dispatcher: SpanningParts["dispatcher"] & {
+    postpone(
+      client: Client,
+      entry: CommandEntry,
+      until: { add(client: Client): void },
+    ): void;
     /** Adds the command in the current frame to the client's transaction. */
     queue(client: Client, entry: CommandEntry): void;
     /** Refuses the command in the current frame: there is no memory for it. */
@@ -82,6 +104,8 @@ export class Forwarding {
   readonly #parts: ForwardingParts;
   readonly #ownKeys: OwnKeys;
   readonly #sessions: Sessions;
+  readonly #transactions: Transactions;
+  readonly #spanning: Spanning;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
   readonly #tools = new ClusterTools(() => this.#parts.lane.calls);
@@ -91,7 +115,14 @@ export class Forwarding {
   readonly #clients = new Set<ClientCommands>();
   #isDraining = false;
 
-  constructor(parts: ForwardingParts, ownKeys: OwnKeys, links: Links) {
+  constructor(
+    parts: ForwardingParts,
+    ownKeys: OwnKeys,
+    links: Links,
+    transactions: Transactions,
+  ) {
+    this.#transactions = transactions;
+    this.#spanning = new Spanning(parts, transactions.clients);
     this.#parts = parts;
     this.#ownKeys = ownKeys;
     this.#sessions = new Sessions(links);
@@ -102,6 +133,15 @@ export class Forwarding {
     const former = this.#map;
     this.#map = map;
     if (former !== undefined) this.#abandon(former, map);
+  }
+
+  get map(): ClusterMap {
+    return this.#map!;
+  }
+
+  /** Whether there are several shards, and a transaction may use them all. */
+  get spansShards(): boolean {
+    return this.#map?.spansShards === true;
   }
 
   /** Whether a forwarded command is unanswered. One that waits for keys may never be answered, and does not count. */
@@ -141,7 +181,10 @@ export class Forwarding {
       if (map.leaders().includes(node)) return;
       if (leftMs > 0 && map.isInSync(node)) {
         this.#abandonLater(node, leftMs - LAST_REPLIES_MS);
-      } else this.#sessions.abandon(node);
+      } else {
+        this.#sessions.abandon(node);
+        this.#transactions.channels.abandon(node);
+      }
     }, LAST_REPLIES_MS);
   }
 
@@ -172,6 +215,10 @@ export class Forwarding {
       case "watch":
         return this.#watchRefusal(client, entry, refusal);
     }
+    if (map.spansShards && this.#needsTransaction(client, entry)) {
+      this.#plan = SPANNING;
+      return ELSEWHERE;
+    }
     if (refusal === undefined && this.#ownKeys.hasPassedKeys) return undefined;
     this.#plan = plan(new FrameRequest(this.#parts.core, entry), map);
     switch (this.#plan.kind) {
@@ -180,11 +227,26 @@ export class Forwarding {
         return refusal;
       case "refused":
         return this.#plan.text;
-      case "whole":
       case "parts":
+        if (map.spansShards) this.#plan = SPANNING;
+        return ELSEWHERE;
+      case "whole":
+      case "spanning":
         return ELSEWHERE;
     }
     return client.isClusterTool || this.#isAlone(map) ? undefined : ELSEWHERE;
+  }
+
+  /** Whether the command in the current frame uses several shards, whatever keys it names. */
+  #needsTransaction(client: Client, entry: CommandEntry): boolean {
+    const { core } = this.#parts;
+    const name = entry.fullName;
+    if (name === "flushall" || name === "flushdb") return !client.isClusterTool;
+    // A replica would refuse a script that may write before it reaches a key.
+    const isReplicas = this.#map!.own < 0 && !client.isReadOnly &&
+      RUN_SCRIPTS.has(name) &&
+      new FrameRequest(core, entry).keys().length === 0;
+    return isReplicas || followsPatterns(core, entry);
   }
 
   /**
@@ -263,12 +325,20 @@ export class Forwarding {
     this.#plan = plan(request, map);
     if (client.inMulti || this.#plan.kind === "here") return undefined;
     if (this.#plan.kind === "refused") return this.#plan.text;
-    assert(this.#plan.kind === "whole", "WATCH has keys, or fails");
-    const { slot, key } = this.#plan;
-    const state = this.#stateOf(client);
-    state.transaction ??= new TransactionPlan();
-    const problem = state.transaction.bind(slot, request.text(key), map);
-    if (problem !== undefined || refusal === undefined) return problem;
+    const transaction = this.#stateOf(client).transaction ??=
+      new TransactionPlan();
+    if (this.#plan.kind === "whole") {
+      const { slot, key } = this.#plan;
+      const problem = transaction.bind(slot, request.text(key), map);
+      if (problem !== undefined) return problem;
+    } else transaction.isSpanning = true;
+    for (const slot of request.keys().map((key) => request.slot(key))) {
+      if (!transaction.watched.has(slot)) {
+        transaction.watched.set(slot, map.leaderOf(slot));
+      }
+    }
+    if (refusal === undefined) return undefined;
+    if (transaction.isSpanning) this.#plan = SPANNING;
     return ELSEWHERE;
   }
 
@@ -284,11 +354,9 @@ export class Forwarding {
     if (client.inMulti) {
       if (entry.fullName !== "exec") {
         this.#parts.dispatcher.queue(client, entry);
-      } else if (!client.isDirtyCas) {
-        runTransaction(this.#parts, state, entry);
-      } else if (state.isBusy) return false;
-      else dropTransaction(this.#parts, state, entry);
-      return true;
+        return true;
+      }
+      return this.#exec(state, entry);
     }
     const { pipeline } = state;
     if (this.#plan.kind === "whole") {
@@ -299,7 +367,41 @@ export class Forwarding {
       return true;
     }
     if (state.isBusy) return false;
-    this.#runDivided(state, entry);
+    if (this.#plan.kind !== "spanning") this.#runDivided(state, entry);
+    else if (entry.fullName !== "watch") this.#spanning.command(state, entry);
+    else this.#spanning.watch(state, entry, this.#errandParts(client));
+    return true;
+  }
+
+  #exec(state: ClientCommands, entry: CommandEntry): boolean {
+    const { client, transaction } = state;
+    if (!client.isDirtyCas && !transaction!.isSpanning) {
+      runTransaction(
+        this.#parts,
+        state,
+        entry,
+        this.spansShards
+          ? (...queue) => this.#spanning.execInstead(state, ...queue)
+          : undefined,
+      );
+    } else if (state.isBusy) return false;
+    else if (client.isDirtyCas) dropTransaction(this.#parts, state, entry);
+    else this.#spanning.exec(state, entry);
+    return true;
+  }
+
+  /** The script of the command in the current frame has been rolled back, and runs again. */
+  takeEscaped(client: Client, entry: CommandEntry, reason: string): void {
+    if (reason === SCRIPT_LOCKED) {
+      this.#parts.dispatcher.postpone(client, entry, this.#transactions.guard);
+    } else if (client.origin !== undefined) client.origin.refuse(reason);
+    else this.#spanning.command(this.#stateOf(client), entry);
+  }
+
+  /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */
+  returnsUnknownScript({ origin }: Client): boolean {
+    if (origin === undefined || !this.spansShards) return false;
+    origin.refuse(UNKNOWN_SCRIPT);
     return true;
   }
 
@@ -308,7 +410,7 @@ export class Forwarding {
     entry: CommandEntry,
     { slot, others }: Extract<Plan, { readonly kind: "whole" }>,
   ): void {
-    const { clock, core, dispatcher } = this.#parts;
+    const { clock, core, dispatcher, scripting } = this.#parts;
     const { client, pipeline } = state;
     const bytes = frameBytes(core);
     if (bytes === undefined) {
@@ -317,16 +419,13 @@ export class Forwarding {
     }
     const isHeard = dispatcher.noteForwarded(client, entry);
     const mayWait = (entry.flagBits & BLOCKING) !== 0;
-    if (mayWait) {
-      client.blocked = {
-        unblock: (reason) => {
-          // The role of this node makes no difference to the one that has the keys.
-          if (reason === "demotion") return;
-          pipeline.unblock(reason === "timeout" ? "timeout" : "error");
-          // CLIENT UNBLOCK sees that this one is over; the reply is on its way.
-          client.blocked = AT_WORK;
-        },
-      };
+    if (mayWait) client.blocked = state.wait();
+    // The script may come back to run here, or be named by its digest for another shard.
+    if (
+      this.spansShards &&
+      (entry.fullName === "eval" || entry.fullName === "eval_ro")
+    ) {
+      scripting.load(core.argPtr(1), core.argLength(1), false);
     }
     const invalidate = trackerOf(this.#parts, client, entry);
     const onReply = !mayWait ? invalidate : () => {
@@ -344,11 +443,50 @@ export class Forwarding {
       replyCount: 1,
       isRepeatable: (entry.flagBits & READONLY) !== 0 && !mayWait,
       taker: state.taker(isHeard, onReply),
-      ...POLICIES[entry.fullName]?.kind === "groups" && {
-        whenApart: () => this.#runApart(state, entry, bytes),
-      },
+      whenApart: this.#whenApart(state, entry),
       ...entry.fullName === "watch" && { watch: "begins" },
     });
+  }
+
+  /** The way for a command that one shard turns out to be unable to run, if there is one. */
+  #whenApart(state: ClientCommands, entry: CommandEntry): Order["whenApart"] {
+    const { firstKey, lastKey, flagBits, fullName } = entry;
+    if (firstKey === lastKey && (flagBits & MOVABLE) === 0) return undefined;
+    if (!this.spansShards || fullName === "watch" || fullName === "migrate") {
+      return POLICIES[fullName]?.kind === "groups"
+        ? ({ bytes }) => this.#runApart(state, entry, bytes)
+        : undefined;
+    }
+    return ({ bytes, target, untilMs }, reason) => {
+      if (reason === UNKNOWN_SCRIPT) {
+        this.#sendScript(state, entry, bytes, target);
+      }
+      return this.#spanning.commandInstead(state, entry, bytes, untilMs);
+    };
+  }
+
+  /** Gives a shard the script of an EVALSHA, so that the next one runs there. */
+  #sendScript(
+    { client }: ClientCommands,
+    entry: CommandEntry,
+    bytes: Uint8Array,
+    target: Order["target"],
+  ): void {
+    const { core, scripting } = this.#parts;
+    const [, digest] = new SavedRequest(core, entry, bytes).command;
+    const script = scripting.find(core.putBytes(digest));
+    if (script === undefined) return;
+    new Errands(this.#errandParts(client), true)
+      .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
+  }
+
+  #errandParts(client: Client): ErrandParts {
+    return {
+      clock: this.#parts.clock,
+      sessions: this.#sessions,
+      map: this.#nodeMap,
+      persona: this.#personaOf(client),
+    };
   }
 
   /** Has each key of a command looked for by itself: they are in several places. */
@@ -370,7 +508,7 @@ export class Forwarding {
     const found = this.#plan;
     assert(
       found.kind !== "here" && found.kind !== "whole" &&
-        found.kind !== "refused",
+        found.kind !== "refused" && found.kind !== "spanning",
       "a command that is not divided",
     );
     const command = frameArguments(core);
@@ -398,14 +536,9 @@ export class Forwarding {
     entry: CommandEntry,
     command: DividedCommand,
   ): Promise<Uint8Array> {
-    const { clock, random } = this.#parts;
-    const persona = this.#personaOf(state.client);
-    const errands = new Errands({
-      clock,
-      sessions: this.#sessions,
-      map: this.#nodeMap,
-      persona,
-    }, (entry.flagBits & READONLY) !== 0);
+    const { random } = this.#parts;
+    const isRepeatable = (entry.flagBits & READONLY) !== 0;
+    const errands = new Errands(this.#errandParts(state.client), isRepeatable);
     state.errands = errands;
     const reply = await runDivided(command, this.#map!, errands, random);
     state.errands = undefined;

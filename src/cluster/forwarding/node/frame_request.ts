@@ -98,6 +98,15 @@ export function frameArguments(core: Core): Uint8Array[] | undefined {
   );
 }
 
+/** The arguments in the current frame as byte strings. */
+export function frameTexts(core: Core): string[] {
+  const texts: string[] = [];
+  for (let at = 0, count = core.x.frameCount(); at < count; at++) {
+    texts.push(core.text(core.argPtr(at), core.argLength(at)));
+  }
+  return texts;
+}
+
 /** Longest header of an argument: `$`, its length, two ends of lines. */
 const HEADER_BYTES_MAX = 15;
 /** Copying fewer bytes one by one is quicker than making a view of them. */

@@ -1,17 +1,28 @@
 /**
- * A script runs in one shard. To a client for which the cluster is one server, its
- * KEYS or FLUSHDB would silently cover a part of the key space, so they are refused.
+ * Commands that reach keys which they do not name. To a client for which the cluster is one
+ * server, one shard would silently answer them for a part of the key space.
  */
 
 import type { ClusterView } from "../../topology/view.ts";
 import type { CommandEntry } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { FrameRequest } from "./frame_request.ts";
+import { WHOLE_KEYSPACE } from "../policies.ts";
+import { sortPatternsOf } from "../../transactions/statements/gather.ts";
+import { FrameRequest, frameTexts } from "./frame_request.ts";
 
-/** Commands whose subject is the whole key space. */
-const WHOLE_KEYSPACE: ReadonlySet<string> = new Set(
-  ["dbsize", "flushall", "flushdb", "keys", "randomkey", "scan"],
-);
+/** Whether the command in the current frame is a SORT whose patterns may leave its key's slot. */
+export function followsPatterns(
+  core: Core,
+  { fullName }: CommandEntry,
+): boolean {
+  if (fullName !== "sort" && fullName !== "sort_ro") return false;
+  const { x } = core;
+  const slot = x.keySlot(x.argPtr(1), x.argLength(1));
+  return sortPatternsOf({ name: fullName, args: frameTexts(core) })
+    .some((pattern) =>
+      x.patternSlot(core.putText(pattern), pattern.length) !== slot
+    );
+}
 
 /** Why a script may not call the keyless command in the current frame, as an error text. */
 export function scriptScopeRefusal(

@@ -3,16 +3,17 @@
  * they are checked, and sent whole by EXEC; keys are watched where they are.
  */
 
-import { concatenated } from "../../../base/byte_string.ts";
+import { concatenated, toBytes } from "../../../base/byte_string.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { ELSEWHERE } from "../../../server/execution/refusals.ts";
+import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { frameBytes, FrameRequest, wordBytes } from "./frame_request.ts";
 import { type RemoteReadParts, trackerOf } from "./remote_reads.ts";
+import { followsPatterns } from "./script_scope.ts";
 
 /** Parts of the server that transactions use. */
 export interface TransactionParts extends RemoteReadParts {
@@ -24,6 +25,7 @@ export interface TransactionParts extends RemoteReadParts {
 }
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
+const HASH_TAG = /^[^{]*\{[^}]+\}/;
 const ARRAY = 0x2a;
 const MINUS = 0x2d;
 
@@ -47,9 +49,29 @@ export function queueRefusal(
   map: ClusterMap,
 ): string | undefined {
   state.transaction ??= new TransactionPlan();
-  const problem = state.transaction.add(new FrameRequest(core, entry), map);
+  const { transaction } = state;
+  const request = new FrameRequest(core, entry);
+  const problem = transaction.add(request, map);
   if (problem !== undefined) return problem;
-  return runsElsewhere(state, map) ? ELSEWHERE : undefined;
+  transaction.isSpanning ||= map.spansShards &&
+    (mayLeaveShard(request) || followsPatterns(core, entry));
+  return transaction.isSpanning || runsElsewhere(state, map)
+    ? ELSEWHERE
+    : undefined;
+}
+
+/**
+ * A script inside EXEC cannot begin again when it reaches a key of another shard, so that
+ * must be expected, unless hash tags keep all its keys in one slot.
+ */
+function mayLeaveShard(request: FrameRequest): boolean {
+  if (!RUN_SCRIPTS.has(request.name)) return false;
+  const keys = request.keys();
+  return keys.length === 0 ||
+    keys.some((key) =>
+      !HASH_TAG.test(request.text(key)) ||
+      request.slot(key) !== request.slot(keys[0])
+    );
 }
 
 /**
@@ -63,6 +85,7 @@ export function execRefusal(
 ): string | undefined {
   const { client, pipeline } = state;
   if (client.multiFailed) return undefined;
+  if (state.transaction!.isSpanning) return ELSEWHERE;
   const isElsewhere = isRefused || runsElsewhere(state, map);
   // Keys that are watched somewhere else than the transaction runs by now may have
   // changed without anybody noticing.
@@ -84,14 +107,22 @@ export function dropTransaction(
   if (isHeard) state.writeUnwatched();
 }
 
-/** Sends what is queued to the node that runs it, and ends the transaction here. */
+/**
+ * Sends what is queued to the node that runs it, and ends the transaction here.
+ * @param instead runs its commands if their keys turn out to be in several shards
+ */
 export function runTransaction(
   parts: TransactionParts,
   state: ClientCommands,
   entry: CommandEntry,
+  instead?: (
+    entries: readonly CommandEntry[],
+    bytes: Uint8Array,
+  ) => Promise<Uint8Array>,
 ): void {
   const { client, pipeline } = state;
-  const { slot, others } = state.transaction!;
+  const { queue } = client;
+  const { slot, others, watched } = state.transaction!;
   // Keys that are watched elsewhere still count there.
   state.transaction = undefined;
   const isRepeatable = (client.queueFlags & CHANGES) === 0;
@@ -107,6 +138,14 @@ export function runTransaction(
     replyCount: commands.length,
     isRepeatable,
     watch: "ends",
+    // Watched keys that have moved count as changed.
+    whenApart: instead &&
+      (({ bytes }) =>
+        watched.size > 0
+          ? Promise.resolve(
+            toBytes(client.protocol === 3 ? "_\r\n" : "*-1\r\n"),
+          )
+          : instead(queue.map(({ entry }) => entry), bytes)),
     onUnwatched: () => {
       if (isHeard) state.writeUnwatched();
     },

@@ -109,6 +109,11 @@ export class NodeMoves implements MoveControl {
     this.#mover.noteGrowth();
   }
 
+  /** Transactions may have released slots that are waiting to leave (T9). */
+  noteDrained(): void {
+    this.#mover.tell({ kind: "tick" });
+  }
+
   /** Slots of which some keys may be left over from a move; undefined: nobody knows yet. */
   get leftOvers(): ReadonlySet<number> | undefined {
     return this.#leftOvers.slots;

@@ -122,6 +122,18 @@ export class SlotHolds {
       (access === ACCESS_WITHOUT_MIGRATE && entry.fullName === "migrate");
   }
 
+  /** Whether writes to a slot have to wait. */
+  keepsWrites(slot: number): boolean {
+    return this.#access[slot] >= ACCESS_READS || this.#uncertain.has(slot);
+  }
+
+  /** Whether a transaction has to wait that removes all keys, or else reads them all. */
+  keepsWhole(isFlush: boolean): boolean {
+    return isFlush
+      ? this.#holdsFlush()
+      : this.#keepsWrites || this.#uncertain.size > 0;
+  }
+
   /** Whether a command has to wait that removes keys of all slots, without naming any. */
   #holdsFlush(): boolean {
     this.#guard?.noteFlush();

@@ -57,6 +57,12 @@ export interface SlotMoverParts extends SlotLedgerParts {
     send(node: string, channel: string, payload: string): boolean;
   };
   readonly lead: ShardLead;
+  readonly transactions: {
+    /** Whether slots may leave now; if not, they take no new locks for a while (T9). */
+    drain(slots: readonly number[]): boolean;
+    /** Whether a transaction has locked all slots, and so may flush keys that arrive. */
+    readonly isWholeLocked: boolean;
+  };
   /** Removes the keys of slots that are other shards'; resolves when there are none. */
   removeKeys(slots: readonly number[]): Promise<void>;
   /** The same once their owners allow it. */
@@ -149,6 +155,8 @@ export class SlotMover {
       epoch,
       pauseMsMax: PAUSE_MS_MAX,
       retryMs: RETRY_MS,
+      isFree: (slots: readonly number[]) =>
+        this.#parts.transactions.drain(slots),
     };
     this.#moves = new SlotMoves(settings, clock.monotonicMs());
     this.#safeLog = this.#newSafeLog();
@@ -292,6 +300,9 @@ export class SlotMover {
   #handle(event: MoveEvent): void {
     const moves = this.#moves;
     if (moves === undefined) return;
+    // The source offers the slots again.
+    const isOffer = event.kind === "message" && event.message.kind === "offer";
+    if (isOffer && this.#parts.transactions.isWholeLocked) return;
     const nowMs = this.#parts.server.clock.monotonicMs();
     for (const action of moves.handle(event, nowMs)) this.#act(action);
   }

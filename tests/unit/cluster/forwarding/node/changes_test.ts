@@ -151,7 +151,7 @@ Deno.test("who waits for the next entry of a stream gets that one, also where th
 const [STAYS, LEAVES] = ["{b}", "{c}"];
 
 for (const keys of [[LEAVES, STAYS], [STAYS, LEAVES]]) {
-  Deno.test(`who waits for ${keys} is told when they are in several shards`, async () => {
+  Deno.test(`who waits for ${keys} keeps waiting when they are in several shards`, async () => {
     await simulate(async (world) => {
       const cluster = await ForwardingCluster.start(world, 3);
       await cluster.moveAtOnce(slotOfKey(LEAVES), 0);
@@ -163,10 +163,15 @@ for (const keys of [[LEAVES, STAYS], [STAYS, LEAVES]]) {
       }
       await world.run(100);
       await cluster.moveAtOnce(slotOfKey(LEAVES), 1);
-      for (const client of clients) {
-        assert.match(String(await client.reply()), /CROSSSLOT Keys in request/);
-        assert.equal(await client.call("PING"), "PONG");
-      }
+      await world.run(100);
+      await cluster.servers[2].call("RPUSH", LEAVES, "x", "x");
+      await cluster.servers[2].call("RPUSH", STAYS, "x");
+      const served = [];
+      for (const client of clients) served.push(String(await client.reply()));
+      assert.deepEqual(
+        served.sort(),
+        [STAYS, LEAVES, LEAVES].map((key) => `${key},x`),
+      );
     });
   });
 }

@@ -200,25 +200,18 @@ Deno.test("a transaction runs whole where its keys are, and a watched key counts
       await pipeline(one, "UNWATCH", "MULTI", `INCR ${b}`, "EXEC"),
       ["OK", "OK", "QUEUED", [3]],
     );
-    const apart =
-      `-CROSSSLOT Keys in request don't hash to the same shard: '${a}' and '${far}'`;
-    const aborted =
-      "-EXECABORT Transaction discarded because of previous errors.";
-    assert.deepEqual(
-      await pipeline(one, "MULTI", `INCR ${a}`, `INCR ${far}`, "EXEC"),
-      ["OK", "QUEUED", apart, aborted],
+    assert.equal(
+      await cluster.servers[0].info("cluster_transactions_committed"),
+      "0",
     );
     assert.deepEqual(
       await pipeline(one, `WATCH ${a}`, "MULTI", `INCR ${far}`, "EXEC"),
-      ["OK", "OK", apart, aborted],
+      ["OK", "OK", "QUEUED", [1]],
     );
-    assert.deepEqual(await pipeline(one, `WATCH ${a}`, `WATCH ${far}`), [
-      "OK",
-      apart,
-    ]);
-    assert.deepEqual(await pipeline(one, "DISCARD", `GET ${a}`, `GET ${far}`), [
-      ...["-ERR DISCARD without MULTI", "3", null],
-    ]);
+    assert.equal(
+      await cluster.servers[0].info("cluster_transactions_committed"),
+      "1",
+    );
   });
 });
 

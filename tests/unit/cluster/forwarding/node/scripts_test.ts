@@ -8,34 +8,33 @@ import { ForwardingCluster } from "./_cluster.ts";
 const CALL = "return redis.call(unpack(ARGV))";
 const ALL_SHARDS = /runs on all shards and cannot be called from a script/;
 
-Deno.test("a script cannot call a command that would see only one of the shards", async () => {
+Deno.test("a script's commands on all keys cover all shards", async () => {
   await simulate(async (world) => {
     const cluster = await ForwardingCluster.start(world, 2);
     const [server] = cluster.servers;
-    const keys = [cluster.key(0), cluster.key(1)];
-    for (const key of keys) await server.call("SET", key, 1);
+    const keys = [cluster.key(0), cluster.key(1)].sort();
     const library =
       "#!lua name=one\nredis.register_function('f', function(_, a) return redis.call(unpack(a)) end)";
     await server.call("FUNCTION", "LOAD", library);
-    const lines = [
-      ...["KEYS *", "SCAN 0", "SCAN 0 MATCH *", "DBSIZE", "RANDOMKEY"],
-      ...["FLUSHDB", "FLUSHALL"],
-    ];
-    for (const words of lines.map((line) => line.split(" "))) {
+    for (const script of [["EVAL", CALL], ["FCALL", "f"]]) {
       for (const declared of [[], [keys[0]], [keys[1]]]) {
-        const rest = [declared.length, ...declared, ...words];
-        await assert.rejects(server.call("EVAL", CALL, ...rest), ALL_SHARDS);
-        await assert.rejects(server.call("FCALL", "f", ...rest), ALL_SHARDS);
+        const call = (...words: string[]) =>
+          server.call(...script, declared.length, ...declared, ...words);
+        await server.call("MSET", keys[0], 1, keys[1], 1);
+        assert.deepEqual((await call("KEYS", "*")).sort(), keys);
+        assert.equal(await call("DBSIZE"), 2);
+        assert.ok(keys.includes(await call("RANDOMKEY")));
+        const [cursor, first] = await call("SCAN", "0");
+        const [end, second] = await call("SCAN", cursor);
+        assert.deepEqual([end, [...first, ...second].sort()], ["0", keys]);
+        assert.equal(await call("FLUSHDB"), "OK");
+        assert.equal(await server.call("DBSIZE"), 0);
       }
     }
-    await server.call("MULTI");
-    await server.call("EVAL", CALL, 0, "FLUSHDB");
-    assert.match(String(await server.call("EXEC")), ALL_SHARDS);
-    assert.equal(await server.call("DBSIZE"), 2);
   });
 });
 
-Deno.test("a script can match keys by a hash tag of its own shard", async () => {
+Deno.test("a script that matches keys by a hash tag of its own shard stays there", async () => {
   await simulate(async (world) => {
     const cluster = await ForwardingCluster.start(world, 2);
     const [server] = cluster.servers;
@@ -49,11 +48,19 @@ Deno.test("a script can match keys by a hash tag of its own shard", async () => 
       await call(far, "SCAN", "0", "COUNT", "100", "match", pattern),
       ["0", [far]],
     );
-    await assert.rejects(call(own, "KEYS", pattern), ALL_SHARDS);
-    await assert.rejects(
-      call(far, "SCAN", "0", "MATCH", pattern, "MATCH", "*"),
-      ALL_SHARDS,
-    );
+    assert.equal(await server.info("cluster_transactions_committed"), "0");
+    assert.deepEqual(await call(own, "KEYS", pattern), [far]);
+    assert.equal(await server.info("cluster_transactions_committed"), "1");
+  });
+});
+
+Deno.test("inside MULTI, a script whose keys have a hash tag is kept to their shard", async () => {
+  await simulate(async (world) => {
+    const cluster = await ForwardingCluster.start(world, 2);
+    const [server] = cluster.servers;
+    await server.call("MULTI");
+    await server.call("EVAL", CALL, 1, cluster.key(1), "FLUSHDB");
+    assert.match(String(await server.call("EXEC")), ALL_SHARDS);
   });
 });
 

@@ -1,0 +1,131 @@
+/** A node's channels to participants: one for each node, shared by all transactions. */
+
+import type { Links } from "../bus/links.ts";
+import {
+  type ControlRequest,
+  type Numbered,
+  REPLY,
+  type Reply,
+  REQUEST,
+  type Request,
+} from "./messages.ts";
+import { TRANSACTION_FLOWS, Wire, type WireEvents } from "./wire.ts";
+
+/** Takes a reply; undefined if the channel was lost before it came. */
+export type ReplyTaker = (reply: Reply | undefined) => void;
+
+/** One end of a connection that delivers messages in order. */
+export interface Port<Message> {
+  send(message: Numbered<Message>): void;
+  close(): void;
+}
+
+/** Dependencies of {@linkcode Channels}. */
+export interface ChannelsParts {
+  readonly self: () => string;
+  readonly links: Pick<Links, "open" | "reach">;
+  /** Connects to this node's own participant, without encoding. */
+  connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request>;
+  hasRoom(bytes: number): boolean;
+  /** A key of a waiter has changed. */
+  onWake(waiter: string): void;
+  onLost(channel: Channel): void;
+}
+
+/** Requests to one participant. Its locks and waiters end with the channel (T1). */
+export class Channel implements WireEvents<Numbered<Reply>> {
+  readonly node: string;
+  isLost = false;
+  port!: Port<Request>;
+  readonly #parts: ChannelsParts;
+  readonly #takers = new Map<number, ReplyTaker>();
+  #lastNumber = 0;
+
+  constructor(parts: ChannelsParts, node: string) {
+    this.#parts = parts;
+    this.node = node;
+  }
+
+  /** Sends a request. The taker is called once, and never within this call. */
+  ask(message: Request, take: ReplyTaker): void {
+    if (this.isLost) return queueMicrotask(() => take(undefined));
+    const number = ++this.#lastNumber;
+    this.#takers.set(number, take);
+    this.port.send({ number, message });
+  }
+
+  /** Sends a request that has no reply. */
+  tell(kind: ControlRequest["kind"], id: string): void {
+    if (this.isLost) return;
+    this.port.send({ number: 0, message: { kind, id, anchors: [] } });
+  }
+
+  onMessage({ number, message }: Numbered<Reply>): void {
+    if (message.status === "wake") return this.#parts.onWake(message.text);
+    const take = this.#takers.get(number);
+    this.#takers.delete(number);
+    take?.(message);
+  }
+
+  onEnd(): void {
+    if (this.isLost) return;
+    this.isLost = true;
+    const takers = [...this.#takers.values()];
+    this.#takers.clear();
+    for (const take of takers) take(undefined);
+    this.#parts.onLost(this);
+  }
+
+  hasRoom(bytes: number): boolean {
+    return this.#parts.hasRoom(bytes);
+  }
+}
+
+/** See the top of the file. */
+export class Channels {
+  readonly #parts: ChannelsParts;
+  readonly #channels = new Map<string, Channel>();
+
+  constructor(parts: ChannelsParts) {
+    this.#parts = parts;
+  }
+
+  /** The channel to a node; undefined while there is no link, which is then being made. */
+  to(node: string): Channel | undefined {
+    const known = this.#channels.get(node);
+    if (known !== undefined && !known.isLost) return known;
+    const channel = new Channel(this.#parts, node);
+    const port = node === this.#parts.self()
+      ? this.#parts.connectLocally(channel)
+      : this.#open(channel);
+    if (port === undefined) return undefined;
+    channel.port = port;
+    this.#channels.set(node, channel);
+    return channel;
+  }
+
+  #open(channel: Channel): Port<Request> | undefined {
+    const { links } = this.#parts;
+    const wire = new Wire(REQUEST, REPLY, channel);
+    const flow = links.open(channel.node, TRANSACTION_FLOWS, [], wire);
+    if (flow === undefined) {
+      // The caller tries again, and finds out then.
+      links.reach(channel.node).catch(() => {});
+      return undefined;
+    }
+    wire.start(flow);
+    return wire;
+  }
+
+  /** A node is not expected to answer any more. */
+  abandon(node: string): void {
+    const channel = this.#channels.get(node);
+    this.#channels.delete(node);
+    channel?.port.close();
+    channel?.onEnd();
+  }
+
+  close(): void {
+    for (const node of [...this.#channels.keys()]) this.abandon(node);
+  }
+}

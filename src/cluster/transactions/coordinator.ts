@@ -1,0 +1,156 @@
+/** Runs cross-shard transactions for a node's clients: attempts, retries and their time limit. */
+
+import type { Clock } from "../../base/interfaces.ts";
+import { TRANSACTION_MS_MAX } from "../../base/limits.ts";
+import type { ClusterMap } from "../forwarding/cluster_map.ts";
+import type { Channels } from "./channels.ts";
+import { OutcomeUnknown, Refusal, Retry } from "./errors.ts";
+import {
+  NeededLocks,
+  Transaction,
+  type TransactionWaiter,
+} from "./transaction.ts";
+
+/** Time in which the shards must be found, as for any forwarded command. */
+const PATIENCE_MS = 5000;
+const RETRY_MS_MIN = 2;
+const RETRY_MS_MAX = 100;
+/** A transaction that meets other locks at each attempt then locks everything, and so ends. */
+const CONFLICTS_MAX = 8;
+const SWEEP_MS = 250;
+
+/** Dependencies of {@linkcode Coordinator}. */
+export interface CoordinatorParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly channels: Pick<Channels, "to">;
+  /** Unique among the processes of a cluster. */
+  readonly idPrefix: string;
+  map(): ClusterMap;
+}
+
+/** One client's transaction, over all its attempts. */
+export class Job {
+  readonly waiter: TransactionWaiter | undefined;
+  attempt: Transaction | undefined = undefined;
+  untilMs = 0;
+  isCancelled = false;
+
+  constructor(waiter?: TransactionWaiter) {
+    this.waiter = waiter;
+  }
+
+  /** The client has gone: nothing is committed for it, unless that is under way. */
+  cancel(): void {
+    this.isCancelled = true;
+    this.attempt?.cancel(CANCELLED);
+  }
+}
+
+const CANCELLED = "ERR The client has disconnected";
+
+/** Counters for `INFO`. */
+export interface CoordinatorFigures {
+  committed: number;
+  failed: number;
+  retried: number;
+}
+
+/** See the top of the file. */
+export class Coordinator {
+  readonly figures: CoordinatorFigures = {
+    committed: 0,
+    failed: 0,
+    retried: 0,
+  };
+  readonly #parts: CoordinatorParts;
+  readonly #jobs = new Set<Job>();
+  #lastId = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  constructor(parts: CoordinatorParts) {
+    this.#parts = parts;
+  }
+
+  /** An ID that no other transaction or waiter of the cluster has. */
+  newId(): string {
+    return `${this.#parts.idPrefix}-${++this.#lastId}`;
+  }
+
+  /**
+   * Runs `body` until an attempt commits, and resolves to its result. Rejects with
+   * `Refusal` if nothing has changed, and with `OutcomeUnknown`.
+   */
+  async run<Value>(
+    job: Job,
+    body: (transaction: Transaction) => Promise<Value>,
+  ): Promise<Value> {
+    const { clock, channels } = this.#parts;
+    const needed = new NeededLocks();
+    job.untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
+    this.#jobs.add(job);
+    this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
+    let patientUntilMs: number | undefined = undefined;
+    for (let retries = 0;; retries++) {
+      const attempt = job.attempt = new Transaction({
+        id: this.newId(),
+        map: this.#parts.map(),
+        channels,
+        needed,
+        waiter: job.waiter,
+      });
+      try {
+        if (job.isCancelled) throw new Refusal(CANCELLED);
+        if (retries > 0) await attempt.begin();
+        const value = await body(attempt);
+        await attempt.commit();
+        this.#end(job, "committed");
+        return value;
+      } catch (error) {
+        attempt.abort(error instanceof OutcomeUnknown);
+        const nowMs = clock.monotonicMs();
+        const isRetry = error instanceof Retry;
+        if (isRetry && !error.isConflict) {
+          patientUntilMs ??= nowMs + PATIENCE_MS;
+        }
+        if (
+          !isRetry || nowMs > Math.min(job.untilMs, patientUntilMs ?? Infinity)
+        ) {
+          this.#end(job, "failed");
+          throw isRetry ? new Refusal(error.message) : error;
+        }
+        this.figures.retried++;
+        if (!error.isConflict) await backOff(retries);
+        else if (++needed.conflicts >= CONFLICTS_MAX) {
+          needed.whole = "exclusive";
+        }
+      }
+    }
+  }
+
+  #end(job: Job, outcome: "committed" | "failed"): void {
+    job.attempt = undefined;
+    this.#jobs.delete(job);
+    this.figures[outcome]++;
+  }
+
+  /** One timer for all deadlines: most transactions end long before it fires. */
+  readonly #sweep = (): void => {
+    const nowMs = this.#parts.clock.monotonicMs();
+    for (const job of this.#jobs) {
+      if (nowMs > job.untilMs) job.attempt?.expire();
+    }
+    this.#timer = this.#jobs.size > 0
+      ? setTimeout(this.#sweep, SWEEP_MS)
+      : undefined;
+  };
+
+  close(): void {
+    clearTimeout(this.#timer);
+    for (const job of this.#jobs) job.cancel();
+  }
+}
+
+function backOff(retries: number): Promise<void> {
+  const delayMs = Math.min(RETRY_MS_MIN * 2 ** retries, RETRY_MS_MAX);
+  return new Promise((resolve) => setTimeout(resolve, delayMs));
+}

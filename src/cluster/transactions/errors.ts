@@ -1,0 +1,40 @@
+/** The ways in which an attempt at a cross-shard transaction ends without a commit. */
+
+import {
+  TRANSACTION_BYTES_MAX,
+  TRANSACTION_MS_MAX,
+} from "../../base/limits.ts";
+
+export const TOO_LARGE =
+  `ERR The cross-shard transaction exceeds the limit of ${
+    TRANSACTION_BYTES_MAX / 2 ** 20
+  } MiB and was rolled back`;
+
+export const TOO_SLOW = `ERR The cross-shard transaction exceeds the limit of ${
+  TRANSACTION_MS_MAX / 1000
+} seconds and was rolled back`;
+
+export const UNREACHABLE =
+  "CLUSTERDOWN The node that serves the keys is unreachable";
+
+/** Nothing has changed, and another attempt may succeed. The message is an error text. */
+export class Retry {
+  readonly message: string;
+  /** It met another transaction's lock, so there is no reason to wait before the next. */
+  readonly isConflict: boolean;
+
+  constructor(message: string, isConflict = false) {
+    this.message = message;
+    this.isConflict = isConflict;
+  }
+}
+
+/** Nothing has changed, and the client gets the message as an error. */
+export class Refusal extends Error {
+  override readonly name = "Refusal";
+}
+
+/** The decider was asked to commit and has not answered (T10). */
+export class OutcomeUnknown extends Error {
+  override readonly name = "OutcomeUnknown";
+}

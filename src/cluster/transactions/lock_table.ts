@@ -1,0 +1,215 @@
+/**
+ * The slot locks of one shard (T1): shared and exclusive locks of transactions, and one
+ * first-in, first-out queue for transactions and for the ordinary commands that wait.
+ * An ordinary command holds no lock: it runs in one step when its turn comes.
+ */
+
+import { strict as assert } from "node:assert";
+import { SLOT_COUNT } from "../topology/slots.ts";
+import type { LockMode, LockSet } from "./messages.ts";
+
+/** Counts locks by slot and mode. */
+class LockCounts {
+  readonly shared = new Int32Array(SLOT_COUNT);
+  readonly exclusive = new Int32Array(SLOT_COUNT);
+  /** Locks of any slot, and locks of all slots. */
+  anyShared = 0;
+  anyExclusive = 0;
+  wholeShared = 0;
+  wholeExclusive = 0;
+
+  add({ shared, exclusive, whole }: LockSet, by: 1 | -1): void {
+    for (const slot of shared) this.shared[slot] += by;
+    for (const slot of exclusive) this.exclusive[slot] += by;
+    this.anyShared += by * shared.length;
+    this.anyExclusive += by * exclusive.length;
+    if (whole === "shared") this.wholeShared += by;
+    else if (whole === "exclusive") this.wholeExclusive += by;
+  }
+
+  get isEmpty(): boolean {
+    return this.anyShared + this.anyExclusive + this.wholeShared +
+        this.wholeExclusive === 0;
+  }
+
+  /** Whether any counted lock conflicts with the set, except those that `own` holds. */
+  conflicts({ shared, exclusive, whole }: LockSet, own: HeldLocks): boolean {
+    if (this.isEmpty) return false;
+    const wholeShared = this.wholeShared - (own.whole === "shared" ? 1 : 0);
+    const isExclusive = whole === "exclusive" || exclusive.length > 0;
+    const isAny = whole !== undefined || isExclusive || shared.length > 0;
+    if (isAny && this.wholeExclusive > (own.whole === "exclusive" ? 1 : 0)) {
+      return true;
+    }
+    if (isExclusive && wholeShared > 0) return true;
+    if (whole !== undefined && this.anyExclusive > own.exclusive.size) {
+      return true;
+    }
+    if (whole === "exclusive" && this.anyShared > own.shared.size) return true;
+    const isWritten = (slot: number): boolean =>
+      this.exclusive[slot] > (own.exclusive.has(slot) ? 1 : 0);
+    return shared.some(isWritten) ||
+      exclusive.some((slot) =>
+        isWritten(slot) || this.shared[slot] > (own.shared.has(slot) ? 1 : 0)
+      );
+  }
+}
+
+/** The locks of one transaction. A slot that was upgraded is in both sets. */
+export class HeldLocks {
+  readonly shared: Set<number> = new Set();
+  readonly exclusive: Set<number> = new Set();
+  whole: LockMode | undefined = undefined;
+
+  get set(): LockSet {
+    const { shared, exclusive, whole } = this;
+    return { shared: [...shared], exclusive: [...exclusive], whole };
+  }
+}
+
+const NOTHING_HELD = new HeldLocks();
+
+/** A place in the queue. */
+export interface LockWaiter {
+  readonly locks: LockSet;
+  /** The transaction that gets the locks, which has none yet; undefined for a command. */
+  readonly owner: HeldLocks | undefined;
+  /** Called outside any turn, when the locks are granted or the command may run. */
+  proceed(): void;
+}
+
+/** Hears which slots are locked. */
+export interface LockListener {
+  /** The slot may have got its first lock, or lost its last one. */
+  onSlot(slot: number): void;
+  /** The same for all slots. */
+  onAllSlots(): void;
+  /** Locks have been released, and the queue has moved up. */
+  onReleased(): void;
+}
+
+/** See the top of the file. */
+export class LockTable {
+  readonly #held = new LockCounts();
+  /** The locks that the queue asks for. */
+  readonly #wanted = new LockCounts();
+  readonly #queue = new Set<LockWaiter>();
+  readonly #listener: LockListener;
+  #isPassDue = false;
+
+  constructor(listener: LockListener) {
+    this.#listener = listener;
+  }
+
+  /** Whether any transaction holds a lock. */
+  get isAny(): boolean {
+    return !this.#held.isEmpty;
+  }
+
+  /** Whether a transaction has locked all slots. */
+  get isWhole(): boolean {
+    return this.#held.wholeShared + this.#held.wholeExclusive > 0;
+  }
+
+  get waiting(): number {
+    return this.#queue.size;
+  }
+
+  isLocked(slot: number): boolean {
+    const { shared, exclusive } = this.#held;
+    return shared[slot] + exclusive[slot] > 0 || this.isWhole;
+  }
+
+  /** Whether an ordinary command that needs these locks has to wait. */
+  blocks(locks: LockSet): boolean {
+    return this.#held.conflicts(locks, NOTHING_HELD);
+  }
+
+  /** Grants locks unless another transaction holds one that conflicts. It overtakes the queue. */
+  tryLock(owner: HeldLocks, locks: LockSet): boolean {
+    if (this.#held.conflicts(locks, owner)) return false;
+    this.grant(owner, locks);
+    return true;
+  }
+
+  /** Whether a transaction without locks would not have to queue for these. */
+  isFree(locks: LockSet): boolean {
+    return !this.blocks(locks) && !this.#wanted.conflicts(locks, NOTHING_HELD);
+  }
+
+  /** Grants locks without a check, as those of a prepared record are (T5b). */
+  grant(owner: HeldLocks, { shared, exclusive, whole }: LockSet): void {
+    const added: LockSet = {
+      shared: shared.filter((slot) => addNew(owner.shared, slot)),
+      exclusive: exclusive.filter((slot) => addNew(owner.exclusive, slot)),
+      whole: owner.whole === "exclusive" ? undefined : whole,
+    };
+    if (added.whole !== undefined) {
+      this.#held.add({ shared: [], exclusive: [], whole: owner.whole }, -1);
+      owner.whole = added.whole;
+    }
+    this.#held.add(added, 1);
+    this.#tell(added);
+  }
+
+  release(owner: HeldLocks): void {
+    const locks = owner.set;
+    owner.shared.clear();
+    owner.exclusive.clear();
+    owner.whole = undefined;
+    this.#held.add(locks, -1);
+    assert(this.#held.anyExclusive >= 0, "a lock was released twice");
+    this.#tell(locks);
+    this.#schedulePass();
+  }
+
+  enqueue(waiter: LockWaiter): void {
+    this.#queue.add(waiter);
+    this.#wanted.add(waiter.locks, 1);
+  }
+
+  /** Takes a waiter out of the queue, if it is there. */
+  cancel(waiter: LockWaiter): void {
+    if (!this.#queue.delete(waiter)) return;
+    this.#wanted.add(waiter.locks, -1);
+    this.#schedulePass();
+  }
+
+  #tell({ shared, exclusive, whole }: LockSet): void {
+    if (whole !== undefined) return this.#listener.onAllSlots();
+    for (const slot of shared) this.#listener.onSlot(slot);
+    for (const slot of exclusive) this.#listener.onSlot(slot);
+  }
+
+  #schedulePass(): void {
+    if (this.#isPassDue) return;
+    this.#isPassDue = true;
+    queueMicrotask(this.#pass);
+  }
+
+  /** Lets each waiter proceed that conflicts with no holder and no earlier waiter. */
+  readonly #pass = (): void => {
+    this.#isPassDue = false;
+    const waiters = [...this.#queue];
+    this.#queue.clear();
+    for (const { locks } of waiters) this.#wanted.add(locks, -1);
+    const ready: LockWaiter[] = [];
+    for (const waiter of waiters) {
+      const { locks, owner } = waiter;
+      if (owner === undefined ? this.blocks(locks) : !this.isFree(locks)) {
+        this.enqueue(waiter);
+      } else if (owner === undefined) waiter.proceed();
+      else {
+        this.grant(owner, locks);
+        ready.push(waiter);
+      }
+    }
+    // The queue is whole again, so these may cancel other waiters.
+    for (const waiter of ready) waiter.proceed();
+    this.#listener.onReleased();
+  };
+}
+
+function addNew(slots: Set<number>, slot: number): boolean {
+  return slots.size !== slots.add(slot).size;
+}

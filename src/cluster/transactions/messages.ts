@@ -1,0 +1,283 @@
+/**
+ * The requests that a participant of a cross-shard transaction is sent, and its replies
+ * (docs/internals/cluster-protocol.md, T1 to T10). Arguments and replies of commands are
+ * byte strings.
+ */
+
+import { SLOT_COUNT } from "../topology/slots.ts";
+import {
+  type Codec,
+  flag,
+  integer,
+  list,
+  oneOf,
+  optional,
+  text,
+} from "./codec.ts";
+
+/** A command's effects are not kept: it is only evaluated. */
+export const DISCARD = 1;
+/** It causes no keyspace notifications. */
+export const QUIET = 2;
+/** If it would block, the transaction's waiter is registered for its keys. */
+export const MAY_BLOCK = 4;
+/** A script has called it. */
+export const SCRIPTED = 8;
+/** It may run although memory is over `maxmemory`. */
+export const ALLOWS_OOM = 16;
+/** It does not change the keys' access times (`CLIENT NO-TOUCH`). */
+export const NO_TOUCH = 32;
+
+/** A command, with everything that its result depends on besides the data. */
+export interface Statement {
+  /** The full name, which `rename-command` does not change. */
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly db: number;
+  readonly protocol: 2 | 3;
+  /** {@linkcode DISCARD} and the flags after it. */
+  readonly flags: number;
+}
+
+/** A statement for one shard. */
+export interface Command {
+  readonly statement: Statement;
+  /** The slots of its keys that the shard has; none if it concerns all keys. */
+  readonly slots: readonly number[];
+}
+
+export type LockMode = "shared" | "exclusive";
+
+/** Slots to be locked. */
+export interface LockSet {
+  readonly shared: readonly number[];
+  readonly exclusive: readonly number[];
+  /** A lock on every slot. */
+  readonly whole: LockMode | undefined;
+}
+
+/** Takes locks, then executes commands on trial. */
+export interface RunRequest {
+  readonly kind: "run";
+  readonly id: string;
+  /** The transaction has nothing in this shard yet. */
+  readonly isFirst: boolean;
+  /** It may wait for a conflicting lock (T2). */
+  readonly mayWait: boolean;
+  readonly locks: LockSet;
+  /** Those of the slots that the coordinator believes to be moving key by key. */
+  readonly open: readonly number[];
+  /** Numbers the transaction's rounds of requests. */
+  readonly round: number;
+  /** The commands of this round and later ones are forgotten first. */
+  readonly rollBackTo: number | undefined;
+  readonly commands: readonly Command[];
+  /** The ID of the client's waiter, for {@linkcode MAY_BLOCK}. */
+  readonly waiter: string;
+  /** The participant votes afterwards, as if it had been sent a `vote`. */
+  readonly votes: boolean;
+  /** The decider's anchor. Without one, a participant that has written does not vote. */
+  readonly decider: number | undefined;
+}
+
+/** The requests after the trials. Each names a transaction, except `rest` and `unwait`. */
+export const CONTROLS = [
+  /** T4, T5. `anchors` has the decider's, if there is one. */
+  "vote",
+  /** T6. `anchors` are those of the prepared participants. */
+  "decide",
+  /** T7. `anchors` has the participant's own. */
+  "commit",
+  "abort",
+  /** The coordinator does not know the outcome (T7d). */
+  "doubt",
+  /** T7b. `anchors` has the decider's own. */
+  "outcome",
+  /** T8. */
+  "forget",
+  /** A waiter has tried again and still waits. */
+  "rest",
+  /** A waiter waits no more. */
+  "unwait",
+] as const;
+
+export interface ControlRequest {
+  readonly kind: typeof CONTROLS[number];
+  readonly id: string;
+  readonly anchors: readonly number[];
+}
+
+export type Request = RunRequest | ControlRequest;
+
+/** How a command would wait for its keys. */
+export interface Wait {
+  /** 0: without a limit. */
+  readonly timeoutMs: number;
+  /** The command is to be tried again after this time, whatever changes. */
+  readonly againMs: number | undefined;
+  /** Its last argument, in which XREAD has replaced `$` by an ID. */
+  readonly lastArgument: string;
+}
+
+/** The outcome of one command. */
+export interface Result {
+  /** RESP. Of a command that would block, the reply after its timeout. */
+  readonly reply: string;
+  readonly hasEffects: boolean;
+  readonly wait: Wait | undefined;
+}
+
+const STATUSES = [
+  /** After `run`: locks are held, and nothing has been written. */
+  "read",
+  /** The same, with something to commit. */
+  "written",
+  /** The participant has voted and released its locks (T4). */
+  "released",
+  "prepared",
+  "committed",
+  "aborted",
+  /** A lock is taken, and the request may not wait for it. */
+  "conflict",
+  /** The request cannot be served here now; `text` is the error if that lasts. */
+  "retry",
+  /** The transaction fails with the error `text`. */
+  "failed",
+  /** No reply: a key of the waiter `text` has changed. */
+  "wake",
+] as const;
+
+export interface Reply {
+  readonly status: typeof STATUSES[number];
+  readonly text: string;
+  /** After `run`: the participant's anchor, and how many slots its shard owns. */
+  readonly anchor: number;
+  readonly slotCount: number;
+  readonly results: readonly Result[];
+}
+
+/** A reply without results. */
+export function statusReply(status: Reply["status"], text = ""): Reply {
+  return { status, text, anchor: 0, slotCount: 0, results: [] };
+}
+
+/** A message with the number that pairs a request and its reply; 0 if there is no pair. */
+export interface Numbered<Message> {
+  readonly number: number;
+  readonly message: Message;
+}
+
+const count = integer();
+const maybeCount = optional(count);
+const slot = integer(0, SLOT_COUNT - 1);
+const maybeSlot = optional(slot);
+const slots = list(slot);
+const texts = list(text);
+const protocol = oneOf(2, 3);
+const whole = oneOf(undefined, "shared", "exclusive");
+const kind = oneOf("run", ...CONTROLS);
+const status = oneOf(...STATUSES);
+
+const commands = list<Command>({
+  write: ({ statement: one, slots: own }) =>
+    text.write(one.name) + texts.write(one.args) + count.write(one.db) +
+    protocol.write(one.protocol) + count.write(one.flags) + slots.write(own),
+  read: (cursor) => ({
+    statement: {
+      name: text.read(cursor),
+      args: texts.read(cursor),
+      db: count.read(cursor),
+      protocol: protocol.read(cursor),
+      flags: count.read(cursor),
+    },
+    slots: slots.read(cursor),
+  }),
+});
+
+function writeRun(run: RunRequest): string {
+  const { locks } = run;
+  return flag.write(run.isFirst) + flag.write(run.mayWait) +
+    slots.write(locks.shared) + slots.write(locks.exclusive) +
+    whole.write(locks.whole) + slots.write(run.open) + count.write(run.round) +
+    maybeCount.write(run.rollBackTo) + commands.write(run.commands) +
+    text.write(run.waiter) + flag.write(run.votes) +
+    maybeSlot.write(run.decider);
+}
+
+const request: Codec<Request> = {
+  write: (one) =>
+    kind.write(one.kind) + text.write(one.id) +
+    (one.kind === "run" ? writeRun(one) : slots.write(one.anchors)),
+  read: (cursor) => {
+    const found = kind.read(cursor);
+    const id = text.read(cursor);
+    if (found !== "run") {
+      return { kind: found, id, anchors: slots.read(cursor) };
+    }
+    return {
+      kind: found,
+      id,
+      isFirst: flag.read(cursor),
+      mayWait: flag.read(cursor),
+      locks: {
+        shared: slots.read(cursor),
+        exclusive: slots.read(cursor),
+        whole: whole.read(cursor),
+      },
+      open: slots.read(cursor),
+      round: count.read(cursor),
+      rollBackTo: maybeCount.read(cursor),
+      commands: commands.read(cursor),
+      waiter: text.read(cursor),
+      votes: flag.read(cursor),
+      decider: maybeSlot.read(cursor),
+    };
+  },
+};
+
+const wait = optional<Wait>({
+  write: (one) =>
+    count.write(one.timeoutMs) + maybeCount.write(one.againMs) +
+    text.write(one.lastArgument),
+  read: (cursor) => ({
+    timeoutMs: count.read(cursor),
+    againMs: maybeCount.read(cursor),
+    lastArgument: text.read(cursor),
+  }),
+});
+
+const results = list<Result>({
+  write: (one) =>
+    text.write(one.reply) + flag.write(one.hasEffects) + wait.write(one.wait),
+  read: (cursor) => ({
+    reply: text.read(cursor),
+    hasEffects: flag.read(cursor),
+    wait: wait.read(cursor),
+  }),
+});
+
+const reply: Codec<Reply> = {
+  write: (one) =>
+    status.write(one.status) + text.write(one.text) + slot.write(one.anchor) +
+    count.write(one.slotCount) + results.write(one.results),
+  read: (cursor) => ({
+    status: status.read(cursor),
+    text: text.read(cursor),
+    anchor: slot.read(cursor),
+    slotCount: count.read(cursor),
+    results: results.read(cursor),
+  }),
+};
+
+function numbered<Message>(codec: Codec<Message>): Codec<Numbered<Message>> {
+  return {
+    write: ({ number, message }) => count.write(number) + codec.write(message),
+    read: (cursor) => ({
+      number: count.read(cursor),
+      message: codec.read(cursor),
+    }),
+  };
+}
+
+export const REQUEST: Codec<Numbered<Request>> = numbered(request);
+export const REPLY: Codec<Numbered<Reply>> = numbered(reply);

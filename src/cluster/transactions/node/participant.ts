@@ -1,0 +1,448 @@
+/**
+ * A shard's leader as a participant of cross-shard transactions: it locks, tries commands,
+ * votes, decides and commits (T1 and T4 to T8). `Resolver` finishes what coordinators leave.
+ */
+
+import { Buffer } from "node:buffer";
+import { strict as assert } from "node:assert";
+import type { Clock } from "../../../base/interfaces.ts";
+import { latin1FromBytes } from "../../../base/latin1.ts";
+import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
+import type { TransactionLedger } from "../../../persistence/mod.ts";
+import { Refusal, Retry, TOO_SLOW } from "../errors.ts";
+import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
+import {
+  type ControlRequest,
+  type Numbered,
+  type Reply,
+  type Request,
+  type RunRequest,
+  statusReply,
+} from "../messages.ts";
+import { RedoLog } from "../redo_log.ts";
+import type { Session } from "./session.ts";
+import type { SlotChecks } from "./slot_checks.ts";
+import type { Trials, Workspace } from "./trials.ts";
+
+/** Parts of the server that a participant uses. */
+export interface ParticipantServer {
+  readonly clock: Clock;
+  readonly ledger: TransactionLedger;
+  readonly log: { readonly cluster: { warning(message: string): void } };
+  readonly effects: { close(): void };
+  readonly pause: { readonly mode: string | undefined };
+  readonly scripting: { readonly isBusy: boolean };
+  readonly persistence: { readonly isLoading: boolean };
+  readonly isEnding: boolean;
+  readonly tracking: { broadcast(): void };
+  readonly blocking: { endPause(): void };
+  settleTouched(current: undefined): void;
+}
+
+/** Dependencies of a {@linkcode Participant}. */
+export interface ParticipantParts {
+  readonly server: ParticipantServer;
+  readonly locks: LockTable;
+  readonly checks: SlotChecks;
+  readonly trials: Trials;
+  slotCount(): number;
+  /** There is something for `sweep`, or a slot may have become free. */
+  onChange(): void;
+}
+
+/** A transaction's part in this shard. */
+export class Branch implements Workspace {
+  readonly locks: HeldLocks = new HeldLocks();
+  readonly redo: RedoLog = new RedoLog();
+  nowMs = 0;
+  mayHaveWritten = false;
+  anchor = -1;
+  /** Its request that waits for locks. */
+  waiting: { readonly place: LockWaiter; readonly number: number } | undefined =
+    undefined;
+  /** `committed`: that is known, but could not be applied yet. */
+  state: "running" | "prepared" | "in doubt" | "committed" = "running";
+  hasWarned = false;
+
+  /** @param session undefined if an earlier leader has prepared it */
+  constructor(
+    readonly id: string,
+    readonly session: Session | undefined,
+    readonly untilMs: number,
+  ) {}
+
+  get hasWrites(): boolean {
+    return this.mayHaveWritten && !this.redo.isEmpty;
+  }
+}
+
+const NOT_SERVING =
+  "CLUSTERDOWN The node that serves the keys is not available";
+const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
+
+/** See the top of the file. */
+export class Participant {
+  readonly #parts: ParticipantParts;
+  readonly #server: ParticipantServer;
+  readonly #branches = new Map<string, Branch>();
+  /** Decisions that every participant has applied; they are removed together. */
+  #finished: string[] = [];
+  /** The epoch in which this node leads. */
+  #epoch: number | undefined = undefined;
+
+  constructor(parts: ParticipantParts) {
+    this.#parts = parts;
+    this.#server = parts.server;
+  }
+
+  get branches(): ReadonlyMap<string, Branch> {
+    return this.#branches;
+  }
+
+  get isLeading(): boolean {
+    return this.#epoch !== undefined;
+  }
+
+  get hasFinished(): boolean {
+    return this.#finished.length > 0;
+  }
+
+  /** Locks end with a leadership, and a new leader locks what is prepared (T1, T5b). */
+  lead(epoch: number | undefined): void {
+    if (epoch === this.#epoch) return;
+    this.#epoch = epoch;
+    this.#finished = [];
+    for (const branch of [...this.#branches.values()]) this.#drop(branch);
+    if (epoch === undefined) return;
+    for (const { id, anchor, slots } of this.#server.ledger.prepared.values()) {
+      const branch = new Branch(id, undefined, 0);
+      branch.anchor = anchor;
+      branch.state = "in doubt";
+      this.#branches.set(id, branch);
+      this.#parts.locks.grant(branch.locks, {
+        shared: [],
+        exclusive: slots === "all" ? [] : slots,
+        whole: slots === "all" ? "exclusive" : undefined,
+      });
+    }
+    this.#parts.onChange();
+  }
+
+  /** Whether data may be read now, or changed too (R19). */
+  isServing(writes: boolean): boolean {
+    const { isEnding, pause: { mode }, persistence, scripting } = this.#server;
+    return this.isLeading && !isEnding && !scripting.isBusy &&
+      !persistence.isLoading &&
+      (mode === undefined || (mode === "write" && !writes));
+  }
+
+  #need(writes: boolean): void {
+    if (!this.isServing(writes)) throw new Retry(NOT_SERVING);
+  }
+
+  receive(session: Session, { number, message }: Numbered<Request>): void {
+    this.#attempt(session, number, message.id, () => {
+      if (message.kind === "run") this.#lock(session, number, message);
+      else this.#control(session, number, message);
+    });
+  }
+
+  /** A request that fails ends its transaction here, unless that is prepared. */
+  #attempt(
+    session: Session,
+    number: number,
+    id: string,
+    serve: () => void,
+  ): void {
+    try {
+      serve();
+    } catch (error) {
+      if (!(error instanceof Retry || error instanceof Refusal)) throw error;
+      const branch = this.#branches.get(id);
+      if (branch?.state === "running") this.#drop(branch);
+      const status = error instanceof Refusal
+        ? "failed"
+        : error.isConflict
+        ? "conflict"
+        : "retry";
+      session.reply(number, statusReply(status, error.message));
+    }
+  }
+
+  /** A transaction that still has its locks from this session (T1). */
+  #running(session: Session, id: string): Branch {
+    const branch = this.#branches.get(id);
+    const isRunning = branch?.session === session &&
+      branch.state === "running" && branch.waiting === undefined;
+    if (!isRunning) throw new Retry(LOCKS_LOST);
+    return branch;
+  }
+
+  // ------------------------------------------------------------------- trials
+
+  #lock(session: Session, number: number, request: RunRequest): void {
+    const { checks, locks, onChange } = this.#parts;
+    const { id, isFirst, locks: wanted } = request;
+    this.#need(wanted.exclusive.length > 0 || wanted.whole === "exclusive");
+    checks.check(request);
+    if (isFirst && !this.#branches.has(id)) {
+      const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
+      this.#branches.set(id, new Branch(id, session, untilMs));
+      onChange();
+    }
+    const branch = this.#running(session, id);
+    if (isFirst && request.mayWait && !locks.isFree(wanted)) {
+      const proceed = (): void => this.#proceed(branch, number, request);
+      const place = { locks: wanted, owner: branch.locks, proceed };
+      branch.waiting = { place, number };
+      locks.enqueue(place);
+    } else if (locks.tryLock(branch.locks, wanted)) {
+      this.#try(session, number, branch, request);
+    } else throw new Retry("", true);
+  }
+
+  /** A request has waited for its locks, and has them. */
+  #proceed(branch: Branch, number: number, request: RunRequest): void {
+    if (this.#branches.get(branch.id) !== branch) {
+      return this.#parts.locks.release(branch.locks);
+    }
+    branch.waiting = undefined;
+    this.#attempt(branch.session!, number, branch.id, () => {
+      this.#need(false);
+      this.#parts.checks.check(request);
+      this.#try(branch.session!, number, branch, request);
+    });
+  }
+
+  #try(
+    session: Session,
+    number: number,
+    branch: Branch,
+    request: RunRequest,
+  ): void {
+    const { checks, slotCount, trials } = this.#parts;
+    const { commands, decider, rollBackTo, round, votes, waiter } = request;
+    // While writes are paused, keys do not expire, and effects would lack that.
+    this.#need(
+      branch.locks.exclusive.size > 0 || branch.locks.whole === "exclusive",
+    );
+    if (branch.anchor < 0) {
+      branch.anchor = checks.anchorFor(request);
+      branch.nowMs = this.#server.clock.nowMs();
+    }
+    if (rollBackTo !== undefined) branch.redo.rollBackTo(rollBackTo);
+    const results = commands.length === 0 ? [] : trials.run(
+      branch,
+      round,
+      commands,
+      (...key) => session.register(waiter, ...key),
+    );
+    const isVoting = votes && (decider !== undefined || !branch.hasWrites);
+    const reply: Reply = {
+      status: isVoting
+        ? this.#vote(branch, decider)
+        : branch.hasWrites
+        ? "written"
+        : "read",
+      text: "",
+      anchor: branch.anchor,
+      slotCount: slotCount(),
+      results,
+    };
+    if (isVoting) session.replyCommitted(number, reply);
+    else session.reply(number, reply);
+  }
+
+  // ---------------------------------------------------------- two-phase commit
+
+  #control(
+    session: Session,
+    number: number,
+    { kind, id, anchors }: ControlRequest,
+  ): void {
+    const answer = (status: Reply["status"]): void =>
+      session.replyCommitted(number, statusReply(status));
+    switch (kind) {
+      case "vote":
+        return answer(this.#vote(this.#running(session, id), anchors[0]));
+      case "decide":
+        this.#decide(this.#running(session, id), anchors);
+        return answer("committed");
+      case "commit":
+        if (!this.finish(id, "committed")) throw new Retry(NOT_SERVING);
+        // No record means that it is applied only in the shard that had the record.
+        this.#needAnchor(anchors);
+        return answer("committed");
+      case "outcome":
+        return answer(this.#outcome(id, anchors));
+      case "abort":
+        return void this.finish(id, "aborted");
+      case "doubt":
+        return this.#doubt(this.#branches.get(id));
+      case "forget":
+        return this.forget(id);
+      case "rest":
+        return session.rest(id);
+      case "unwait":
+        return session.unwait(id);
+    }
+  }
+
+  #needAnchor([anchor]: readonly number[]): void {
+    this.#need(true);
+    if (!this.#parts.checks.serves(anchor)) throw new Retry(NOT_SERVING);
+  }
+
+  /** T4, T5. */
+  #vote(branch: Branch, decider: number | undefined): Reply["status"] {
+    const { ledger, effects } = this.#server;
+    this.#need(branch.hasWrites);
+    if (!branch.hasWrites) {
+      this.#drop(branch);
+      branch.redo.deliver();
+      return "released";
+    }
+    if (decider === undefined) throw new Retry(LOCKS_LOST);
+    const { id, anchor, locks: { shared, exclusive, whole } } = branch;
+    const slots = whole ? "all" : [...new Set([...exclusive, ...shared])];
+    const redo = Buffer.from(branch.redo.effects, "latin1");
+    ledger.prepare({ id, anchor, decider, slots, redo });
+    effects.close();
+    branch.state = "prepared";
+    return "prepared";
+  }
+
+  /** T6. */
+  #decide(branch: Branch, participants: readonly number[]): void {
+    const { id, anchor } = branch;
+    this.#need(true);
+    this.#parts.trials.commit(branch.redo.effects, true, () => {
+      if (participants.length === 0) return;
+      this.#server.ledger.decide({ id, anchor, participants });
+    });
+    this.#publish(branch);
+  }
+
+  /** T7b. */
+  #outcome(id: string, anchors: readonly number[]): Reply["status"] {
+    this.#needAnchor(anchors);
+    if (this.#server.ledger.decided.has(id)) return "committed";
+    const branch = this.#branches.get(id);
+    if (branch?.state === "running") this.#drop(branch);
+    return "aborted";
+  }
+
+  /** Applies a transaction's outcome (T7a); false if that has to be repeated later. */
+  finish(id: string, outcome: "committed" | "aborted"): boolean {
+    const { effects, ledger } = this.#server;
+    const branch = this.#branches.get(id);
+    if (branch === undefined) return true;
+    if (branch.state === "running") {
+      this.#drop(branch);
+      return true;
+    }
+    branch.state = outcome === "committed" ? outcome : "in doubt";
+    this.#parts.onChange();
+    if (!this.isServing(true)) return false;
+    if (outcome === "committed") return this.#apply(branch);
+    ledger.resolve(id, outcome);
+    effects.close();
+    this.#drop(branch);
+    return true;
+  }
+
+  #apply(branch: Branch): boolean {
+    const { ledger, log } = this.#server;
+    const { id, session, redo } = branch;
+    const record = ledger.prepared.get(id);
+    assert(record !== undefined, "a prepared transaction has no record");
+    try {
+      this.#parts.trials.commit(
+        session === undefined ? latin1FromBytes(record.redo) : redo.effects,
+        session !== undefined,
+        () => ledger.resolve(id, "committed"),
+      );
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      if (!branch.hasWarned) {
+        log.cluster.warning(
+          `Cannot apply the committed transaction ${id}; its slots stay locked until that works: ${error.message}`,
+        );
+      }
+      branch.hasWarned = true;
+      return false;
+    }
+    this.#publish(branch);
+    return true;
+  }
+
+  /** A transaction has been applied: subscribers, watchers and blocked clients hear of it. */
+  #publish(branch: Branch): void {
+    this.#drop(branch);
+    branch.redo.deliver();
+    this.#server.settleTouched(undefined);
+    this.#server.tracking.broadcast();
+  }
+
+  #drop(branch: Branch): void {
+    const { locks } = this.#parts;
+    const { session, waiting } = branch;
+    this.#branches.delete(branch.id);
+    if (waiting !== undefined) {
+      locks.cancel(waiting.place);
+      session!.reply(waiting.number, statusReply("retry", TOO_SLOW));
+    }
+    // Blocked clients are served before the next transaction gets the locks.
+    this.#server.blocking.endPause();
+    locks.release(branch.locks);
+  }
+
+  /** Nothing more is to be expected of a transaction's coordinator. */
+  #doubt(branch: Branch | undefined): void {
+    if (branch?.state === "running") this.#drop(branch);
+    else if (branch?.state === "prepared") branch.state = "in doubt";
+  }
+
+  endSession(session: Session): void {
+    for (const branch of [...this.#branches.values()]) {
+      if (branch.session === session) this.#doubt(branch);
+    }
+  }
+
+  /** Every participant has committed its part (T8). */
+  forget(id: string): void {
+    if (this.isLeading) this.#finished.push(id);
+    this.#parts.onChange();
+  }
+
+  /** Removes the decisions that are finished. */
+  flushFinished(): void {
+    const { effects, ledger } = this.#server;
+    if (!this.hasFinished || !this.isServing(true)) return;
+    const ids = new Set(this.#finished.splice(0));
+    const known = [...ids].filter((id) => ledger.decided.has(id));
+    if (known.length === 0) return;
+    ledger.forget(known);
+    effects.close();
+  }
+
+  /** Enforces the bound on locks, and applies what had to wait. */
+  sweep(nowMs: number): void {
+    for (const branch of [...this.#branches.values()]) {
+      if (branch.state === "committed") this.finish(branch.id, "committed");
+      else if (nowMs > branch.untilMs) this.#doubt(branch);
+    }
+    this.flushFinished();
+  }
+
+  /** Whether a lock or an anchor keeps one of the slots in this shard (T9). */
+  pins(slots: ReadonlySet<number>): boolean {
+    const { locks } = this.#parts;
+    const holders = [
+      ...this.#branches.values(),
+      ...this.isLeading ? this.#server.ledger.decided.values() : [],
+    ];
+    return holders.some(({ anchor }) => slots.has(anchor)) ||
+      (locks.isAny && [...slots].some((slot) => locks.isLocked(slot)));
+  }
+}

@@ -1,0 +1,340 @@
+/**
+ * A script of a cross-shard transaction. It runs on the coordinator as a coroutine, and is
+ * parked while a participant executes a command for it, so the node serves others meanwhile.
+ * Calls whose results the script ignores are sent in batches (write-behind).
+ */
+
+import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
+import type { Clock } from "../../../base/interfaces.ts";
+import { Client } from "../../../commands/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Core } from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import {
+  type CallSite,
+  errorText,
+  type InterruptAction,
+  type Outcome,
+  type Relay,
+  ReplyWriter,
+  type ScriptHost,
+  untagged,
+} from "../../../scripting/mod.ts";
+import type { Access } from "../../../server/execution/access.ts";
+import { silentPort } from "../../../server/execution/apply.ts";
+import type {
+  Refusals,
+  ScriptRights,
+} from "../../../server/execution/refusals.ts";
+import type {
+  DetachedExecutor,
+  DetachedParts,
+} from "../../../server/scripts/detached_executor.ts";
+import { replyScriptError } from "../../../server/scripts/script_reply.ts";
+import type { FoundScript } from "../../../server/scripts/script_run.ts";
+import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
+import { ALLOWS_OOM, NO_TOUCH, SCRIPTED, type Statement } from "../messages.ts";
+import { errorReply, isError, lineOf } from "../statements/resp.ts";
+
+/** Parts of the server that relayed scripts use. */
+export interface RelayedScriptParts extends DetachedParts {
+  readonly clock: Clock;
+  readonly config: { readonly values: { readonly luaTransactional: boolean } };
+  readonly access: Pick<Access, "findDenial">;
+  readonly refusals: Pick<Refusals, "forScript">;
+  readonly pubsub: { hold: ((deliver: () => void) => void) | undefined };
+  readonly scripting: {
+    readonly isBusy: boolean;
+    intercept(run: () => void): FoundScript | undefined;
+  };
+  readonly turns: { tick(): void };
+  afterWaitingEvents(callback: () => void): void;
+}
+
+/** The transaction that a script is part of. */
+export interface ScriptScope {
+  readonly caller: Client;
+  /** The end of the transaction's time, on the monotonic clock. */
+  readonly untilMs: number;
+  /** Messages that are delivered if the transaction commits. */
+  readonly messages: (() => void)[];
+  /** Whether the shards run a command; the coordinator runs the others. */
+  isRelayed(statement: Statement): boolean;
+  /** Why the command in the frame, which the shards would run, is not allowed. */
+  refusal(statement: Statement, entry: CommandEntry): string | undefined;
+  run(statements: readonly Statement[]): Promise<readonly string[]>;
+  /** Throws if the transaction has been cancelled. */
+  check(): void;
+}
+
+/** A script's reply. If it failed, the caller decides about its writes. */
+export interface ScriptResult {
+  readonly reply: string;
+  readonly hasFailed: boolean;
+}
+
+/** A call that has not been sent. */
+interface PendingCall {
+  readonly statement: Statement;
+  /** For a `redis.call` that the script has passed: where its error would end the script. */
+  readonly place: string | undefined;
+}
+
+const PENDING_CALLS_MAX = 1000;
+const PENDING_BYTES_MAX = 1024 * 1024;
+/** A script that computes for so long lets other clients have their turn. */
+const SLICE_MS = 5;
+const SELECTIVE_REPLICATION =
+  "ERR redis.set_repl is not supported in a script that uses several shards";
+
+/** See the top of the file. */
+export class RelayedScript implements ScriptHost {
+  readonly core: Core;
+  readonly #parts: RelayedScriptParts;
+  readonly #detached: DetachedExecutor;
+  readonly #scope: ScriptScope;
+  readonly #client: Client;
+  #rights!: ScriptRights & { db: number; hasWritten: boolean };
+  #pending: PendingCall[] = [];
+  #pendingBytes = 0;
+  /** The script is parked in a call, which is the last pending one. */
+  #isAwaiting = false;
+  /** The reply that the call which it is parked in returns. */
+  #answer: string | undefined = undefined;
+  /** Why the call in the frame is refused. */
+  #refusal: string | undefined = undefined;
+  #isSelective = false;
+  #sliceEndMs = 0;
+
+  constructor(
+    parts: RelayedScriptParts,
+    detached: DetachedExecutor,
+    scope: ScriptScope,
+  ) {
+    this.core = parts.core;
+    this.#parts = parts;
+    this.#detached = detached;
+    this.#scope = scope;
+    const { user, address, name, isNoTouch } = scope.caller;
+    const port = silentPort(parts.core);
+    this.#client = Object.assign(new Client(0, address, "", false, 0, port), {
+      user,
+      name,
+      isNoTouch,
+      isAuthenticated: true,
+      isScript: true,
+    });
+  }
+
+  /** Runs EVAL, FCALL or a related command. Throws what the transaction throws. */
+  async run(statement: Statement): Promise<ScriptResult> {
+    while (this.#parts.scripting.isBusy) await this.#giveWay();
+    const found = this.#find(statement);
+    if (typeof found === "string") return { reply: found, hasFailed: false };
+    const { script, machine, given } = found;
+    this.#rights = { ...found.rights, isReplay: true, db: statement.db };
+    this.#client.protocol = 2;
+    let proceed = (): Outcome => machine.interpret(this, script, given);
+    let result: ScriptResult | undefined = undefined;
+    for (;;) {
+      this.#slice(found, () => {
+        if (proceed() === "suspended") proceed = machine.park();
+        else result = this.#resultOf(found, statement.protocol);
+      });
+      if (this.#parts.clock.monotonicMs() > this.#scope.untilMs) {
+        throw new Refusal(TOO_SLOW);
+      }
+      if (this.#isAwaiting || result !== undefined) {
+        const error = await this.#flush(script.name);
+        if (error !== undefined) return { reply: error, hasFailed: true };
+        if (result !== undefined) return result;
+      } else await this.#giveWay();
+      while (this.#parts.scripting.isBusy) await this.#giveWay();
+    }
+  }
+
+  async #giveWay(): Promise<void> {
+    await new Promise<void>((resolve) =>
+      this.#parts.afterWaitingEvents(resolve)
+    );
+    this.#scope.check();
+  }
+
+  /** Has the command's own handler check its arguments; its error reply if it finds no script. */
+  #find({ name, args, db, protocol }: Statement): FoundScript | string {
+    const detached = this.#detached;
+    const client = Object.assign(this.#client, { db, protocol });
+    return detached.inFrame(() => {
+      let reply = "";
+      detached.load(args);
+      return this.#parts.scripting.intercept(() => {
+        reply = detached.run(client, detached.entryOf(name)!, Infinity)!;
+      }) ?? reply;
+    });
+  }
+
+  /** Runs Lua until it ends or is suspended. */
+  #slice({ writer }: FoundScript, run: () => void): void {
+    const { clock, core: { x }, pubsub, turns } = this.#parts;
+    turns.tick();
+    this.#sliceEndMs = clock.monotonicMs() + SLICE_MS;
+    pubsub.hold = (deliver) => this.#scope.messages.push(deliver);
+    try {
+      this.#detached.inFrame(() =>
+        this.#detached.capture(this.#client.protocol, () => {
+          // No kernel may run a command here.
+          x.laneMode(this.#client.db, 0);
+          writer.begin(x.frameRoom(0));
+          run();
+          writer.end();
+        }, 0)
+      );
+    } finally {
+      pubsub.hold = undefined;
+    }
+  }
+
+  #resultOf({ machine, script }: FoundScript, protocol: number): ScriptResult {
+    const { core, executor: { call } } = this.#parts;
+    const { isError: hasFailed, result } = machine;
+    const reply = this.#detached.capture(protocol, () => {
+      if (hasFailed) replyScriptError(call.reply, script, result, false);
+      else {
+        const writer = new ReplyWriter(core, call.reply);
+        writer.write(untagged(result), this.#client.protocol);
+      }
+    }, TRANSACTION_BYTES_MAX);
+    if (reply === undefined) throw new Refusal(TOO_LARGE);
+    return { reply, hasFailed };
+  }
+
+  /** Sends the pending calls. Returns the script's reply if one that it has passed fails. */
+  async #flush(name: string): Promise<string | undefined> {
+    const calls = this.#pending;
+    const isAwaiting = this.#isAwaiting;
+    this.#pending = [];
+    this.#pendingBytes = 0;
+    this.#isAwaiting = false;
+    if (calls.length === 0) return undefined;
+    const replies = await this.#scope.run(calls.map((call) => call.statement));
+    if (isAwaiting) this.#answer = replies.at(-1);
+    const at = calls.findIndex(({ place }, at) =>
+      place && isError(replies[at])
+    );
+    if (at < 0) return undefined;
+    const text = errorText(`-${lineOf(replies[at])}`);
+    return errorReply(`${text} script: ${name}, on ${calls[at].place}.`);
+  }
+
+  // ---------------------------------------------------------------- ScriptHost
+
+  relay(count: number, site: CallSite): Relay {
+    if (this.#answer !== undefined) return "here";
+    const { core, core: { x }, refusals } = this.#parts;
+    x.frameSetCount(count);
+    const entry = this.#entryOf(x.nameFind());
+    const rights = this.#rights;
+    rights.db = this.#client.db;
+    this.#refusal = entry === undefined
+      ? "ERR Unknown Redis command called from script"
+      : refusals.forScript(this.#scope.caller, entry, rights);
+    if (this.#refusal !== undefined) return "here";
+    const args: string[] = [];
+    for (let at = 0; at < count; at++) {
+      args.push(core.text(core.argPtr(at), core.argLength(at)));
+    }
+    const statement = this.#statementOf(entry!, args);
+    if (!this.#scope.isRelayed(statement)) return "here";
+    const isWrite = (entry!.flagBits & FLAG_BITS.write) !== 0;
+    this.#refusal = isWrite && this.#isSelective
+      ? SELECTIVE_REPLICATION
+      : this.#scope.refusal(statement, entry!);
+    if (this.#refusal !== undefined) return "here";
+    const relay = this.#queue(statement, site);
+    rights.hasWritten ||= isWrite && relay !== "here";
+    return relay;
+  }
+
+  #statementOf({ fullName }: CommandEntry, args: readonly string[]): Statement {
+    const { db, protocol, isNoTouch } = this.#client;
+    const { allowsOom, hasWritten } = this.#rights;
+    const flags = SCRIPTED | (allowsOom || hasWritten ? ALLOWS_OOM : 0) |
+      (isNoTouch ? NO_TOUCH : 0);
+    return {
+      name: fullName,
+      args,
+      db,
+      protocol: protocol === 3 ? 3 : 2,
+      flags,
+    };
+  }
+
+  #queue(statement: Statement, site: CallSite): Relay {
+    // Without a rollback, the calls after one that fails must not have run.
+    const mayPass = site.isResultIgnored &&
+      (!site.isRaising || this.#parts.config.values.luaTransactional);
+    const isFull = this.#pending.length >= PENDING_CALLS_MAX ||
+      this.#pendingBytes >= PENDING_BYTES_MAX;
+    const passes = mayPass && !(isFull && site.canWait);
+    if (!passes && !site.canWait) {
+      this.#refusal =
+        "ERR A script that uses several shards cannot call commands from this callback";
+      return "here";
+    }
+    const place = passes && site.isRaising ? site.place() : undefined;
+    this.#pending.push({ statement, place });
+    for (const { length } of statement.args) this.#pendingBytes += length;
+    this.#isAwaiting = !passes;
+    return passes ? "passed" : "awaited";
+  }
+
+  #entryOf(id: number): CommandEntry | undefined {
+    const entry = this.#parts.table.entries[id] as CommandEntry | undefined;
+    const isIncomplete = entry?.subcommands.length &&
+      this.core.x.frameCount() > 1;
+    return isIncomplete ? undefined : entry;
+  }
+
+  command(id: number): string | undefined {
+    const { core, executor } = this.#parts;
+    const answer = this.#answer;
+    this.#answer = undefined;
+    if (answer !== undefined) {
+      const ptr = core.putText(answer);
+      if (ptr === 0) throw new OutOfMemory();
+      core.x.outputAppend(ptr, answer.length);
+      return undefined;
+    }
+    const entry = this.#entryOf(id);
+    if (this.#refusal === undefined) {
+      executor.executeScripted(this.#client, entry!);
+    } else executor.noteRejected(entry, this.#refusal);
+    return this.#refusal;
+  }
+
+  ran(): void {}
+
+  took(): void {}
+
+  mayRun(): boolean | undefined {
+    const entry = this.#entryOf(this.core.x.nameFind());
+    const { user, db } = this.#client;
+    return entry &&
+      this.#parts.access.findDenial(user, entry, 0, db) === undefined;
+  }
+
+  setProtocol(version: 2 | 3): void {
+    this.#client.protocol = version;
+    this.core.x.replySetProtocol(version);
+  }
+
+  setPropagation(toLog: boolean, toReplicas: boolean): void {
+    this.#isSelective = !(toLog && toReplicas);
+  }
+
+  interrupt(isYieldable: boolean): InterruptAction {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs > this.#scope.untilMs) return { error: TOO_SLOW };
+    return isYieldable && nowMs > this.#sliceEndMs ? "yield" : "continue";
+  }
+}

@@ -1,0 +1,166 @@
+/** A participant's end of a channel, with the blocked clients that have come through it. */
+
+import type { BlockOptions } from "../../../commands/services.ts";
+import type { KeyWatcher } from "../../../server/changes/blocking.ts";
+import type { HeldConnection } from "../../../server/clients/connection_parts.ts";
+import type { Port } from "../channels.ts";
+import { type Reply, statusReply } from "../messages.ts";
+import type { SlotGuard } from "./slot_guard.ts";
+
+/** Parts of the server that a session uses. */
+export interface SessionParts {
+  readonly clock: { monotonicMs(): number };
+  readonly blocking: {
+    watch(watcher: KeyWatcher, db: number, key: string): void;
+    unwatch(watcher: KeyWatcher, db: number, key: string): void;
+  };
+  readonly replyGate: ReplyGateAccess;
+}
+
+/** The reply gate, for those that are no connection. */
+export interface ReplyGateAccess {
+  readonly isOpen: boolean;
+  add(connection: HeldConnection): void;
+}
+
+/** Calls `release` when everything that has happened is committed, or `close` if it may never be. */
+export function whenCommitted(
+  gate: ReplyGateAccess,
+  release: () => void,
+  close: () => void,
+): void {
+  if (gate.isOpen) release();
+  else gate.add({ awaited: { offset: 0, ms: 0 }, release, close });
+}
+
+/** A woken client that has not come for its element in this time loses its reservation. */
+const RESERVATION_MS = 200;
+
+/** One key of a client that is blocked on another node. */
+interface WatchedKey extends KeyWatcher {
+  readonly db: number;
+  readonly key: string;
+}
+
+/** Dependencies of a {@linkcode Session} besides the server. */
+export interface SessionOwner {
+  readonly guard: Pick<SlotGuard, "reserve" | "unreserve">;
+  slotOf(key: string): number;
+  /** A reservation has begun, which needs `sweep`. */
+  onChange(): void;
+  onEnd(session: Session): void;
+}
+
+/** See the top of the file. */
+export class Session {
+  port!: Port<Reply>;
+  isEnded = false;
+  readonly #parts: SessionParts;
+  readonly #owner: SessionOwner;
+  /** By waiter and `db:key`. */
+  readonly #watched = new Map<string, Map<string, WatchedKey>>();
+  /** The reserved slots by waiter, in the order in which they were woken. */
+  readonly #reserved = new Map<string, { slots: number[]; untilMs: number }>();
+
+  constructor(parts: SessionParts, owner: SessionOwner) {
+    this.#parts = parts;
+    this.#owner = owner;
+  }
+
+  get hasReservations(): boolean {
+    return this.#reserved.size > 0;
+  }
+
+  reply(number: number, message: Reply): void {
+    if (!this.isEnded) this.port.send({ number, message });
+  }
+
+  /** A vote or an outcome waits for the committed offset and the lease (R10, R11). */
+  replyCommitted(number: number, message: Reply): void {
+    const release = (): void => this.reply(number, message);
+    whenCommitted(this.#parts.replyGate, release, this.close);
+  }
+
+  readonly close = (): void => {
+    if (this.isEnded) return;
+    this.port.close();
+    this.end();
+  };
+
+  end(): void {
+    if (this.isEnded) return;
+    this.isEnded = true;
+    for (const waiter of [...this.#watched.keys()]) this.unwait(waiter);
+    this.#owner.onEnd(this);
+  }
+
+  // ------------------------------------------------------------------ waiters
+
+  /** A waiter that is registered again keeps its place among the key's blocked clients. */
+  register(
+    waiter: string,
+    db: number,
+    key: string,
+    { type, wakeOnDelete }: BlockOptions,
+    consumes: boolean,
+  ): void {
+    const keys = this.#watched.get(waiter) ?? new Map<string, WatchedKey>();
+    this.#watched.set(waiter, keys);
+    const known = keys.get(`${db}:${key}`);
+    if (known !== undefined) {
+      known.hasNews = false;
+      return;
+    }
+    const wake = (): boolean => {
+      if (consumes && !this.#reserve(waiter, key)) return false;
+      this.reply(0, statusReply("wake", waiter));
+      return true;
+    };
+    const options = { type, wakeOnDelete };
+    const watched: WatchedKey = { db, key, options, hasNews: false, wake };
+    keys.set(`${db}:${key}`, watched);
+    this.#parts.blocking.watch(watched, db, key);
+  }
+
+  #reserve(waiter: string, key: string): boolean {
+    const slot = this.#owner.slotOf(key);
+    const own = this.#reserved.get(waiter);
+    if (own?.slots.includes(slot)) return true;
+    if (!this.#owner.guard.reserve(slot)) return false;
+    const untilMs = this.#parts.clock.monotonicMs() + RESERVATION_MS;
+    if (own !== undefined) own.slots.push(slot);
+    else this.#reserved.set(waiter, { slots: [slot], untilMs });
+    this.#owner.onChange();
+    return true;
+  }
+
+  /** Ends a waiter's reservations. */
+  rest(waiter: string): void {
+    const slots = this.#reserved.get(waiter)?.slots ?? [];
+    this.#reserved.delete(waiter);
+    for (const slot of slots) this.#owner.guard.unreserve(slot);
+  }
+
+  unwait(waiter: string): void {
+    for (const watched of this.#watched.get(waiter)?.values() ?? []) {
+      this.#parts.blocking.unwatch(watched, watched.db, watched.key);
+    }
+    this.#watched.delete(waiter);
+    this.rest(waiter);
+  }
+
+  /** Has waiters try again elsewhere whose keys are no longer served here. */
+  dismiss(isServed: (key: string) => boolean): void {
+    for (const [waiter, keys] of [...this.#watched]) {
+      if ([...keys.values()].every(({ key }) => isServed(key))) continue;
+      this.unwait(waiter);
+      this.reply(0, statusReply("wake", waiter));
+    }
+  }
+
+  sweep(nowMs: number): void {
+    for (const [waiter, { untilMs }] of this.#reserved) {
+      if (nowMs > untilMs) this.rest(waiter);
+    }
+  }
+}

@@ -1,0 +1,320 @@
+/**
+ * A participant's access to its data. A trial executes commands under the undo log, keeps
+ * their effects and rolls them back; a commit replays those effects for good. Both happen
+ * between turns, so nobody else sees a trial.
+ */
+
+import { lowerCase } from "../../../base/byte_string.ts";
+import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
+import type { Call } from "../../../commands/call.ts";
+import { Client } from "../../../commands/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import { OUT_OF_MEMORY } from "../../../commands/errors.ts";
+import type { BlockOptions } from "../../../commands/services.ts";
+import { FOR_REPLICAS } from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { almighty, silentPort } from "../../../server/execution/apply.ts";
+import type { HeapRoom } from "../../../server/execution/heap_room.ts";
+import type { MemoryCheck } from "../../../server/execution/memory_check.ts";
+import type { Refusals } from "../../../server/execution/refusals.ts";
+import type {
+  DetachedExecutor,
+  DetachedParts,
+} from "../../../server/scripts/detached_executor.ts";
+import {
+  ScriptUndo,
+  type ScriptUndoParts,
+} from "../../../server/scripts/script_undo.ts";
+import { Refusal, Retry, TOO_LARGE } from "../errors.ts";
+import {
+  ALLOWS_OOM,
+  type Command,
+  DISCARD,
+  MAY_BLOCK,
+  NO_TOUCH,
+  QUIET,
+  type Result,
+  SCRIPTED,
+  type Statement,
+  type Wait,
+} from "../messages.ts";
+import type { RedoLog } from "../redo_log.ts";
+import { isError, lineOf, readCommands } from "../statements/resp.ts";
+
+const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
+
+/** Parts of the server that trials use. */
+export interface TrialParts extends DetachedParts, ScriptUndoParts {
+  readonly heapRoom: Pick<HeapRoom, "take">;
+  readonly memoryCheck: Pick<
+    MemoryCheck,
+    "isAmple" | "isExceeded" | "isStalled"
+  >;
+  readonly refusals: Pick<Refusals, "forScript">;
+  readonly turns: { freeze(nowMs: number): void; tick(): void };
+}
+
+/** A transaction's state in this shard, as trials need it. */
+export interface Workspace {
+  readonly redo: RedoLog;
+  /** The Unix time in milliseconds that all its commands see. */
+  readonly nowMs: number;
+  /** It has run a command that may write. Otherwise its effects are only expiry. */
+  mayHaveWritten: boolean;
+}
+
+/** Registers a transaction's waiter for a key. */
+export type KeyRegistrar = (
+  db: number,
+  key: string,
+  options: BlockOptions,
+  consumes: boolean,
+) => void;
+
+/** See the top of the file. */
+export class Trials {
+  readonly #parts: TrialParts;
+  readonly #detached: DetachedExecutor;
+  readonly #undo: ScriptUndo;
+  readonly #client: Client;
+  /** Replays effects, with the headroom that a master's writes have. */
+  readonly #replayer: Client;
+  #messages: (() => void)[] = [];
+  #wait: Wait | undefined = undefined;
+  #register: KeyRegistrar = () => {};
+
+  constructor(parts: TrialParts, detached: DetachedExecutor) {
+    this.#parts = parts;
+    this.#detached = detached;
+    this.#undo = new ScriptUndo(parts);
+    // The coordinator has checked the permissions.
+    const user = almighty(parts.table, parts.config);
+    const newClient = (): Client =>
+      Object.assign(
+        new Client(0, "transaction", "", false, 0, silentPort(parts.core)),
+        { user, isAuthenticated: true },
+      );
+    this.#client = newClient();
+    this.#client.trial = { block: (options) => this.#block(options) };
+    this.#replayer = newClient();
+    this.#replayer.isMaster = this.#replayer.isNoTouch = true;
+  }
+
+  /** Tries commands, and adds their effects to the workspace. Throws `Refusal` and `Retry`. */
+  run(
+    workspace: Workspace,
+    round: number,
+    commands: readonly Command[],
+    register: KeyRegistrar,
+  ): Result[] {
+    const { keyspace, memoryCheck, pubsub, turns } = this.#parts;
+    const isOutOfMemory = !memoryCheck.isAmple && memoryCheck.isExceeded();
+    const earlier = workspace.redo.effectsFor(commands);
+    const slots = commands.some(({ slots }) => slots.length === 0)
+      ? "all"
+      : commands.flatMap(({ slots }) => slots);
+    this.#register = register;
+    turns.freeze(workspace.nowMs);
+    // Keys expire in a trial, so that its effects say so.
+    keyspace.slots!.suspendPins(slots);
+    try {
+      return this.#logged(false, (call) => {
+        this.#replay(call, earlier, true);
+        pubsub.hold = (deliver) => this.#messages.push(deliver);
+        let bytesLeft = TRANSACTION_BYTES_MAX;
+        return commands.map((command) => {
+          const { statement } = command;
+          const entry = this.#admit(statement, isOutOfMemory);
+          const first = call.x.effectsCount();
+          const reply = this.#execute(call, entry, statement, bytesLeft);
+          bytesLeft -= reply.length;
+          const hasEffects = call.x.effectsCount() > first;
+          this.#keep(workspace, round, command, entry, first);
+          return { reply, hasEffects, wait: this.#wait };
+        });
+      });
+    } finally {
+      keyspace.slots!.resumePins(slots);
+      turns.tick();
+    }
+  }
+
+  /**
+   * Replays a redo log as one batch of effects. `record` adds to the batch if that has
+   * worked. Throws `Refusal`, and then nothing has changed.
+   * @param isQuiet the transaction has its own notifications
+   */
+  commit(effects: string, isQuiet: boolean, record: () => void): void {
+    const parts = this.#parts;
+    parts.turns.tick();
+    this.#logged(true, (call) => this.#replay(call, effects, isQuiet));
+    record();
+    parts.effects.close(true);
+  }
+
+  /** Runs work under the undo log, which is rolled back unless it `stays` and succeeds. */
+  #logged<Value>(stays: boolean, work: (call: Call) => Value): Value {
+    const { core: { x }, effects, keyspace } = this.#parts;
+    effects.close();
+    x.scriptMark(this.#undo.begin(true));
+    let isDone = false;
+    try {
+      const value = this.#detached.inFrame(work);
+      isDone = true;
+      return value;
+    } catch (error) {
+      throw error instanceof OutOfMemory ? new Refusal(OUT_OF_MEMORY) : error;
+    } finally {
+      keyspace.isQuiet = false;
+      if (stays && isDone) this.#undo.end(true);
+      else this.#undo.takeBack();
+    }
+  }
+
+  /** Loads a statement into the frame, unless the server's state refuses it. */
+  #admit(statement: Statement, isOutOfMemory: boolean): CommandEntry {
+    const { config, memoryCheck, refusals } = this.#parts;
+    const { name, args, db, protocol, flags } = statement;
+    const entry = this.#detached.entryOf(name);
+    if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
+    if (db >= config.values.databases) {
+      throw new Refusal("ERR DB index is out of range");
+    }
+    if (memoryCheck.isStalled && (entry.flagBits & FLAG_BITS.denyoom) !== 0) {
+      throw new Retry("TRYAGAIN Writes are waiting for the storage engine");
+    }
+    const client = this.#client;
+    client.db = db;
+    client.protocol = protocol;
+    client.isScript = (flags & SCRIPTED) !== 0;
+    client.isNoTouch = (flags & NO_TOUCH) !== 0;
+    this.#detached.load(args);
+    const refusal = refusals.forScript(client, entry, {
+      isReplay: false,
+      isReadOnly: false,
+      // Copies of other shards' keys do not stay.
+      allowsOom: (flags & (ALLOWS_OOM | DISCARD)) !== 0,
+      isOutOfMemory,
+      hasWritten: false,
+      db,
+      crossesSlots: true,
+      slot: -1,
+      mayEscape: false,
+    });
+    if (refusal !== undefined) throw new Refusal(refusal);
+    return entry;
+  }
+
+  #execute(
+    call: Call,
+    entry: CommandEntry,
+    { flags }: Statement,
+    bytesMax: number,
+  ): string {
+    const { executor: { invoker }, heapRoom, keyspace } = this.#parts;
+    const { resourceFailures } = invoker;
+    this.#wait = undefined;
+    this.#messages = [];
+    keyspace.isQuiet = (flags & QUIET) !== 0;
+    call.canBlock = (flags & MAY_BLOCK) !== 0;
+    const reply = this.#detached.run(this.#client, entry, bytesMax);
+    if (reply === undefined) throw new Refusal(TOO_LARGE);
+    if (!heapRoom.take(reply.length)) throw new OutOfMemory();
+    if (invoker.resourceFailures === resourceFailures) return reply;
+    throw new Refusal(isError(reply) ? lineOf(reply) : OUT_OF_MEMORY);
+  }
+
+  /** The command in the frame would wait for keys. */
+  #block(options: BlockOptions): void {
+    const { call } = this.#parts.executor;
+    const { timeoutMs, againMs } = options;
+    const consumes = (call.entry.flagBits & FLAG_BITS.write) !== 0;
+    this.#wait = {
+      timeoutMs: Math.min(timeoutMs, Number.MAX_SAFE_INTEGER),
+      againMs: againMs === undefined
+        ? undefined
+        : Math.min(Math.ceil(againMs), Number.MAX_SAFE_INTEGER),
+      lastArgument: call.argText(call.argc - 1),
+    };
+    for (const index of options.keys) {
+      this.#register(call.db, call.argText(index), options, consumes);
+    }
+    options.onTimeout(call.reply);
+  }
+
+  /** Adds what a command has done to the redo log; its effects begin at number `first`. */
+  #keep(
+    workspace: Workspace,
+    round: number,
+    { statement, slots }: Command,
+    entry: CommandEntry,
+    first: number,
+  ): void {
+    const isDiscarded = (statement.flags & DISCARD) !== 0;
+    const bytesMax = TRANSACTION_BYTES_MAX - workspace.redo.effects.length;
+    const effects = isDiscarded ? "" : this.#effectsFrom(first, bytesMax);
+    const messages = this.#messages;
+    if (effects === "" && messages.length === 0) return;
+    workspace.mayHaveWritten ||= (entry.flagBits & CHANGES) !== 0;
+    workspace.redo.add({ round, slots, effects, messages });
+  }
+
+  #effectsFrom(first: number, bytesMax: number): string {
+    const { core, core: { x }, heapRoom } = this.#parts;
+    if (x.effectsFailed() !== 0) throw new OutOfMemory();
+    let effects = "";
+    let selected = -1;
+    for (let at = first; at < x.effectsCount(); at++) {
+      // A translation for Redis replicas is made again when the effect is replayed.
+      if (x.effectAudience(at) >>> 0 === FOR_REPLICAS >>> 0) continue;
+      const db = x.effectDb(at);
+      if (db !== selected) effects += selectOf(selected = db);
+      const start = x.effectStart(at) >>> 0;
+      const length = (x.effectStart(at + 1) >>> 0) - start;
+      if (effects.length + length > bytesMax) throw new Refusal(TOO_LARGE);
+      if (!heapRoom.take(2 * length)) throw new OutOfMemory();
+      effects += core.text(x.effectsData() + start, length);
+    }
+    return effects;
+  }
+
+  /** As a replica applies them: nothing refuses a command, and nothing expires. */
+  #replay(call: Call, effects: string, isQuiet: boolean): void {
+    if (effects === "") return;
+    const { executor, keyspace, table } = this.#parts;
+    const { x } = call;
+    const client = this.#replayer;
+    const { resourceFailures } = executor.invoker;
+    keyspace.isQuiet = isQuiet;
+    x.holdExpiry(1);
+    x.outputSelect(0);
+    try {
+      for (const args of readCommands(effects)) {
+        if (args[0] === "SELECT") {
+          client.db = Number(args[1]);
+          continue;
+        }
+        this.#detached.load(args);
+        const entry = table.entries[x.nameFind()] ?? this.#renamed(args);
+        executor.replay(client, entry, false);
+        if (executor.invoker.resourceFailures !== resourceFailures) {
+          throw new OutOfMemory();
+        }
+      }
+    } finally {
+      x.holdExpiry(0);
+    }
+  }
+
+  /** Effects use a command's own name even if `rename-command` has given it another. */
+  #renamed([name, subcommand = ""]: readonly string[]): CommandEntry {
+    const entry = this.#detached.entryOf(lowerCase(`${name}|${subcommand}`)) ??
+      this.#detached.entryOf(lowerCase(name));
+    if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
+    return entry;
+  }
+}
+
+function selectOf(db: number): string {
+  return `*2\r\n$6\r\nSELECT\r\n$${String(db).length}\r\n${db}\r\n`;
+}

@@ -1,0 +1,107 @@
+/**
+ * The writes of a transaction in one shard, which are not applied yet. A later command must
+ * see the earlier effects on its slots, so those are replayed before its trial. Entries are
+ * grouped by union-find over their slots, which spares it the effects on other slots.
+ */
+
+/** The outcome of one command's trial. */
+export interface RedoEntry {
+  readonly round: number;
+  /** None: it concerns all slots. */
+  readonly slots: readonly number[];
+  /** RESP commands that begin with SELECT; empty if nothing changed. */
+  readonly effects: string;
+  /** Deliver the messages that it has published, notifications included. */
+  readonly messages: readonly (() => void)[];
+}
+
+/** Slots whose effects depend on each other, with those effects in order. */
+interface Group {
+  readonly slots: number[];
+  effects: string;
+}
+
+/** See the top of the file. */
+export class RedoLog {
+  #entries: RedoEntry[] = [];
+  #effects = "";
+  /** Made when a second round needs it; most transactions have one. */
+  #groups: Map<number, Group> | undefined = undefined;
+  #hasWholeEntry = false;
+
+  /** All effects, in order. */
+  get effects(): string {
+    return this.#effects;
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  add(entry: RedoEntry): void {
+    this.#entries.push(entry);
+    this.#effects += entry.effects;
+    this.#hasWholeEntry ||= entry.slots.length === 0 && entry.effects !== "";
+    if (this.#groups !== undefined) group(this.#groups, entry);
+  }
+
+  /** Forgets the entries of a round and of all later ones. */
+  rollBackTo(round: number): void {
+    const kept = this.#entries.filter((entry) => entry.round < round);
+    this.#entries = [];
+    this.#effects = "";
+    this.#groups = undefined;
+    this.#hasWholeEntry = false;
+    for (const entry of kept) this.add(entry);
+  }
+
+  /** The effects that commands on these slots must see. */
+  effectsFor(
+    commands: readonly { readonly slots: readonly number[] }[],
+  ): string {
+    const isWhole = this.#hasWholeEntry ||
+      commands.some(({ slots }) => slots.length === 0);
+    if (isWhole || this.#effects === "") return this.#effects;
+    if (this.#groups === undefined) {
+      this.#groups = new Map();
+      for (const entry of this.#entries) group(this.#groups, entry);
+    }
+    const needed = new Set<Group | undefined>();
+    for (const { slots } of commands) {
+      for (const slot of slots) needed.add(this.#groups.get(slot));
+    }
+    let effects = "";
+    for (const one of needed) effects += one?.effects ?? "";
+    return effects;
+  }
+
+  /** Delivers the messages, in order. */
+  deliver(): void {
+    for (const { messages } of this.#entries) {
+      for (const message of messages) message();
+    }
+  }
+}
+
+/** Groups are independent, so their effects may be joined in either order. */
+function group(
+  groups: Map<number, Group>,
+  { slots, effects }: RedoEntry,
+): void {
+  if (effects === "") return;
+  let joined: Group = { slots: [], effects: "" };
+  for (const slot of slots) {
+    let other = groups.get(slot) ?? { slots: [slot], effects: "" };
+    if (other === joined) continue;
+    groups.set(slot, other);
+    if (other.slots.length > joined.slots.length) {
+      [joined, other] = [other, joined];
+    }
+    for (const one of other.slots) {
+      joined.slots.push(one);
+      groups.set(one, joined);
+    }
+    joined.effects += other.effects;
+  }
+  joined.effects += effects;
+}

@@ -1,0 +1,154 @@
+/** Runs a sequence of statements in a transaction, in as few rounds as their keys allow. */
+
+import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import type { Random } from "../../../base/interfaces.ts";
+import { type DividedCommand, runDivided } from "../../forwarding/divided.ts";
+import type { Errands } from "../../forwarding/errands.ts";
+import { POLICIES } from "../../forwarding/policies.ts";
+import type { Result, Statement } from "../messages.ts";
+import type { Piece } from "../transaction.ts";
+import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
+import { gather, sortPatternsOf, sortWithPatterns } from "./gather.ts";
+import { moveInLists, moveInSets, moveInSortedSets } from "./moves.ts";
+import { popFirst, readStreams } from "./pops.ts";
+import { type Split, splitPlainly, writeAllOrNone } from "./split.ts";
+
+/** Runs a statement whose keys are in several shards, in rounds of its own. */
+type Strategy = (
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+) => Promise<Outcome>;
+
+function all(strategy: Strategy, names: string): [string, Strategy][] {
+  return names.split(" ").map((name) => [name, strategy]);
+}
+
+/** For any other command, `gather` copies the keys together. */
+const STRATEGIES: ReadonlyMap<string, Strategy> = new Map([
+  ...all(writeAllOrNone, "msetnx msetex json.mset"),
+  ...all(popFirst, "blpop brpop lmpop blmpop bzpopmin bzpopmax zmpop bzmpop"),
+  ...all(readStreams, "xread xreadgroup"),
+  ...all(moveInLists, "lmove blmove lmovem blmovem rpoplpush brpoplpush"),
+  ...all(moveInSets, "smove"),
+  ...all(moveInSortedSets, "zmove bzmove zmovemember"),
+]);
+
+/** Statements that share a round, since none needs another's reply. */
+class Batch {
+  readonly #pieces: Piece[] = [];
+  readonly #takers: ((results: readonly Result[]) => Outcome)[] = [];
+
+  get isEmpty(): boolean {
+    return this.#takers.length === 0;
+  }
+
+  addWhole(statement: Statement, piece: Piece): void {
+    const at = this.#pieces.push(piece) - 1;
+    this.#takers.push((results) => outcomeOf(statement, results[at]));
+  }
+
+  addSplit({ pieces, join }: Split): void {
+    const start = this.#pieces.length;
+    for (const piece of pieces) this.#pieces.push(piece);
+    this.#takers.push((results) => ({
+      reply: join(results.slice(start, start + pieces.length)),
+    }));
+  }
+
+  /** Runs the statements, adds their outcomes, and is empty again. */
+  async run(
+    { transaction }: Context,
+    outcomes: Outcome[],
+    isLast = false,
+  ): Promise<void> {
+    const results = await transaction.run(this.#pieces.splice(0), isLast);
+    for (const take of this.#takers.splice(0)) outcomes.push(take(results));
+  }
+}
+
+/**
+ * Runs statements that have keys or concern the whole key space, in order.
+ * @param isLast nothing but the commit follows
+ */
+export async function execute(
+  context: Context,
+  statements: readonly Statement[],
+  random: Random,
+  isLast = false,
+): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  const batch = new Batch();
+  const keysOfEach = statements.map((statement) => context.lockKeys(statement));
+  for (const [at, statement] of statements.entries()) {
+    const keys = keysOfEach[at];
+    if (!context.isLocated(keys)) await context.locate(keys);
+    const hasPatterns = sortPatternsOf(statement).length > 0;
+    if (
+      keys.length > 0 && !hasPatterns && add(context, batch, statement, keys)
+    ) {
+      continue;
+    }
+    if (!batch.isEmpty) await batch.run(context, outcomes);
+    const strategy = hasPatterns
+      ? sortWithPatterns
+      : STRATEGIES.get(statement.name) ?? gather;
+    outcomes.push(
+      keys.length === 0
+        ? await runEverywhere(context, statement, random)
+        : await strategy(context, statement, keys),
+    );
+  }
+  if (!batch.isEmpty) await batch.run(context, outcomes, isLast);
+  return outcomes;
+}
+
+/** Adds a statement to the batch; false if it needs rounds of its own. */
+function add(
+  context: Context,
+  batch: Batch,
+  statement: Statement,
+  keys: readonly Key[],
+): boolean {
+  const shard = context.shardOf(keys[0]);
+  const isTogether = keys.every((key) => context.shardOf(key) === shard);
+  // XREAD's next attempt needs the ID of each stream.
+  if (isTogether && statement.name !== "xread") {
+    batch.addWhole(statement, context.piece(statement, keys));
+    return true;
+  }
+  const split = splitPlainly(context, statement, keys);
+  if (split !== undefined) batch.addSplit(split);
+  return split !== undefined;
+}
+
+/** KEYS, FLUSHALL and the other commands on the whole key space. */
+async function runEverywhere(
+  context: Context,
+  statement: Statement,
+  random: Random,
+): Promise<Outcome> {
+  const { transaction, transaction: { map } } = context;
+  await transaction.lockWhole(context.modeOf(statement));
+  // The transaction has one round at a time.
+  let turn: Promise<unknown> = Promise.resolve();
+  const run: Errands["run"] = (slot, words) => {
+    const args = words.map((word) =>
+      typeof word === "string" ? word : fromBytes(word)
+    );
+    // RANDOMKEY asks for the shards' sizes first.
+    const name = args[0] === statement.args[0] ? statement.name : "dbsize";
+    const command = { statement: { ...statement, name, args }, slots: [] };
+    const reply = turn
+      .then(() =>
+        transaction.run([{ shard: map.ownerOf(Number(slot)), command }])
+      )
+      .then(([{ reply }]) => toBytes(reply));
+    turn = reply;
+    return reply;
+  };
+  const plan = POLICIES[statement.name] as DividedCommand["plan"];
+  const command = statement.args.map(toBytes);
+  const reply = await runDivided({ plan, command }, map, { run }, random);
+  return { reply: fromBytes(reply) };
+}

@@ -1,0 +1,204 @@
+/**
+ * Any other command with keys in several shards, such as RENAME or ZUNIONSTORE. It is
+ * evaluated in the shard that has most of the data, with copies of the other keys. The keys
+ * that it writes are then stored in their own shards.
+ */
+
+import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
+import { Refusal, TOO_LARGE } from "../errors.ts";
+import { DISCARD, QUIET, type Result, type Statement } from "../messages.ts";
+import type { Piece } from "../transaction.ts";
+import { type Context, derived, type Key, type Outcome } from "./context.ts";
+import { bulkOf, isError, isNull, lineOf, stringsOf } from "./resp.ts";
+
+const EVALUATED = DISCARD | QUIET;
+
+/** Stands in for a value that the command may overwrite, but does not read. */
+const PLACEHOLDER = "\0aikv:placeholder\0";
+
+/** A key, with what the command does to it under all its names. */
+interface Operand {
+  readonly key: Key;
+  isRead: boolean;
+  isWritten: boolean;
+  /** Its memory; undefined if it does not exist. */
+  bytes: number | undefined;
+}
+
+function operandsOf(keys: readonly Key[]): Operand[] {
+  const operands = new Map<string, Operand>();
+  for (const key of keys) {
+    const name = `${key.db}:${key.name}`;
+    const operand = operands.get(name) ??
+      { key, isRead: false, isWritten: false, bytes: undefined };
+    operand.isRead ||= !key.flags.includes("OW");
+    operand.isWritten ||= !key.flags.includes("RO");
+    operands.set(name, operand);
+  }
+  return [...operands.values()];
+}
+
+/** The commands that read a whole key. */
+function exportOf({ name }: Key): string[][] {
+  return [["dump", name], ["pexpiretime", name]];
+}
+
+/** The command that makes a key what `exportOf` has found. */
+function importOf({ name }: Key, [dump, expiry]: readonly Result[]): string[] {
+  if (isError(dump.reply)) throw new Refusal(lineOf(dump.reply));
+  const payload = bulkOf(dump.reply);
+  if (payload === undefined) return ["del", name];
+  const whenMs = expiry.reply[1] === "-" ? "0" : lineOf(expiry.reply);
+  return ["restore", name, whenMs, payload, "replace", "absttl"];
+}
+
+/** The shard whose keys would cost most to copy. */
+function homeOf(context: Context, operands: readonly Operand[]): number {
+  const bytesByShard = new Map<number, number>();
+  let total = 0;
+  for (const { key, isRead, bytes = 0 } of operands) {
+    const shard = context.shardOf(key);
+    const cost = isRead ? bytes : 0;
+    bytesByShard.set(shard, (bytesByShard.get(shard) ?? 0) + cost);
+    total += cost;
+  }
+  const [[home, homeBytes]] = [...bytesByShard].sort((a, b) => b[1] - a[1]);
+  if (total - homeBytes > TRANSACTION_BYTES_MAX) throw new Refusal(TOO_LARGE);
+  return home;
+}
+
+/** See the top of the file. */
+export async function gather(
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+): Promise<Outcome> {
+  const { transaction } = context;
+  const operands = operandsOf(keys);
+  const ask = (key: Key) => (args: readonly string[]): Piece =>
+    context.on(statement, key, args, QUIET);
+  const sizes = await transaction.run(
+    operands.map(({ key }) => ask(key)(["memory", "usage", key.name])),
+  );
+  sizes.forEach(({ reply }, at) => {
+    if (isError(reply)) throw new Refusal(lineOf(reply));
+    if (!isNull(reply)) operands[at].bytes = Number(lineOf(reply));
+  });
+  const home = homeOf(context, operands);
+  const isHome = ({ key }: Operand): boolean => context.shardOf(key) === home;
+  const guests = operands.filter((operand) => !isHome(operand));
+  const copied = guests.filter(({ isRead, bytes }) => isRead && bytes);
+  const copies = await transaction.run(
+    copied.flatMap(({ key }) => exportOf(key).map(ask(key))),
+  );
+
+  const slots = operands.filter(isHome).map(({ key }) => key.slot);
+  const atHome = (one: Statement): Piece => ({
+    shard: home,
+    // A round sees the earlier effects on the slots of any of its pieces.
+    command: {
+      statement: one,
+      slots: one.name === statement.name ? slots : [slots[0]],
+    },
+  });
+  const evaluate = (key: Key, args: readonly string[]): Piece =>
+    atHome(derived({ db: key.db, flags: statement.flags }, args, EVALUATED));
+  const before = [
+    ...copied.map(({ key }, at) =>
+      evaluate(key, importOf(key, copies.slice(2 * at, 2 * at + 2)))
+    ),
+    ...guests.filter(({ isRead, bytes }) => !(isRead && bytes))
+      .map(({ key, bytes }) =>
+        evaluate(
+          key,
+          bytes ? ["set", key.name, PLACEHOLDER] : ["del", key.name],
+        )
+      ),
+  ];
+  const written = context.facts.mayWrite(statement.name)
+    ? operands.filter(({ isWritten }) => isWritten)
+    : [];
+  const results = await transaction.run([
+    ...before,
+    atHome({ ...statement, flags: statement.flags | DISCARD }),
+    ...written.flatMap(({ key }) =>
+      exportOf(key).map((args) => evaluate(key, args))
+    ),
+  ]);
+  const failure = results.slice(0, before.length).find((one) =>
+    isError(one.reply)
+  );
+  if (failure !== undefined) throw new Refusal(lineOf(failure.reply));
+  const [{ reply, hasEffects }, ...values] = results.slice(before.length);
+  if (!hasEffects || isError(reply)) return { reply };
+
+  const stored = await transaction.run(written.flatMap(({ key }, at) => {
+    const args = importOf(key, values.slice(2 * at, 2 * at + 2));
+    return isPlaceholder(args) ? [] : [ask(key)(args)];
+  }));
+  const refused = stored.find((one) => isError(one.reply));
+  if (refused !== undefined) throw new Refusal(lineOf(refused.reply));
+  return { reply };
+}
+
+/** A short string's payload is its type, its length and its bytes. */
+function isPlaceholder([, , , payload]: readonly string[]): boolean {
+  return payload?.startsWith(
+    `\0${String.fromCharCode(PLACEHOLDER.length)}${PLACEHOLDER}`,
+  ) === true;
+}
+
+/** The arguments of SORT's options, by which they are skipped. */
+const SORT_OPTIONS: Readonly<Record<string, number>> = {
+  limit: 2,
+  store: 1,
+  by: 1,
+  get: 1,
+};
+
+/** The patterns of SORT's BY and GET that name other keys. */
+export function sortPatternsOf(
+  { name, args }: Pick<Statement, "name" | "args">,
+): string[] {
+  const patterns: string[] = [];
+  if (name !== "sort" && name !== "sort_ro") return patterns;
+  for (let at = 2; at + 1 < args.length; at++) {
+    const option = args[at].toLowerCase();
+    const isPattern = option === "by" || option === "get";
+    if (isPattern && args[at + 1].includes("*")) patterns.push(args[at + 1]);
+    if (Object.hasOwn(SORT_OPTIONS, option)) at += SORT_OPTIONS[option];
+  }
+  return patterns;
+}
+
+/** SORT, with the keys that its patterns make of the elements. */
+export async function sortWithPatterns(
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+): Promise<Outcome> {
+  const { transaction, facts } = context;
+  const [{ reply }] = await transaction.run([
+    context.on(
+      statement,
+      keys[0],
+      ["sort_ro", keys[0].name, "by", "nosort"],
+      QUIET,
+    ),
+  ]);
+  const elements = isError(reply) ? [] : stringsOf(reply);
+  const reached = sortPatternsOf(statement).flatMap((pattern) => {
+    const star = pattern.indexOf("*");
+    const arrow = pattern.indexOf("->", star + 1);
+    const end = arrow >= 0 && arrow + 2 < pattern.length ? arrow : undefined;
+    return elements.map((element): Key => {
+      const name = pattern.slice(0, star) + element +
+        pattern.slice(star + 1, end);
+      const slot = facts.slotOf(name);
+      transaction.lock(slot, "shared");
+      return { name, db: statement.db, slot, index: 0, flags: ["RO"] };
+    });
+  });
+  await context.locate(reached);
+  return await gather(context, statement, [...keys, ...reached]);
+}

@@ -1,0 +1,104 @@
+/** Commands whose keys have nothing to do with each other: each shard runs them for its own. */
+
+import { POLICIES } from "../../forwarding/policies.ts";
+import type { Result, Statement } from "../messages.ts";
+import type { Piece } from "../transaction.ts";
+import type { Context, Key, Outcome } from "./context.ts";
+import { gather } from "./gather.ts";
+import { elementsOf, integerReply, isError, lineOf } from "./resp.ts";
+
+/** The pieces of a statement, and the way from their results to its reply. */
+export interface Split {
+  readonly pieces: readonly Piece[];
+  join(results: readonly Result[]): string;
+}
+
+/** A command that no key's value can make fail; undefined for any other. */
+export function splitPlainly(
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+): Split | undefined {
+  const policy = POLICIES[statement.name];
+  if (policy?.kind !== "groups" || statement.name === "json.mset") {
+    return undefined;
+  }
+  const groups = context.byShard(keys);
+  return {
+    pieces: piecesOf(context, statement, groups, policy.size),
+    join: (results) => {
+      const replies = results.map(({ reply }) => reply);
+      const error = replies.find(isError);
+      if (error !== undefined || policy.joining === "first") {
+        return error ?? replies[0];
+      }
+      if (policy.joining === "places") return interleave(groups, replies);
+      return integerReply(
+        replies.reduce((sum, reply) => sum + Number(lineOf(reply)), 0),
+      );
+    },
+  };
+}
+
+/** The statement once for each group, with only that group's keys and their `size - 1` values. */
+export function piecesOf(
+  context: Context,
+  statement: Statement,
+  groups: readonly (readonly Key[])[],
+  size: number,
+  keys: readonly Key[] = groups.flat(),
+): Piece[] {
+  const { args } = statement;
+  let [first, last] = [args.length, 0];
+  for (const { index } of keys) {
+    first = Math.min(first, index);
+    last = Math.max(last, index);
+  }
+  return groups.map((group) => {
+    const own = args.slice(0, first);
+    if (COUNTED.has(statement.name)) own[first - 1] = String(group.length);
+    for (const { index } of group) {
+      for (let at = index; at < index + size; at++) own.push(args[at]);
+    }
+    for (let at = last + size; at < args.length; at++) own.push(args[at]);
+    return context.piece({ ...statement, args: own }, group);
+  });
+}
+
+/** Commands in which the number of keys stands before them. */
+const COUNTED = new Set(["msetex", "lmpop", "blmpop", "zmpop", "bzmpop"]);
+
+function interleave(
+  groups: readonly (readonly Key[])[],
+  replies: readonly string[],
+): string {
+  const elements: string[] = [];
+  groups.forEach((group, at) => {
+    const found = elementsOf(replies[at]);
+    group.forEach(({ index }, place) => elements[index - 1] = found[place]);
+  });
+  return `*${elements.length}\r\n${elements.join("")}`;
+}
+
+/** MSETNX, MSETEX and JSON.MSET, which write all their keys or none. */
+export async function writeAllOrNone(
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+): Promise<Outcome> {
+  const { transaction } = context;
+  const size = statement.name === "json.mset" ? 3 : 2;
+  const savepoint = transaction.savepoint();
+  const results = await transaction.run(
+    piecesOf(context, statement, context.byShard(keys), size),
+  );
+  const replies = results.map(({ reply }) => reply);
+  const refusal = replies.find(isError) ??
+    replies.find((reply) => reply === ":0\r\n");
+  if (refusal === undefined) return { reply: replies[0] };
+  transaction.rollBackTo(savepoint);
+  // Only the whole command can tell which of several errors comes first.
+  return new Set(replies.filter(isError)).size > 1
+    ? await gather(context, statement, keys)
+    : { reply: refusal };
+}

@@ -1,0 +1,385 @@
+/**
+ * One attempt at a cross-shard transaction, as its coordinator sees it: rounds of locks and
+ * commands, then two-phase commit (T2 to T6, T10). Its methods throw `Retry` and `Refusal`,
+ * after which `abort` must follow.
+ */
+
+import { strict as assert } from "node:assert";
+import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
+import type { ClusterMap } from "../forwarding/cluster_map.ts";
+import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
+import type { Channel, Channels } from "./channels.ts";
+import {
+  OutcomeUnknown,
+  Refusal,
+  Retry,
+  TOO_LARGE,
+  TOO_SLOW,
+  UNREACHABLE,
+} from "./errors.ts";
+import type {
+  Command,
+  LockMode,
+  Reply,
+  Request,
+  Result,
+  RunRequest,
+} from "./messages.ts";
+
+/** The locks that earlier attempts have needed, which the next takes first (T2). */
+export class NeededLocks {
+  readonly slots: Map<number, LockMode> = new Map();
+  whole: LockMode | undefined = undefined;
+  conflicts = 0;
+}
+
+/** A command, and the shard that runs it. */
+export interface Piece {
+  /** Its place in the map. */
+  readonly shard: number;
+  readonly command: Command;
+}
+
+/** The client that a blocked command is run for. */
+export interface TransactionWaiter {
+  readonly id: string;
+  /** The participant at the other end may now know of the waiter. */
+  note(channel: Channel): void;
+}
+
+/** Dependencies of a {@linkcode Transaction}. */
+export interface TransactionParts {
+  readonly id: string;
+  readonly map: ClusterMap;
+  readonly channels: Pick<Channels, "to">;
+  readonly needed: NeededLocks;
+  readonly waiter: TransactionWaiter | undefined;
+}
+
+/** A transaction's part in one shard, and what the next round has for it. */
+class Branch {
+  /** Undefined until it has been sent something. */
+  channel: Channel | undefined = undefined;
+  status: Reply["status"] = "read";
+  anchor = 0;
+  slotCount = 0;
+  rollBackTo: number | undefined = undefined;
+  readonly locked = new Map<number, LockMode>();
+  shared: number[] = [];
+  exclusive: number[] = [];
+  whole: LockMode | undefined = undefined;
+  commands: Command[] = [];
+  results: readonly Result[] = [];
+
+  constructor(readonly shard: number, readonly id: string) {}
+
+  get hasWork(): boolean {
+    return this.commands.length + this.shared.length + this.exclusive.length >
+        0 || this.whole !== undefined;
+  }
+}
+
+/** With more shards than this, a first attempt tries their locks all at once. */
+const SEQUENTIAL_SHARDS_MAX = 2;
+/** The bytes that are counted for each argument besides its own. */
+const ARGUMENT_BYTES = 8;
+const UNSETTLED =
+  "CLUSTERDOWN The nodes disagree about which one serves the keys";
+
+/** See the top of the file. */
+export class Transaction {
+  readonly map: ClusterMap;
+  readonly #parts: TransactionParts;
+  /** In the order of the shards' IDs. */
+  readonly #branches: Branch[] = [];
+  #whole: LockMode | undefined = undefined;
+  #round = 0;
+  #sentBytes = 0;
+  #receivedBytes = 0;
+  #phase: "running" | "deciding" | "over" = "running";
+  /** Ends the wait for replies. */
+  #interrupt: ((reason: unknown) => void) | undefined = undefined;
+  #interruption: Error | undefined = undefined;
+
+  constructor(parts: TransactionParts) {
+    this.#parts = parts;
+    this.map = parts.map;
+  }
+
+  /** Asks again for what earlier attempts have needed. */
+  async begin(): Promise<void> {
+    const { slots, whole } = this.#parts.needed;
+    for (const [slot, mode] of slots) this.lock(slot, mode);
+    if (whole !== undefined) await this.lockWhole(whole);
+  }
+
+  /** Has the next round lock a slot, at its owner and at the target of its migration. */
+  lock(slot: number, mode: LockMode): void {
+    const owner = this.map.ownerOf(slot);
+    if (owner === NOBODY) throw new Retry(UNSERVED);
+    if (!lockIn(this.#branch(owner), slot, mode)) return;
+    const { slots } = this.#parts.needed;
+    if (slots.get(slot) !== "exclusive") slots.set(slot, mode);
+    const target = this.map.targetOf(slot);
+    if (target !== NOBODY) lockIn(this.#branch(target), slot, mode);
+  }
+
+  /** Locks all slots of all shards. */
+  async lockWhole(mode: LockMode): Promise<void> {
+    if (this.#whole === mode || this.#whole === "exclusive") return;
+    const { needed } = this.#parts;
+    if (needed.whole !== "exclusive") needed.whole = mode;
+    this.#whole = mode;
+    const branches = this.map.shards()
+      .map(({ slot }) => this.#branch(this.map.ownerOf(slot)));
+    for (const branch of branches) branch.whole = mode;
+    await this.run([]);
+    // A slot that changed hands between two of the locks would be missed.
+    const owned = branches.reduce((sum, { slotCount }) => sum + slotCount, 0);
+    if (owned !== this.map.slotCount) throw new Retry(UNSETTLED);
+  }
+
+  /** The position that `rollBackTo` returns to. */
+  savepoint(): number {
+    return this.#round + 1;
+  }
+
+  /** Forgets what was done after a savepoint. Locks stay. */
+  rollBackTo(savepoint: number): void {
+    for (const branch of this.#branches) {
+      if (branch.status !== "written") continue;
+      branch.rollBackTo = Math.min(branch.rollBackTo ?? Infinity, savepoint);
+    }
+  }
+
+  /**
+   * Takes the locks that were asked for, and runs commands in order in each shard.
+   * @param isLast only `commit` follows, so the last shard can vote at once
+   */
+  async run(pieces: readonly Piece[], isLast = false): Promise<Result[]> {
+    this.#round++;
+    const places = pieces.map(({ shard, command }) => {
+      for (const { length } of command.statement.args) {
+        this.#sentBytes += length + ARGUMENT_BYTES;
+      }
+      const branch = this.#branch(shard);
+      return { branch, index: branch.commands.push(command) - 1 };
+    });
+    if (this.#sentBytes > TRANSACTION_BYTES_MAX) throw new Refusal(TOO_LARGE);
+    const working = this.#branches.filter(({ hasWork }) => hasWork);
+    const inOrder = this.#mayWait(working);
+    if (inOrder.length < working.length) {
+      await this.#runIn(working.slice(0, working.length - inOrder.length));
+    }
+    for (const branch of inOrder) {
+      await this.#runIn([branch], true, isLast && branch === inOrder.at(-1));
+    }
+    return places.map(({ branch, index }) => branch.results[index]);
+  }
+
+  /** Those of the branches that are locked one after another, and may wait (T2). */
+  #mayWait(working: readonly Branch[]): readonly Branch[] {
+    const highest = this.#branches.findLast(({ channel }) => channel)?.id ?? "";
+    const higher = working.filter(({ id }) => id > highest);
+    const isHopeful = higher.length > SEQUENTIAL_SHARDS_MAX &&
+      this.#parts.needed.conflicts === 0;
+    return isHopeful ? [] : higher;
+  }
+
+  #branch(shard: number): Branch {
+    const branches = this.#branches;
+    for (const branch of branches) if (branch.shard === shard) return branch;
+    const branch = new Branch(shard, this.map.idOf(shard));
+    const before = branches.findIndex(({ id }) => id > branch.id);
+    branches.splice(before < 0 ? branches.length : before, 0, branch);
+    return branch;
+  }
+
+  #runIn(
+    branches: readonly Branch[],
+    mayWait = false,
+    votes = false,
+  ): Promise<void> {
+    const requests = branches.map((one) => this.#request(one, mayWait, votes));
+    return this.#ask(branches, requests, (branch, reply) => {
+      branch.anchor = reply.anchor;
+      branch.slotCount = reply.slotCount;
+      branch.results = reply.results;
+      for (const one of reply.results) this.#receivedBytes += one.reply.length;
+      return this.#receivedBytes > TRANSACTION_BYTES_MAX
+        ? new Refusal(TOO_LARGE)
+        : undefined;
+    });
+  }
+
+  /** Takes a branch's work into a request, and connects the branch. */
+  #request(branch: Branch, mayWait: boolean, votes: boolean): RunRequest {
+    const { id, map, channels, waiter } = this.#parts;
+    const { shared, exclusive, whole, commands, rollBackTo } = branch;
+    const isFirst = branch.channel === undefined;
+    if (isFirst) {
+      const leader = map.leaderOfShard(branch.shard);
+      branch.channel = leader === undefined ? undefined : channels.to(leader);
+      if (branch.channel === undefined) throw new Retry(UNREACHABLE);
+      waiter?.note(branch.channel);
+    }
+    branch.shared = [];
+    branch.exclusive = [];
+    branch.commands = [];
+    branch.whole = branch.rollBackTo = undefined;
+    return {
+      kind: "run",
+      id,
+      isFirst,
+      mayWait,
+      locks: { shared, exclusive, whole },
+      open: map.hasOpenSlots
+        ? [...shared, ...exclusive].filter((one) => map.targetOf(one) >= 0)
+        : [],
+      round: this.#round,
+      rollBackTo,
+      commands,
+      waiter: waiter?.id ?? "",
+      votes,
+      decider: votes ? this.#decider?.anchor : undefined,
+    };
+  }
+
+  get #decider(): Branch | undefined {
+    return this.#branches.find(({ status }) => status === "written");
+  }
+
+  /** Sends requests together; rejects at the first reply that ends the attempt. */
+  #ask(
+    branches: readonly Branch[],
+    requests: readonly Request[],
+    take?: (branch: Branch, reply: Reply) => Refusal | undefined,
+  ): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#interruption !== undefined) return reject(this.#interruption);
+      this.#interrupt = reject;
+      let left = branches.length;
+      branches.forEach((branch, index) =>
+        branch.channel!.ask(requests[index], (reply) => {
+          const failure = this.#failureOf(reply) ?? take?.(branch, reply!);
+          if (failure !== undefined) return reject(failure);
+          branch.status = reply!.status;
+          if (--left === 0) resolve();
+        })
+      );
+    });
+  }
+
+  #failureOf(reply: Reply | undefined): Retry | Error | undefined {
+    switch (reply?.status) {
+      case undefined:
+        return this.#phase === "deciding"
+          ? new OutcomeUnknown()
+          : new Retry(UNREACHABLE);
+      case "conflict":
+        return new Retry(TOO_SLOW, true);
+      case "retry":
+        return new Retry(reply.text);
+      case "failed":
+        return new Refusal(reply.text);
+    }
+    return undefined;
+  }
+
+  // ------------------------------------------------------------------- ending
+
+  /** Throws if the attempt has been interrupted. */
+  check(): void {
+    if (this.#interruption !== undefined) throw this.#interruption;
+  }
+
+  /** Waits for something besides the participants, unless the attempt is interrupted. */
+  race<Value>(work: Promise<Value>): Promise<Value> {
+    return new Promise((resolve, reject) => {
+      this.check();
+      this.#interrupt = reject;
+      work.then(resolve, reject);
+    });
+  }
+
+  /** Ends the attempt with an error, unless the decider has been asked. */
+  cancel(text: string): void {
+    if (this.#phase !== "running") return;
+    this.#interruption ??= new Refusal(text);
+    this.#interrupt?.(this.#interruption);
+  }
+
+  /** The transaction's time is up. */
+  expire(): void {
+    if (this.#phase === "running") this.cancel(TOO_SLOW);
+    else this.#interrupt?.(new OutcomeUnknown());
+  }
+
+  /** Collects the votes and has the decider commit. Also throws `OutcomeUnknown`. */
+  async commit(): Promise<void> {
+    const { id } = this.#parts;
+    const branches = this.#branches.filter(({ channel }) => channel);
+    const undone = branches.filter((one) => one.rollBackTo !== undefined);
+    if (undone.length > 0) await this.#runIn(undone);
+    const decider = this.#decider;
+    const voters = branches.filter((branch) =>
+      branch !== decider &&
+      (branch.status === "read" || branch.status === "written")
+    );
+    if (voters.length > 0) {
+      const anchors = decider === undefined ? [] : [decider.anchor];
+      await this.#ask(
+        voters,
+        voters.map(() => ({ kind: "vote", id, anchors })),
+      );
+    }
+    const prepared = branches.filter(({ status }) => status === "prepared");
+    if (decider !== undefined) {
+      this.check();
+      this.#phase = "deciding";
+      const anchors = prepared.map(({ anchor }) => anchor);
+      await this.#ask([decider], [{ kind: "decide", id, anchors }]);
+      assert(decider.status === "committed", "the decider has not decided");
+    }
+    this.#phase = "over";
+    if (prepared.length > 0) await this.#complete(decider!, prepared);
+  }
+
+  /**
+   * Tells the prepared participants, so that the client's next command finds every part.
+   * If one does not confirm, the decider tells it again (T7d).
+   */
+  #complete(decider: Branch, prepared: readonly Branch[]): Promise<void> {
+    const { id } = this.#parts;
+    return new Promise((resolve) => {
+      this.#interrupt = () => resolve();
+      let left = prepared.length;
+      for (const { channel, anchor } of prepared) {
+        channel!.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
+          if (reply?.status !== "committed") return resolve();
+          if (--left > 0) return;
+          decider.channel!.tell("forget", id);
+          resolve();
+        });
+      }
+    });
+  }
+
+  /** Releases everything after a failure. If it is in doubt, participants ask the decider. */
+  abort(isInDoubt: boolean): void {
+    this.#phase = "over";
+    for (const { channel, status } of this.#branches) {
+      if (status === "released") continue;
+      channel?.tell(isInDoubt ? "doubt" : "abort", this.#parts.id);
+    }
+  }
+}
+
+/** Adds a lock to a branch's next request; false if it has that lock. */
+function lockIn(branch: Branch, slot: number, mode: LockMode): boolean {
+  const held = branch.locked.get(slot);
+  if (held === mode || held === "exclusive") return false;
+  branch.locked.set(slot, mode);
+  branch[mode].push(slot);
+  return true;
+}

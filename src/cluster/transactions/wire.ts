@@ -1,0 +1,139 @@
+/** Messages over a flow, each as `<length>:<bytes>`. Those of one turn leave together. */
+
+import { Buffer } from "node:buffer";
+import { latin1FromBytes } from "../../base/latin1.ts";
+import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
+import type { Flow, FlowEvents } from "../bus/flow.ts";
+import { type Codec, CodecError, decode } from "./codec.ts";
+
+/** Flows of this kind carry transactions. */
+export const TRANSACTION_FLOWS = "transactions";
+
+/** A message has the transaction's bytes, and a few for each argument. */
+const MESSAGE_BYTES_MAX = 1.5 * TRANSACTION_BYTES_MAX;
+const HEADER_BYTES_MAX = 10;
+/** Longer messages are not joined, and ask for room before they are received. */
+const SHORT_BYTES_MAX = 64 * 1024;
+
+/** The user of a {@linkcode Wire}. */
+export interface WireEvents<Message> {
+  onMessage(message: Message): void;
+  /** Called once, unless the user has closed the wire. */
+  onEnd(): void;
+  /** Whether the JavaScript heap has room for so many bytes. */
+  hasRoom(bytes: number): boolean;
+}
+
+/** See the top of the file. Anything invalid ends the flow. */
+export class Wire<Sent, Received> implements FlowEvents {
+  readonly #sent: Codec<Sent>;
+  readonly #received: Codec<Received>;
+  readonly #events: WireEvents<Received>;
+  #flow!: Flow;
+  #gathered = "";
+  readonly #unsent: Uint8Array[] = [];
+  #unread = "";
+  /** The length of the message that `#unread` begins with; negative before its header. */
+  #neededBytes = -1;
+
+  constructor(
+    sent: Codec<Sent>,
+    received: Codec<Received>,
+    events: WireEvents<Received>,
+  ) {
+    this.#sent = sent;
+    this.#received = received;
+    this.#events = events;
+  }
+
+  /** To be called once, before anything else. */
+  start(flow: Flow): void {
+    this.#flow = flow;
+  }
+
+  send(message: Sent): void {
+    const text = this.#sent.write(message);
+    if (this.#gathered === "") queueMicrotask(this.#flush);
+    this.#gathered += `${text.length}:${text}`;
+    if (this.#gathered.length > SHORT_BYTES_MAX) this.#seal();
+  }
+
+  close(): void {
+    this.#flow.end();
+  }
+
+  #seal(): void {
+    if (this.#gathered === "") return;
+    this.#unsent.push(Buffer.from(this.#gathered, "latin1"));
+    this.#gathered = "";
+  }
+
+  readonly #flush = (): void => {
+    this.#seal();
+    const unsent = this.#unsent;
+    while (unsent.length > 0) {
+      const sent = this.#flow.offer(unsent[0]);
+      if (sent < unsent[0].length) {
+        unsent[0] = unsent[0].subarray(sent);
+        return;
+      }
+      unsent.shift();
+    }
+  };
+
+  /** The next complete message. Throws `CodecError`. */
+  #next(): Received | undefined {
+    if (this.#neededBytes < 0 && !this.#readHeader()) return undefined;
+    const length = this.#neededBytes;
+    if (this.#unread.length < length) return undefined;
+    const text = this.#unread.slice(0, length);
+    this.#unread = this.#unread.slice(length);
+    this.#neededBytes = -1;
+    return decode(this.#received, text);
+  }
+
+  #readHeader(): boolean {
+    const colon = this.#unread.indexOf(":");
+    if (colon < 0 && this.#unread.length < HEADER_BYTES_MAX) return false;
+    const length = colon > 0 ? Number(this.#unread.slice(0, colon)) : NaN;
+    const isValid = Number.isInteger(length) && length > 0 &&
+      length <= MESSAGE_BYTES_MAX;
+    if (!isValid) throw new CodecError("invalid message length");
+    // The pieces, the joined text, and what is made of it.
+    if (length > SHORT_BYTES_MAX && !this.#events.hasRoom(3 * length)) {
+      throw new CodecError("no memory for a message");
+    }
+    this.#unread = this.#unread.slice(colon + 1);
+    this.#neededBytes = length;
+    return true;
+  }
+
+  // ---------------------------------------------------------------- FlowEvents
+
+  onData(bytes: Uint8Array): void {
+    this.#unread += latin1FromBytes(bytes);
+    this.#flow.taken(bytes.length);
+    while (!this.#flow.isEnded) {
+      let message: Received | undefined;
+      try {
+        message = this.#next();
+      } catch (error) {
+        if (!(error instanceof CodecError)) throw error;
+        this.#flow.end(error.message);
+        return this.#events.onEnd();
+      }
+      if (message === undefined) return;
+      this.#events.onMessage(message);
+    }
+  }
+
+  onNote(): void {}
+
+  onRoom(): void {
+    this.#flush();
+  }
+
+  onEnd(): void {
+    this.#events.onEnd();
+  }
+}
