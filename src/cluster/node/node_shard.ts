@@ -118,6 +118,7 @@ export class NodeShard {
   #placeCount = 0;
   #hasStarted = false;
   #isClosed = false;
+  /** The node has left its shard, and has not entered the next one yet. */
   #isEmptying = false;
   /** Called when the node is where the cluster's document has it. */
   #onSettled: (() => void)[] = [];
@@ -379,11 +380,19 @@ export class NodeShard {
     this.#settle();
   }
 
-  /** Nobody needs the node's copy any more. */
+  /**
+   * Nobody needs the node's copy any more. The node enters the next shard exactly once:
+   * two runners would each take the replication away from the other.
+   */
   async #leave(): Promise<void> {
+    if (this.#isEmptying) return;
+    const { directed } = this.#parts.replication;
+    this.#isEmptying = true;
     if (this.#place !== undefined) this.#end(this.#place.runner);
-    await this.#empty();
-    this.#enter(undefined);
+    directed.rest(NOBODY);
+    await directed.empty();
+    if (!this.#isClosed) this.#enter(undefined);
+    this.#isEmptying = false;
   }
 
   /** No other node has been in the shard that this one leaves with its data. */
@@ -399,14 +408,6 @@ export class NodeShard {
     runner.close();
     this.#executes = undefined;
     this.#update();
-  }
-
-  async #empty(): Promise<void> {
-    const { replication: { directed } } = this.#parts;
-    this.#isEmptying = true;
-    directed.rest(NOBODY);
-    await directed.empty();
-    this.#isEmptying = false;
   }
 
   /** Unless the shard has been dissolved, the runner puts the record back. */
