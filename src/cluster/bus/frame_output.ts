@@ -6,7 +6,8 @@
 import type { Stream } from "../../base/interfaces.ts";
 import { frameBytesMax, type Part, writeFrame } from "./frame_writer.ts";
 
-const BUFFER_BYTES = 64 * 1024;
+/** Size of a new buffer, and of the two that an idle connection keeps. */
+const BUFFER_BYTES = 4 * 1024;
 /** Larger buffers are not used again: one long message must not keep its room. */
 const KEPT_BYTES_MAX = 512 * 1024;
 /** Events of an output. */
@@ -45,7 +46,8 @@ export class FrameOutput {
     if (this.#buffer.length > BUFFER_BYTES) {
       this.#buffer = new Uint8Array(BUFFER_BYTES);
     }
-    this.#spare = undefined;
+    // A small one stays, or each ping would allocate another.
+    if ((this.#spare?.length ?? 0) > BUFFER_BYTES) this.#spare = undefined;
   }
 
   /** Nothing leaves any more. */

@@ -15,6 +15,11 @@ import { encodeImage, type WishRecord } from "./log_record.ts";
 
 /** Others may remove or make files while one is looked for, but not for ever. */
 const TRIES_MAX = 10;
+/**
+ * A folder is listed so often after each change of its modification time, which may be
+ * too coarse to show a second change.
+ */
+const LISTINGS = 3;
 const LOG = "log-";
 const DRAFT = "draft-";
 
@@ -38,6 +43,8 @@ export interface OpenLog {
 export class LogFolder {
   readonly #path: string;
   readonly #parts: FolderParts;
+  /** The latest result of `pollLast`, and how many listings had this stamp of the folder. */
+  #polled = { stamp: "", count: 0, last: 0 };
 
   constructor(path: string, parts: FolderParts) {
     this.#path = path;
@@ -60,6 +67,21 @@ export class LogFolder {
     const { files } = this.#parts;
     if (files.stat(this.#path) === null) return 0;
     return Math.max(0, ...files.readDirectory(this.#path).map(numberOf));
+  }
+
+  /**
+   * The same for a caller that asks once per second. An unchanged folder is not listed,
+   * because opening it wakes every process that watches it.
+   */
+  pollLast(): number {
+    const stat = this.#parts.files.stat(this.#path);
+    if (stat?.modifiedMs === undefined) return this.last;
+    const stamp = `${stat.inode} ${stat.modifiedMs}`;
+    const count = stamp === this.#polled.stamp ? this.#polled.count : 0;
+    if (count < LISTINGS) {
+      this.#polled = { stamp, count: count + 1, last: this.last };
+    }
+    return this.#polled.last;
   }
 
   /**

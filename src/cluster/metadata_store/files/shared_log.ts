@@ -95,7 +95,7 @@ export class SharedLog {
   inspect(): Promise<void> {
     return this.#inTurn(async () => {
       const number = this.#number;
-      const isFollowed = number > 0 && this.#folder.last > number;
+      const isFollowed = number > 0 && this.#folder.pollLast() > number;
       await this.#advance();
       if (this.#number !== number || this.#isSealed) return;
       // Followed without a seal: while some went on with a log that had been removed,

@@ -20,7 +20,14 @@ import { ReactorStream, type StreamHost } from "./stream.ts";
 
 /** The length of a slice, and of a wait in it: timers are late by about this much. */
 const SLICE_MS = 1;
-/** While events follow each other within this time, the reactor does not sleep. */
+/**
+ * Staying awake costs a slice per millisecond, and pays only while events are frequent.
+ * A leaky bucket decides: each round with events adds this much time to it.
+ */
+const EVENT_CREDIT_MS = 2;
+/** The reactor sleeps while the bucket holds less, as after a few heartbeats or pings. */
+const BURST_MS = 16;
+/** The reactor stays awake for at most so long after the last event. */
 const LINGER_MS = 8;
 /** A background wait cannot be cancelled, so it is renewed after this time. */
 const SLEEP_MS = 1000;
@@ -54,8 +61,7 @@ export class Reactor implements StreamHost {
   #isWatchingRuntime = false;
   /** Whether the last round found events of the runtime's. */
   #isRuntimeReady = false;
-  /** When streams last had events, and until when more are expected. */
-  #eventMs = -Infinity;
+  /** Until when more events are expected. The bucket is empty `BURST_MS` later. */
   #lingerUntilMs = -Infinity;
 
   /** Undefined if the runtime or the system does not allow a reactor. */
@@ -177,9 +183,8 @@ export class Reactor implements StreamHost {
   }
 
   #noteEvents(nowMs: number): void {
-    const isFrequent = nowMs - this.#eventMs < LINGER_MS;
-    if (isFrequent) this.#lingerUntilMs = nowMs + LINGER_MS;
-    this.#eventMs = nowMs;
+    const fromMs = Math.max(this.#lingerUntilMs, nowMs - BURST_MS);
+    this.#lingerUntilMs = Math.min(fromMs + EVENT_CREDIT_MS, nowMs + LINGER_MS);
   }
 
   /** Waits once and handles the events; true if a stream had any. */
