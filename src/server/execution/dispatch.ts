@@ -262,6 +262,8 @@ export class Dispatcher {
       this.#rejections.reject(client, entry, errors.OUT_OF_MEMORY);
       return;
     }
+    // It is routed again when it resumes, and ASKING must still apply to it.
+    if (client.asking === "now") client.asking = "next";
     client.isPaused = true;
     client.port.postpone({ entry, frame });
     until.add(client);

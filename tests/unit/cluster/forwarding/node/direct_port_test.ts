@@ -116,3 +116,22 @@ Deno.test("the direct port follows the options at run time", async () => {
     assert.equal(await advertisedAfter("cluster-announce-port", 7000), 7000);
   });
 });
+
+Deno.test("ASKING applies to a command that has to wait, and to no later one", async () => {
+  await simulate(async (world) => {
+    const { cluster, servers, keys: [key] } = await start(world);
+    const slot = slotOfKey(key);
+    await servers[1].call(
+      "CLUSTER",
+      "SETSLOT",
+      slot,
+      "IMPORTING",
+      cluster.ids[0],
+    );
+    const client = await servers[1].connect(DIRECT_PORT);
+    await servers[1].call("CLIENT", "PAUSE", 50, "WRITE");
+    await client.call("ASKING");
+    assert.equal(await client.call("SET", key, "new"), "OK");
+    await assert.rejects(client.call("GET", key), /MOVED/);
+  });
+});
