@@ -75,6 +75,8 @@ export interface LoadShape {
   readonly valueBytes?: number;
   /** Sent instead of the test's own command. */
   readonly words?: readonly string[];
+  /** Makes each command, as RESP, instead of both. */
+  readonly make?: (index: number) => string;
   /** Sent behind each pipeline, and not counted: `WAIT 1 0`, for example. */
   readonly ending?: string;
 }
@@ -90,15 +92,15 @@ class Sender {
   #next = 0;
 
   constructor(conn: Deno.Conn, shape: LoadShape) {
-    const { test, pipeline, valueBytes, words, ending = "" } = shape;
+    const { test, pipeline, valueBytes, words, make, ending = "" } = shape;
     this.#conn = conn;
     this.#replyCount = pipeline + (ending === "" ? 0 : 1);
     this.#pipelines = Array.from(
       { length: PIPELINES_PREPARED },
       () =>
         new TextEncoder().encode(
-          Array.from({ length: pipeline }, () =>
-            commandText(test, valueBytes, words))
+          Array.from({ length: pipeline }, (_, index) =>
+            make?.(index) ?? commandText(test, valueBytes, words))
             .join("") + ending,
         ),
     );

@@ -265,6 +265,12 @@ export const CLUSTER_OPTIONS = [
     "Forward commands for the keys of other shards to their nodes, instead of replying with `MOVED`.",
     { since: "aikv" },
   ),
+  bool(
+    "cluster-forward-parallel",
+    true,
+    "Run a client's pipelined commands in all shards at once. Commands on one key stay in order, but other clients can see a later write before an earlier one in another shard. With `no`, a pipeline waits whenever it changes shards.",
+    { since: "aikv" },
+  ),
   number(
     "cluster-direct-port-offset",
     0n,

@@ -10,7 +10,8 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "../_support/long_test.ts";
-import type { SeededRandom } from "../_support/mod.ts";
+import { Buffer } from "node:buffer";
+import { encodeCommand, type SeededRandom } from "../_support/mod.ts";
 import type { SimulatedClient, World } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
@@ -52,16 +53,18 @@ class Workers {
     const client = await this.#connect();
     const counts = new Map(TAGS.map((tag) => [tag, 0]));
     while (!this.isOver) {
+      const commands = [];
       const expected = Array.from(
         { length: this.random.integer(1, 12) },
         () => {
           const tag = this.random.pick(TAGS);
           const count = counts.get(tag)! + 1;
           counts.set(tag, count);
-          client.post("INCR", `${tag}${name}`);
+          commands.push(encodeCommand(["INCR", `${tag}${name}`]));
           return count;
         },
       );
+      client.postBytes(Buffer.concat(commands));
       for (const count of expected) assert.equal(await client.reply(), count);
       await this.#pause();
     }
@@ -155,7 +158,10 @@ class Workers {
       const taken = await client.call("BLPOP", queue, seconds);
       if (taken === null) {
         const waitedMs = this.world.time.nowMs - startMs;
-        assert(waitedMs >= seconds * 1000 && waitedMs < seconds * 1000 + 100);
+        assert(
+          waitedMs >= seconds * 1000 && waitedMs < seconds * 1000 + 100,
+          `waited ${waitedMs} ms for ${seconds} s`,
+        );
         continue;
       }
       const [key, element] = taken as string[];

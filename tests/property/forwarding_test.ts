@@ -6,7 +6,12 @@
  */
 
 import { strict as assert } from "node:assert";
-import type { PlainValue, SeededRandom } from "../_support/mod.ts";
+import { Buffer } from "node:buffer";
+import {
+  encodeCommand,
+  type PlainValue,
+  type SeededRandom,
+} from "../_support/mod.ts";
 import {
   simulate,
   type SimulatedClient,
@@ -158,7 +163,8 @@ async function run(
   client: SimulatedClient,
   commands: readonly Words[],
 ): Promise<PlainValue[]> {
-  for (const words of commands) client.post(...words);
+  // In one piece, so that the node can read ahead.
+  client.postBytes(Buffer.concat(commands.map(encodeCommand)));
   const replies: PlainValue[] = [];
   for (const _ of commands) replies.push(await client.reply());
   return replies;

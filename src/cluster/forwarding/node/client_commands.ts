@@ -5,6 +5,7 @@ import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
 import type { Errands } from "../errands.ts";
 import { Pipeline, type PipelineParts, type Taker } from "../pipeline.ts";
 import type { TransactionPlan } from "../plan.ts";
+import { Scatter, type ScatterOwner } from "../scatter.ts";
 import type { RemoteWatches } from "../watches.ts";
 import type { Running } from "../../transactions/node/client_transactions.ts";
 import {
@@ -36,6 +37,8 @@ export class ClientCommands implements ForwardedCommands {
   transaction: TransactionPlan | undefined = undefined;
   /** Parts of a command that is under way. */
   errands: Errands | undefined = undefined;
+  /** Pipelined commands that several nodes are running. */
+  scatter: Scatter | undefined = undefined;
   /** A cross-shard transaction that is under way. */
   running: Running | undefined = undefined;
   /** Keys that are watched besides those of the pipeline and of this node. */
@@ -61,14 +64,34 @@ export class ClientCommands implements ForwardedCommands {
 
   get isBusy(): boolean {
     return this.errands !== undefined || this.running !== undefined ||
+      this.scatter !== undefined ||
       this.pipeline.isBusy;
   }
 
   get gathersReplies(): boolean {
-    return this.pipeline.isBusy && !this.pipeline.isDelayed &&
-      !this.client.isBlocked &&
+    const isSoon = this.scatter === undefined
+      ? this.pipeline.isBusy && !this.pipeline.isDelayed
+      : !this.scatter.isDelayed;
+    return isSoon && !this.client.isBlocked &&
       this.client.port.outputBytes() <= GATHERED_BYTES_MAX;
   }
+
+  /** Begins a scatter, which the caller fills and starts. */
+  newScatter(): Scatter {
+    return this.scatter = new Scatter(this.#parts, this.#scatterOwner);
+  }
+
+  readonly #scatterOwner: ScatterOwner = {
+    write: (bytes, isComplete) => this.write(bytes, isComplete),
+    countError: (text) => this.#parts.countError(text),
+    whenRoom: () => this.#whenRoom(),
+    onDone: () => {
+      this.scatter = undefined;
+      this.#whenRoom();
+      this.goOn();
+    },
+    onLost: () => this.client.port.close(),
+  };
 
   /** Holds the client up until all replies are there, and writes one behind them, if given. */
   hold(reply?: () => void): void {
@@ -128,6 +151,7 @@ export class ClientCommands implements ForwardedCommands {
   close(): void {
     this.pipeline.close();
     this.errands?.close();
+    this.scatter?.close();
     this.running?.cancel();
     this.watches?.close();
   }

@@ -41,6 +41,7 @@ import {
   SavedRequest,
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
+import { hasOneKey, ReadAhead, type ReadAheadParts } from "./read_ahead.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
 import { Spanning, type SpanningParts } from "./spanning.ts";
@@ -70,13 +71,16 @@ export interface OwnKeys {
 }
 
 /** Parts of the server that forwarding uses. */
-export interface ForwardingParts extends SpanningParts {
+export interface ForwardingParts extends SpanningParts, ReadAheadParts {
   readonly core: Core;
+  readonly config: {
+    readonly values: { readonly clusterForwardParallel: boolean };
+  };
   readonly clock: Clock;
   readonly random: Random;
-  readonly lane: { readonly calls: number };
+  readonly lane: ReadAheadParts["lane"] & { readonly calls: number };
   /** Another number whenever users may have other rights. */
-  readonly access: { readonly version: number };
+  readonly access: ReadAheadParts["access"] & { readonly version: number };
   readonly scripting: {
     find(ptr: number): { readonly source: Uint8Array } | undefined;
     load(ptr: number, length: number, isLasting: boolean): unknown;
@@ -106,6 +110,7 @@ export class Forwarding {
   readonly #sessions: Sessions;
   readonly #transactions: Transactions;
   readonly #spanning: Spanning;
+  readonly #readAhead: ReadAhead;
   #map: ClusterMap | undefined = undefined;
   readonly #personas = new Personas();
   readonly #tools = new ClusterTools(() => this.#parts.lane.calls);
@@ -122,6 +127,7 @@ export class Forwarding {
     transactions: Transactions,
   ) {
     this.#transactions = transactions;
+    this.#readAhead = new ReadAhead(parts);
     this.#spanning = new Spanning(parts, transactions.clients);
     this.#parts = parts;
     this.#ownKeys = ownKeys;
@@ -350,7 +356,7 @@ export class Forwarding {
    */
   take(client: Client, entry: CommandEntry): boolean {
     const state = this.#stateOf(client);
-    if (this.#isDraining) return false;
+    if (this.#isDraining || state.scatter !== undefined) return false;
     if (client.inMulti) {
       if (entry.fullName !== "exec") {
         this.#parts.dispatcher.queue(client, entry);
@@ -360,6 +366,11 @@ export class Forwarding {
     }
     const { pipeline } = state;
     if (this.#plan.kind === "whole") {
+      if (this.#mayScatter(client, entry, this.#plan.slot)) {
+        if (state.isBusy) return false;
+        this.#scatter(state, entry, this.#plan.slot);
+        return true;
+      }
       this.#runWhole(state, entry, this.#plan);
       const isMuch = pipeline.count >= FORWARDED_COMMANDS_MAX ||
         pipeline.bytes >= FORWARDED_BYTES_MAX;
@@ -371,6 +382,30 @@ export class Forwarding {
     else if (entry.fullName !== "watch") this.#spanning.command(state, entry);
     else this.#spanning.watch(state, entry, this.#errandParts(client));
     return true;
+  }
+
+  /** Whether the command in the current frame begins a pipeline that can run in parallel. */
+  #mayScatter(client: Client, entry: CommandEntry, slot: number): boolean {
+    const { config, core, lane } = this.#parts;
+    return lane.left > 0 && config.values.clusterForwardParallel &&
+      client.replyMode === "on" && client.tracking === undefined &&
+      !client.isReadOnly && client.waitsUntilMs === undefined &&
+      hasOneKey(entry, core.x.frameCount()) &&
+      this.#map!.leaderOf(slot) !== undefined;
+  }
+
+  #scatter(state: ClientCommands, entry: CommandEntry, slot: number): void {
+    const { core, dispatcher } = this.#parts;
+    const { client } = state;
+    const bytes = frameBytes(core);
+    if (bytes === undefined) return dispatcher.outOfMemory(client, entry);
+    dispatcher.noteForwarded(client, entry);
+    const isRepeatable = (entry.flagBits & READONLY) !== 0;
+    const scatter = state.newScatter();
+    const command = { bytes, start: 0, end: bytes.length, slot, isRepeatable };
+    scatter.add(this.#map!.leaderOf(slot)!, command);
+    this.#readAhead.fill(scatter, client, this.#map!);
+    scatter.start(core.u8);
   }
 
   #exec(state: ClientCommands, entry: CommandEntry): boolean {

@@ -1,0 +1,184 @@
+/**
+ * Measures forwarding in a cluster of three masters: pipelines over all shards, and
+ * transactions and scripts over one shard and over two.
+ *
+ *   deno run --allow-all bench/forwarding.ts [--rounds N] [--seconds N] [--only REGEX]
+ *     [--baseline SERVER]
+ *
+ * 48 clients take turns at each load. "Direct" clients send each key to its owner; the
+ * others use the first node, and the keys of their transactions are on the other two.
+ * `--baseline` names the `bin/aikv-server` of another build, whose cluster gets the loads
+ * that stay in one shard.
+ */
+
+import { parseArgs } from "node:util";
+import { slotOfKey } from "../tests/_support/slots.ts";
+import { formCluster, nodeOfSlot } from "./_cluster.ts";
+import { commandText, Load } from "./_load.ts";
+import { type BenchServer, DEFAULT_SERVER } from "./_process.ts";
+import { inTurn, Medians } from "./_rounds.ts";
+
+const NODES = 3;
+const CLIENTS = 48;
+const KEYS = 100_000;
+const TURNS_A_BURST = 10;
+const WARM_UP_SECONDS = 2;
+const SCRIPT = "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])";
+
+const text = { type: "string" } as const;
+const { values } = parseArgs({
+  options: {
+    rounds: { ...text, default: "5" },
+    seconds: { ...text, default: "1" },
+    only: { ...text, default: "" },
+    baseline: text,
+  },
+});
+
+/** A random key, of one node if that is given. */
+function keyAt(node?: number): string {
+  for (;;) {
+    const key = `key:${Math.floor(Math.random() * KEYS)}`;
+    if (node === undefined || nodeOfSlot(slotOfKey(key), NODES) === node) {
+      return key;
+    }
+  }
+}
+
+const resp = (...words: string[]): string => commandText("", 0, words);
+
+interface Scenario {
+  readonly name: string;
+  readonly pipeline: number;
+  /** The commands that count as one operation. */
+  readonly commands?: number;
+  readonly isDirect?: boolean;
+  readonly isInOneShard: boolean;
+  make(index: number, node: number): string;
+}
+
+function keyScenarios(
+  name: string,
+  pipeline: number,
+  ...rest: string[]
+): Scenario[] {
+  const scenario = (how: string, key: (node: number) => string): Scenario => ({
+    name: `${name}, ${pipeline} at a time, ${how}`,
+    pipeline,
+    isDirect: how === "direct",
+    isInOneShard: how !== "all shards",
+    make: (_, node) => resp(name, key(node), ...rest),
+  });
+  return [
+    scenario("direct", keyAt),
+    scenario("one other shard", () => keyAt(1)),
+    scenario("all shards", () => keyAt()),
+  ];
+}
+
+function transferScenarios(how: string, second: number): Scenario[] {
+  const steps = [
+    () => resp("MULTI"),
+    () => resp("DECR", keyAt(1)),
+    () => resp("INCR", keyAt(second)),
+    () => resp("EXEC"),
+  ];
+  const isInOneShard = second === 1;
+  return [{
+    name: `transaction, ${how}`,
+    pipeline: steps.length,
+    commands: steps.length,
+    isInOneShard,
+    make: (index) => steps[index](),
+  }, {
+    name: `script, ${how}`,
+    pipeline: 1,
+    isInOneShard,
+    make: () => resp("EVAL", SCRIPT, "2", keyAt(1), keyAt(second)),
+  }];
+}
+
+const SCENARIOS = [
+  ...keyScenarios("SET", 16, "1"),
+  ...keyScenarios("GET", 16),
+  ...keyScenarios("GET", 1),
+  ...transferScenarios("one shard", 1),
+  ...transferScenarios("two shards", 2),
+].filter(({ name }) => new RegExp(values.only).test(name));
+
+/** A scenario's clients on a cluster. */
+interface Side {
+  readonly name: string;
+  readonly nodes: readonly BenchServer[];
+  readonly loads: readonly Load[];
+  readonly operationsATurn: number;
+}
+
+async function sidesOf(
+  stack: AsyncDisposableStack,
+  path: string,
+  isBaseline: boolean,
+): Promise<Side[]> {
+  const program = { title: "AiKv", path, isAikv: true };
+  const nodes = await formCluster(stack, program, NODES);
+  for (const node of nodes) {
+    using client = await node.connect();
+    await client.call("CONFIG", "SET", "cluster-forward", "yes");
+  }
+  const sides: Side[] = [];
+  for (const scenario of SCENARIOS) {
+    const { name, pipeline, commands = 1, isDirect, make } = scenario;
+    if (isBaseline && !scenario.isInOneShard) continue;
+    const targets = isDirect ? nodes : nodes.slice(0, 1);
+    const loads: Load[] = [];
+    for (const [node, { port }] of targets.entries()) {
+      const clients = CLIENTS / targets.length;
+      const shape = {
+        test: "",
+        pipeline,
+        clients,
+        make: (at: number) => make(at, node),
+      };
+      loads.push(stack.use(await Load.connect(port, shape)));
+    }
+    const operationsATurn = CLIENTS * pipeline / commands;
+    sides.push({
+      name: isBaseline ? `${name} (baseline)` : name,
+      nodes,
+      loads,
+      operationsATurn,
+    });
+  }
+  return sides;
+}
+
+async function measure(
+  { nodes, loads, operationsATurn }: Side,
+  seconds: number,
+) {
+  const cpuNs = () => nodes.reduce((sum, node) => sum + node.cpuNs(), 0);
+  const [startMs, startNs] = [performance.now(), cpuNs()];
+  let operations = 0;
+  while (performance.now() - startMs < seconds * 1000) {
+    await Promise.all(loads.map((load) => load.run(TURNS_A_BURST)));
+    operations += TURNS_A_BURST * operationsATurn;
+  }
+  return {
+    "k operations per second": operations / (performance.now() - startMs),
+    "CPU of all nodes per operation (µs)": (cpuNs() - startNs) / 1000 /
+      operations,
+  };
+}
+
+await using stack = new AsyncDisposableStack();
+const sides = await sidesOf(stack, DEFAULT_SERVER, false);
+if (values.baseline) sides.push(...await sidesOf(stack, values.baseline, true));
+for (const side of sides) await measure(side, WARM_UP_SECONDS);
+sides.sort((one, other) => one.name.localeCompare(other.name));
+const medians = new Medians();
+for (let round = 0; round < Number(values.rounds); round++) {
+  for (const side of inTurn(sides, round)) {
+    medians.add(side.name, await measure(side, Number(values.seconds)));
+  }
+}
+medians.print();
