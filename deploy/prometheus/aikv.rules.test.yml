@@ -160,7 +160,18 @@ tests:
         values: 0x400
       - series: aikv_cluster_formats_held_back{instance="new"}
         values: 1x400
+      - series: redis_cluster_transactions_in_doubt{instance="stuck"}
+        values: 2x20
+      - series: redis_cluster_transactions_in_doubt{instance="resolved"}
+        values: 0 1 0x18
     alert_rule_test:
+      - eval_time: 2m
+        alertname: AikvTransactionsInDoubt
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: stuck }
+            exp_annotations:
+              summary: stuck cannot learn the outcome of cross-shard transactions
+              description: Their slots stay locked until the deciding shard has a master that this node can reach.
       - eval_time: 9m
         alertname: AikvShardDegraded
       - eval_time: 11m

@@ -150,6 +150,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is in a cluster with nodes of an older release"
           description: "Newer formats stay unused until all nodes are upgraded. See CLUSTER MEMBERS."
+      - alert: AikvTransactionsInDoubt
+        expr: redis_cluster_transactions_in_doubt > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot learn the outcome of cross-shard transactions"
+          description: "Their slots stay locked until the deciding shard has a master that this node can reach."
       - alert: AikvBackupStale
         expr: aikv_backup_age_seconds{mode="continuous"} > 300 or aikv_backup_age_seconds{mode="once"} > 26 * 3600
         labels: { severity: warning }
