@@ -11,12 +11,13 @@ import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
-import { frameBytes, FrameRequest, wordBytes } from "./frame_request.ts";
+import { FrameRequest, wordBytes } from "./frame_request.ts";
+import { type QueuedScriptParts, QueuedScripts } from "./queued_scripts.ts";
 import { type RemoteReadParts, trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
 
 /** Parts of the server that transactions use. */
-export interface TransactionParts extends RemoteReadParts {
+export interface TransactionParts extends RemoteReadParts, QueuedScriptParts {
   readonly executor: { discardTransaction(client: Client): void };
   readonly dispatcher: {
     /** Another node runs the command in the current frame; whether its reply is wanted. */
@@ -161,15 +162,14 @@ export function runTransaction(
 }
 
 /** From MULTI to EXEC, as RESP. */
-function queuedCommands(
-  { core, core: { x } }: TransactionParts,
-  client: Client,
-): Uint8Array[] {
+function queuedCommands(parts: TransactionParts, client: Client): Uint8Array[] {
+  const { x } = parts.core;
+  const scripts = new QueuedScripts(parts, client);
   const commands = [wordBytes("MULTI")];
   const hasFrame = x.framePush() !== 0;
-  for (const { frame } of client.queue) {
+  for (const { entry, frame } of client.queue) {
     const isThere = hasFrame && x.frameLoad(frame) !== 0;
-    commands.push(isThere ? frameBytes(core) ?? UNKNOWN : UNKNOWN);
+    commands.push(isThere ? scripts.encode(entry) ?? UNKNOWN : UNKNOWN);
   }
   if (hasFrame) x.framePop();
   commands.push(wordBytes("EXEC"));

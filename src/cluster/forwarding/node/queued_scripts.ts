@@ -1,0 +1,66 @@
+/**
+ * Scripts in a transaction that another shard runs. On one server, EVAL makes a script known
+ * to every later EVALSHA, and client libraries rely on that inside MULTI, where they cannot
+ * recover from NOSCRIPT. So the client's node learns each script, and passes it on.
+ */
+
+import type { Client } from "../../../commands/client.ts";
+import type { CommandEntry, CommandTable } from "../../../commands/entries.ts";
+import type { Core } from "../../../core/mod.ts";
+import type { Access } from "../../../server/execution/access.ts";
+import { frameOf } from "../../bus/frame_writer.ts";
+import { frameArguments, frameBytes } from "./frame_request.ts";
+
+/** Parts of the server that queued scripts use. */
+export interface QueuedScriptParts {
+  readonly core: Core;
+  readonly table: Pick<CommandTable, "names">;
+  readonly access: Pick<Access, "findDenial">;
+  readonly scripting: {
+    find(ptr: number): { readonly source: Uint8Array } | undefined;
+    load(ptr: number, length: number, isLasting: boolean): unknown;
+  };
+}
+
+const DIGEST_LENGTH = 40;
+
+/** Encodes the commands of one transaction for the shard that runs it. */
+export class QueuedScripts {
+  readonly #parts: QueuedScriptParts;
+  readonly #client: Client;
+  /** The scripts whose source an earlier command of the transaction carries. */
+  readonly #sent = new Set<unknown>();
+
+  constructor(parts: QueuedScriptParts, client: Client) {
+    this.#parts = parts;
+    this.#client = client;
+  }
+
+  /** The command in the current frame as RESP; undefined if there is no memory for it. */
+  encode({ fullName }: CommandEntry): Uint8Array | undefined {
+    const { core, scripting } = this.#parts;
+    if (fullName === "eval" || fullName === "eval_ro") {
+      this.#sent.add(scripting.load(core.argPtr(1), core.argLength(1), false));
+    } else if (fullName === "evalsha" || fullName === "evalsha_ro") {
+      return this.#withSource(fullName.replace("sha", "")) ?? frameBytes(core);
+    }
+    return frameBytes(core);
+  }
+
+  /** The EVALSHA in the current frame as the command `name`, if the shard may need that. */
+  #withSource(name: string): Uint8Array | undefined {
+    const { access, core, scripting, table } = this.#parts;
+    const { db, user } = this.#client;
+    if (core.argLength(1) !== DIGEST_LENGTH) return undefined;
+    const script = scripting.find(core.argPtr(1));
+    if (script === undefined || this.#sent.has(script)) return undefined;
+    // A client that cannot use EVAL loads its scripts with SCRIPT LOAD, into all shards.
+    const entry = table.names.get(name);
+    if (entry?.fullName !== name) return undefined;
+    if (access.findDenial(user, entry, 0, db) !== undefined) return undefined;
+    const rest = frameArguments(core)?.slice(2);
+    if (rest === undefined) return undefined;
+    this.#sent.add(script);
+    return frameOf([name, script.source, ...rest]);
+  }
+}
