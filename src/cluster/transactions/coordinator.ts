@@ -5,6 +5,7 @@ import { TRANSACTION_MS_MAX } from "../../base/limits.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import type { Channels } from "./channels.ts";
 import { OutcomeUnknown, Refusal, Retry } from "./errors.ts";
+import type { Author } from "./messages.ts";
 import {
   NeededLocks,
   Transaction,
@@ -25,12 +26,14 @@ export interface CoordinatorParts {
   readonly channels: Pick<Channels, "to">;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
+  self(): string;
   map(): ClusterMap;
 }
 
 /** One client's transaction, over all its attempts. */
 export class Job {
   readonly waiter: TransactionWaiter | undefined;
+  author: Author | undefined = undefined;
   attempt: Transaction | undefined = undefined;
   untilMs = 0;
   isCancelled = false;
@@ -71,6 +74,11 @@ export class Coordinator {
     this.#parts = parts;
   }
 
+  /** This node's ID. */
+  get node(): string {
+    return this.#parts.self();
+  }
+
   /** An ID that no other transaction or waiter of the cluster has. */
   newId(): string {
     return `${this.#parts.idPrefix}-${++this.#lastId}`;
@@ -97,6 +105,7 @@ export class Coordinator {
         channels,
         needed,
         waiter: job.waiter,
+        author: job.author,
       });
       try {
         if (job.isCancelled) throw new Refusal(CANCELLED);

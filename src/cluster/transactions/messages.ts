@@ -56,6 +56,12 @@ export interface LockSet {
   readonly whole: LockMode | undefined;
 }
 
+/** A client that must not be told of its own writes (`CLIENT TRACKING … NOLOOP`). */
+export interface Author {
+  readonly node: string;
+  readonly id: number;
+}
+
 /** Takes locks, then executes commands on trial. */
 export interface RunRequest {
   readonly kind: "run";
@@ -74,6 +80,7 @@ export interface RunRequest {
   readonly commands: readonly Command[];
   /** The ID of the client's waiter, for {@linkcode MAY_BLOCK}. */
   readonly waiter: string;
+  readonly author: Author | undefined;
   /** The participant votes afterwards, as if it had been sent a `vote`. */
   readonly votes: boolean;
   /** The decider's anchor. Without one, a participant that has written does not vote. */
@@ -194,13 +201,18 @@ const commands = list<Command>({
   }),
 });
 
+const author = optional<Author>({
+  write: (one) => text.write(one.node) + count.write(one.id),
+  read: (cursor) => ({ node: text.read(cursor), id: count.read(cursor) }),
+});
+
 function writeRun(run: RunRequest): string {
   const { locks } = run;
   return flag.write(run.isFirst) + flag.write(run.mayWait) +
     slots.write(locks.shared) + slots.write(locks.exclusive) +
     whole.write(locks.whole) + slots.write(run.open) + count.write(run.round) +
     maybeCount.write(run.rollBackTo) + commands.write(run.commands) +
-    text.write(run.waiter) + flag.write(run.votes) +
+    text.write(run.waiter) + author.write(run.author) + flag.write(run.votes) +
     maybeSlot.write(run.decider);
 }
 
@@ -229,6 +241,7 @@ const request: Codec<Request> = {
       rollBackTo: maybeCount.read(cursor),
       commands: commands.read(cursor),
       waiter: text.read(cursor),
+      author: author.read(cursor),
       votes: flag.read(cursor),
       decider: maybeSlot.read(cursor),
     };

@@ -18,6 +18,7 @@ import {
   UNREACHABLE,
 } from "./errors.ts";
 import type {
+  Author,
   Command,
   LockMode,
   Reply,
@@ -54,6 +55,7 @@ export interface TransactionParts {
   readonly channels: Pick<Channels, "to">;
   readonly needed: NeededLocks;
   readonly waiter: TransactionWaiter | undefined;
+  readonly author: Author | undefined;
 }
 
 /** A transaction's part in one shard, and what the next round has for it. */
@@ -214,7 +216,7 @@ export class Transaction {
 
   /** Takes a branch's work into a request, and connects the branch. */
   #request(branch: Branch, mayWait: boolean, votes: boolean): RunRequest {
-    const { id, map, channels, waiter } = this.#parts;
+    const { id, map, channels, waiter, author } = this.#parts;
     const { shared, exclusive, whole, commands, rollBackTo } = branch;
     const isFirst = branch.channel === undefined;
     if (isFirst) {
@@ -240,6 +242,7 @@ export class Transaction {
       rollBackTo,
       commands,
       waiter: waiter?.id ?? "",
+      author,
       votes,
       decider: votes ? this.#decider?.anchor : undefined,
     };

@@ -12,8 +12,6 @@ import { FrameRequest } from "./frame_request.ts";
 export interface RemoteReadParts {
   readonly core: Core;
   readonly tracking: {
-    /** Returns a function that invalidates those of the keys that the client may cache. */
-    invalidator(client: Client, keys: readonly string[]): () => void;
     /** Has the owners track the keys that are read; returns what to call behind the reply. */
     tracker(
       client: Client,
@@ -24,22 +22,9 @@ export interface RemoteReadParts {
 }
 
 /**
- * The function to call behind the reply to the command in the current frame; undefined
- * for a client without tracking.
- */
-export function invalidatorOf(
-  { core, tracking }: RemoteReadParts,
-  client: Client,
-  entry: CommandEntry,
-): (() => void) | undefined {
-  if (client.tracking === undefined) return undefined;
-  return tracking.invalidator(client, keysOf(core, client, entry, isReader));
-}
-
-/**
- * Like {@linkcode invalidatorOf}, but the client may keep the keys until they change. It
- * must be called before the command is sent, and that must travel on a session, which
- * shares its link with the request to track the keys.
+ * The function to call behind the reply to the command in the current frame; undefined for
+ * a client without tracking. This must be called before the command leaves, and the command
+ * must travel on the same link as the request to track its keys.
  */
 export function trackerOf(
   { core, tracking }: RemoteReadParts,

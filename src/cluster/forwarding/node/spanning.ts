@@ -23,7 +23,7 @@ import { ErrandLost, type ErrandParts } from "../errands.ts";
 import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { frameTexts } from "./frame_request.ts";
-import { invalidatorOf } from "./remote_reads.ts";
+import { trackerOf } from "./remote_reads.ts";
 import type { TransactionParts } from "./transactions.ts";
 
 /** Parts of the server that spanning commands use. */
@@ -225,7 +225,7 @@ export class Spanning {
   #reply(state: ClientCommands, entry: CommandEntry, running: Running): void {
     const { client } = state;
     const isHeard = this.#parts.dispatcher.noteForwarded(client, entry);
-    const invalidate = invalidatorOf(this.#parts, client, entry);
+    const afterReply = trackerOf(this.#parts, client, entry);
     state.running = running;
     client.blocked = (entry.flagBits & FLAG_BITS.blocking) === 0
       ? AT_WORK
@@ -234,7 +234,7 @@ export class Spanning {
       state.running = undefined;
       if (client.isClosed) return;
       if (isHeard) state.writeText(reply);
-      invalidate?.();
+      afterReply?.();
       client.port.flush();
       state.endWait();
     }, (error) => {

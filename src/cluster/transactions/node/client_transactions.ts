@@ -195,6 +195,9 @@ export class ClientTransactions {
     job: Job,
     body: (attempt: Attempt) => Promise<Value>,
   ): Promise<Value> {
+    if (client.tracking?.isNoLoop) {
+      job.author = { node: this.#coordinator.node, id: client.id };
+    }
     let messages: (() => void)[] = [];
     const value = await this.#coordinator.run(job, (transaction) => {
       const context = new Context(transaction, this.#facts);

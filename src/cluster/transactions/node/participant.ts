@@ -12,6 +12,7 @@ import type { TransactionLedger } from "../../../persistence/mod.ts";
 import { Refusal, Retry, TOO_SLOW } from "../errors.ts";
 import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
 import {
+  type Author,
   type ControlRequest,
   type Numbered,
   type Reply,
@@ -63,6 +64,7 @@ export class Branch implements Workspace {
   /** `committed`: that is known, but could not be applied yet. */
   state: "running" | "prepared" | "in doubt" | "committed" = "running";
   hasWarned = false;
+  author: Author | undefined = undefined;
 
   /** @param session undefined if an earlier leader has prepared it */
   constructor(
@@ -191,6 +193,7 @@ export class Participant {
       onChange();
     }
     const branch = this.#running(session, id);
+    branch.author = request.author;
     if (isFirst && request.mayWait && !locks.isFree(wanted)) {
       const proceed = (): void => this.#proceed(branch, number, request);
       const place = { locks: wanted, owner: branch.locks, proceed };
@@ -380,6 +383,7 @@ export class Participant {
   #publish(branch: Branch): void {
     this.#drop(branch);
     branch.redo.deliver();
+    if (branch.author) this.#parts.trials.reportChangesAs(branch.author);
     this.#server.settleTouched(undefined);
     this.#server.tracking.broadcast();
   }

@@ -96,7 +96,13 @@ export class Transactions {
     });
     const idPrefix = randomId(server.random).slice(0, 16);
     const map = (): ClusterMap => node.map();
-    this.#coordinator = new Coordinator({ clock, channels, idPrefix, map });
+    this.#coordinator = new Coordinator({
+      clock,
+      channels,
+      idPrefix,
+      map,
+      self: () => routing.view.me,
+    });
     this.clients = new ClientTransactions(
       server,
       detached,

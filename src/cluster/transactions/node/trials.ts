@@ -28,6 +28,7 @@ import {
 import { Refusal, Retry, TOO_LARGE } from "../errors.ts";
 import {
   ALLOWS_OOM,
+  type Author,
   type Command,
   DISCARD,
   MAY_BLOCK,
@@ -52,6 +53,7 @@ export interface TrialParts extends DetachedParts, ScriptUndoParts {
   >;
   readonly refusals: Pick<Refusals, "forScript">;
   readonly turns: { freeze(nowMs: number): void; tick(): void };
+  readonly tracking: { current: Client | undefined };
 }
 
 /** A transaction's state in this shard, as trials need it. */
@@ -150,6 +152,15 @@ export class Trials {
     this.#logged(true, (call) => this.#replay(call, effects, isQuiet));
     record();
     parts.effects.close(true);
+  }
+
+  /** Reports the keys that the last commit changed as the writes of another node's client. */
+  reportChangesAs(author: Author): void {
+    const { touched, tracking } = this.#parts;
+    const client = tracking.current = this.#replayer;
+    client.origin = { author, refuse: () => {} };
+    touched.drain();
+    client.origin = tracking.current = undefined;
   }
 
   /** Runs work under the undo log, which is rolled back unless it `stays` and succeeds. */

@@ -28,6 +28,7 @@ const MESSAGES = [
       round: 2,
       rollBackTo: undefined,
       waiter: "w",
+      author: { node: "n", id: 7 },
       votes: true,
       decider: 0,
     },
