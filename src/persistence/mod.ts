@@ -29,9 +29,13 @@ export { StoreUnreadable } from "../keyspace/mod.ts";
 
 export {
   type DecidedRecord,
+  decodeEntry,
+  decodeLedger,
   entryInFrame,
   isEntryInFrame,
+  LEDGER_CAPABILITY,
   LedgerCorruption,
+  type LedgerEntry,
   type PreparedRecord,
   REDO_BYTES_MAX,
   TransactionLedger,
@@ -97,4 +101,6 @@ export {
 } from "./snapshots/unfit_keys.ts";
 export { type StoreFile, SwapFile, TableTransfer } from "./lsm/mod.ts";
 export { CURRENT } from "./lsm/mod.ts";
+export { LEDGER_FILE } from "./lsm/table_transfer.ts";
+export { ledgerInHeader } from "./rdb/ledger_field.ts";
 export { isEmptyRdb } from "./rdb/is_empty.ts";

@@ -6,6 +6,7 @@
 
 import { sha1 } from "../base/sha1.ts";
 import type { Stream } from "../base/interfaces.ts";
+import { writeAll } from "../base/write_all.ts";
 
 /** Bytes of a frame's payload that are copied to be sent. */
 const PAYLOAD_BYTES_MAX = 256 * 1024;
@@ -190,11 +191,7 @@ export class WebSocketStream implements Stream {
   }
 
   #send(frame: Uint8Array): Promise<void> {
-    const sending = this.#sending.then(async () => {
-      for (let at = 0; at < frame.length;) {
-        at += await this.#inner.write(frame.subarray(at));
-      }
-    });
+    const sending = this.#sending.then(() => writeAll(this.#inner, frame));
     this.#sending = sending;
     return sending;
   }

@@ -83,6 +83,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/server/retained_memory",
   "unit/persistence/aof/check",
   "unit/persistence/rdb/newer_values",
+  "unit/tools/backup/cut",
   // These need other programs.
   "unit/cluster/metadata_store/compactor",
   "unit/cluster/metadata_store/etcd_store",

@@ -97,7 +97,7 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
   ],
   "tools/backup": [
     ...["base", "config", "types", "replication/protocol"],
-    ...["cluster/topology", "tools/follow"],
+    ...["persistence", "cluster/topology", "tools/follow"],
   ],
   "tools/check": [...DATA, "types", "persistence"],
   "tools/local_cluster": ["base", "config", "types", ...CLUSTER],

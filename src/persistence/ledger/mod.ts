@@ -5,7 +5,7 @@ export {
   type DecidedRecord,
   decodeEntry,
   decodeLedger,
-  isEntry,
+  LEDGER_CAPABILITY,
   LedgerCorruption,
   type LedgerEntry,
   type Outcome,

@@ -136,7 +136,7 @@ function isWord(bytes: Uint8Array | undefined, word: string): boolean {
 }
 
 /** Whether a command claims to carry an entry. */
-export function isEntry(words: readonly Uint8Array[]): boolean {
+function isEntry(words: readonly Uint8Array[]): boolean {
   return isWord(words[2], LEDGER_CAPABILITY) && isWord(words[0], "REPLCONF");
 }
 

@@ -14,6 +14,9 @@ import { CURRENT, manifestName, tableName } from "./names.ts";
 
 const PIECE_BYTES = 1024 * 1024;
 
+/** A copy of the checkpoint's ledger, if that is not empty, for readers that open no store. */
+export const LEDGER_FILE = "ledger";
+
 /** A file of a store. */
 export interface StoreFile {
   readonly name: string;
@@ -35,18 +38,21 @@ export class TableTransfer {
   readonly #waiter: CheckpointWaiter;
   #held: HeldStore | undefined = undefined;
   #seed = "";
-  /** The manifest and `CURRENT`, which are made for the copy. */
+  /** The manifest, `CURRENT` and the ledger, which are made for the copy. */
   readonly #generated = new Map<string, Uint8Array>();
   readonly #tableBytes = new Map<string, number>();
   #piece: Piece | undefined = undefined;
   #hasFailed = false;
   #isClosed = false;
 
-  /** @param onFixed called at the point in time that the checkpoint is of */
-  constructor(keys: KeyStore, onFixed: () => void) {
+  /** @param onFixed called at the point in time that the checkpoint is of; returns its ledger */
+  constructor(keys: KeyStore, onFixed: () => Uint8Array) {
     this.#keys = keys;
     this.#waiter = {
-      begun: onFixed,
+      begun: () => {
+        const ledger = onFixed();
+        if (ledger.length > 0) this.#generated.set(LEDGER_FILE, ledger);
+      },
       stored: (mark) => this.#hold(mark),
       failed: () => this.#hasFailed = true,
     };

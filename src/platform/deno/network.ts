@@ -11,6 +11,7 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
+import { sleep } from "../../base/sleep.ts";
 import { Handshakes } from "../_handshakes.ts";
 import { connectSocket } from "../_socket_connect.ts";
 import { chainProblem } from "./_certificate_checks.ts";
@@ -51,7 +52,7 @@ class DenoListener implements ClosableListener {
     const backoff = new Backoff(RETRY_MS, ACCEPT_RETRY_MS_MAX);
     while (!this.isClosed) {
       if (hooks.hasRoom?.() === false) {
-        await delay(RETRY_MS);
+        await sleep(RETRY_MS);
         continue;
       }
       let conn: Deno.Conn;
@@ -60,7 +61,7 @@ class DenoListener implements ClosableListener {
       } catch (error) {
         if (this.isClosed || error instanceof Deno.errors.BadResource) return;
         // Out of descriptors, or a peer that left at once: go on.
-        await delay(backoff.fail());
+        await sleep(backoff.fail());
         continue;
       }
       backoff.reset();
@@ -126,7 +127,7 @@ class LateListener implements Listener {
       } catch (error) {
         if (tries === LATE_TRIES) throw error;
       }
-      await delay(RETRY_MS);
+      await sleep(RETRY_MS);
     }
     await this.#listener?.whenListening;
   }
@@ -144,10 +145,6 @@ class LateListener implements Listener {
 const RETRY_MS = 10;
 const ACCEPT_RETRY_MS_MAX = 160;
 const LATE_TRIES = 100;
-
-function delay(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
-}
 
 function open(target: PlainTarget): Deno.Listener {
   return target.kind === "tcp"

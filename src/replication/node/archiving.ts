@@ -33,6 +33,7 @@ export interface ArchivingParts {
   readonly config: Config;
   readonly clock: { monotonicMs(): number };
   readonly effects: { close(): void };
+  readonly ledger: { save(): Uint8Array };
   readonly cluster: { readonly view: ClusterView } | undefined;
   readonly engine:
     | {
@@ -195,6 +196,7 @@ export class Archiving implements ArchiveControl {
     const transfer: Transfer = {
       tables: new TableTransfer(keys, () => {
         transfer.position = this.#fixPosition();
+        return this.#parts.ledger.save();
       }),
       position: undefined,
       heardMs: 0,

@@ -54,6 +54,7 @@ import { EXPORT_FORMAT } from "../../types/json/options.ts";
 export interface ReplicationParts extends FollowerParts {
   readonly trace: Trace;
   readonly cluster: ArchivingParts["cluster"];
+  readonly ledger: ArchivingParts["ledger"];
   readonly engine: FollowerParts["engine"] & ArchivingParts["engine"];
   readonly core: Core;
   readonly config: Config;

@@ -19,8 +19,3 @@ export interface BackupParts {
 export function checkInterrupt(parts: BackupParts): void {
   if (parts.isInterrupted()) throw new Interrupted();
 }
-
-/** Resolves after a while. */
-export function sleep(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
-}

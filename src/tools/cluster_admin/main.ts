@@ -8,6 +8,7 @@
 import { fromText, toText } from "../../base/byte_string.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
+import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { absolutePath } from "../../config/mod.ts";
 import {
@@ -105,8 +106,7 @@ async function run(
     files,
     screen,
     waitMs,
-    sleep: (durationMs) =>
-      new Promise((resolve) => setTimeout(resolve, durationMs)),
+    sleep,
   };
   if (command === "status") {
     return await status(parts, connectLocally(platform));

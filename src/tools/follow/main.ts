@@ -6,6 +6,7 @@
  */
 
 import { RespClient } from "../../base/resp_client.ts";
+import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { makeOpen } from "./connecting.ts";
 import { EXIT, move, parseOptions, Screen, USAGE, UsageError } from "./mod.ts";
@@ -50,8 +51,7 @@ export async function runFollow(
       readCore: () => platform.readProgramFile("wasm/aikv.wasm"),
       clock,
       screen: new Screen({ columns: terminalColumns, write }, clock),
-      sleep: (durationMs) =>
-        new Promise((resolve) => setTimeout(resolve, durationMs)),
+      sleep,
       isInterrupted: () => isInterrupted,
     }, options);
   } catch (error) {

@@ -47,7 +47,11 @@ export {
   RdbProblem,
   type SnapshotKey,
 } from "./cluster/snapshot/snapshot_reader.ts";
-export { CommandSplitter } from "./cluster/source/stream_command.ts";
+export {
+  CommandSplitter,
+  type StreamCommand,
+  StreamError,
+} from "./cluster/source/stream_command.ts";
 export { makeOpen } from "./connecting.ts";
 export { type Endpoint, parseEndpoint, type TlsPaths } from "./options.ts";
 export { addressOf, Info, Server, ServerError, textOf } from "./server.ts";

@@ -7,6 +7,7 @@
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Stream } from "../../base/interfaces.ts";
+import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import {
   ConfigurationError,
@@ -63,8 +64,7 @@ export async function runLocalCluster(
     print,
     printError,
     connect: connectLocally(platform),
-    sleep: (durationMs: number) =>
-      new Promise<void>((resolve) => setTimeout(resolve, durationMs)),
+    sleep,
     onInterrupt: (listener: () => void) => {
       // The terminal and `deno task` each deliver one Ctrl-C; a second one skips saving.
       let lastMs = -Infinity;

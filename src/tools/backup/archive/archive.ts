@@ -77,12 +77,13 @@ export class Archive {
   }
 
   writeSegment(segment: Segment): Promise<void> {
-    const { id, marks, slots, reason, stream } = segment;
+    const { id, marks, slots, reason, sightings, stream } = segment;
     const header: SegmentHeader = {
       id,
       markCount: marks.length,
       slots,
       reason,
+      sightings,
     };
     const body = concatenated([encodeMarks(marks), stream]);
     return this.#write(segmentName(segment), header, body);

@@ -3,6 +3,8 @@
  * A _chain_ is one unbroken replication stream of one shard, with snapshots of it.
  */
 
+import type { Sighting } from "./sightings.ts";
+
 /** A place in a chain: all writes up to the time are before the offset. */
 export interface Point {
   readonly offset: number;
@@ -36,6 +38,8 @@ export interface SegmentHeader {
   readonly slots: readonly Slots[];
   /** In the first segment of a chain, why the chain before it could not be continued. */
   readonly reason?: string;
+  /** The last one before the segment, and those within it. Optional. */
+  readonly sightings?: readonly Sighting[];
 }
 
 /** A part of the log with its contents. */

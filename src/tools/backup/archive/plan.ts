@@ -26,14 +26,20 @@ export const OWNED = 1;
 /** They are taken unless the owner has them too, as during a key-by-key migration. */
 export const SECONDARY = 2;
 
-/** The data of one shard at one point, and the slots to take from it. */
-export interface Source {
+/** The data of one shard at one point. */
+export interface ShardPoint {
   readonly track: Track;
   readonly snapshot: SnapshotName;
   /** The log is replayed up to the end of a millisecond, or up to an offset. */
   readonly until: { readonly timeMs: number } | { readonly offset: number };
+}
+
+/** Such data, and the slots to take from it. */
+export interface Source extends ShardPoint {
   /** By slot: `SKIP`, `OWNED` or `SECONDARY`. */
   readonly roles: Uint8Array;
+  /** Redo logs to apply after the log, of transactions that another shard has decided. */
+  readonly redo?: readonly Uint8Array[];
 }
 
 /** An interval of time, both ends included. */
@@ -52,7 +58,8 @@ interface Stand {
 
 const masks = new WeakMap<Slots, Uint8Array>();
 
-function maskOf(ranges: string): Uint8Array {
+/** A byte for each slot, which is 1 if it is in the ranges. */
+export function maskOf(ranges: string): Uint8Array {
   const mask = new Uint8Array(SLOTS);
   for (const { first, last } of parseRanges(ranges) ?? []) {
     mask.fill(1, first, last + 1);
@@ -81,6 +88,15 @@ function standsAt(tracks: readonly Track[], timeMs: number): Stand[] {
     stands.set(track.shard, { track, snapshot, index: Math.max(0, index) });
   }
   return [...stands.values()];
+}
+
+/** The data of every shard that the archive has at a time, also of those without slots. */
+export function shardsAt(
+  tracks: readonly Track[],
+  timeMs: number,
+): ShardPoint[] {
+  return standsAt(tracks, timeMs)
+    .map(({ track, snapshot }) => ({ track, snapshot, until: { timeMs } }));
 }
 
 /** The time at which a shard gained a slot that it owns; -1 if that is before its track. */

@@ -4,6 +4,7 @@
  */
 
 import { randomId } from "../../../base/random_id.ts";
+import { sleep } from "../../../base/sleep.ts";
 import {
   count,
   type Endpoint,
@@ -15,7 +16,7 @@ import { planAt } from "../archive/plan.ts";
 import { prune } from "../archive/retention.ts";
 import { readTimeline, type Track } from "../archive/timeline.ts";
 import { Damage, Interrupted, StorageError } from "../errors.ts";
-import { type BackupParts, sleep } from "../parts.ts";
+import type { BackupParts } from "../parts.ts";
 import type { Lock } from "../storage/storage.ts";
 import { progressText, shardText, timeText } from "../words.ts";
 import { Chain } from "./chain.ts";
@@ -73,12 +74,15 @@ export async function backUp(
   const shards = await topology.refresh(false);
   await archive.expectOwn();
   const lock = await archive.storage.lock(randomId(parts.platform.random));
+  const { clock } = parts.platform;
+  const originMs = clock.nowMs() - clock.monotonicMs();
   try {
     const capture: CaptureParts = {
       ...parts,
       archive,
       archiveId: await archive.create(randomId(parts.platform.random)),
       problems: new Problems(parts),
+      programMs: () => originMs + clock.monotonicMs(),
       intervalMs: options.isContinuous ? options.intervalMs : TICK_MS,
       spool: { freeBytes: options.spoolBytes },
     };
@@ -100,6 +104,10 @@ class Backup {
   #isRestorable = false;
   /** The monotonic time at which a snapshot was last in progress. */
   #busyMs: number;
+  /** The program's time at which the last snapshot was complete. */
+  #snapshotMs = 0;
+  /** Whether every log had been read beyond that time at the last step. */
+  #hasOutlasted = false;
   #isPruning = false;
   #isOver = false;
   /** An error of a background task that ends the backup. */
@@ -217,7 +225,14 @@ class Backup {
     if (nowMs - this.#busyMs > 2 * PATIENCE_MS) {
       throw new ServerError("Some slots have no master that can be backed up.");
     }
-    return this.#restorableMs !== undefined;
+    // Every log must outlast every snapshot, whatever the servers' clocks say. The last
+    // reads begin a tick later, so that their times are after those of these reads.
+    const isDone = this.#hasOutlasted;
+    this.#hasOutlasted = this.#restorableMs !== undefined &&
+      this.#logs.every(({ chain }) =>
+        chain === undefined || chain.completeMs > this.#snapshotMs + 1
+      );
+    return isDone && this.#hasOutlasted;
   }
 
   /** Stores what has been read, and reports it to the servers. */
@@ -295,6 +310,7 @@ class Backup {
       const snapshot = await upload.run(member.isFullDue);
       chain.snapshots = [...chain.snapshots.slice(-1), snapshot];
       member.isFullDue = false;
+      this.#snapshotMs = this.#parts.programMs();
       problems.forget(activity);
       const [all, uploaded] = [upload.doneBytes, upload.uploadedBytes]
         .map(megabytes);

@@ -10,6 +10,7 @@ import {
   type Slots,
   type SnapshotName,
 } from "../archive/objects.ts";
+import { addSighting, type Sighting } from "../archive/sightings.ts";
 import { haveSameSlots, type Track } from "../archive/timeline.ts";
 import type { Piece, Position } from "./source_node.ts";
 
@@ -37,6 +38,7 @@ export class Chain {
   #pieces: Uint8Array[] = [];
   #marks: Point[] = [];
   #slots: Slots[] = [];
+  #sightings: Sighting[] = [];
   #storedSlots: readonly Slots[] = [];
 
   /** @param reason why the shard's previous chain could not be continued */
@@ -52,6 +54,7 @@ export class Chain {
     const chain = new Chain(track.chain, { ...last.end, id: last.id });
     chain.#isFirst = false;
     chain.#slots = last.slots.slice(-1);
+    chain.#sightings = last.sightings?.slice(-1) ?? [];
     chain.#storedSlots = track.slots.slice(-RECENT_SLOTS_MAX);
     chain.lastSegment = track.segments.at(-1);
     chain.snapshots = track.snapshots;
@@ -63,8 +66,14 @@ export class Chain {
     return offset <= (this.#histories.get(id) ?? -1);
   }
 
-  /** Appends what the server has sent after `position`. */
-  add({ end, stream, marks, slots }: Piece): void {
+  /** The program's time up to which every write has been read. */
+  get completeMs(): number {
+    return this.#sightings.at(-1)?.heldMs ?? 0;
+  }
+
+  /** Appends what the server has sent after `position`, between two times of the program. */
+  add(piece: Piece, askedMs: number, answeredMs: number): void {
+    const { end, stream, marks, slots } = piece;
     const before = this.position;
     assert(end.offset === before.offset + stream.length, "the log has no hole");
     // After a failover the clock may be behind, but times in a chain never go back.
@@ -79,6 +88,12 @@ export class Chain {
       if (last !== undefined && haveSameSlots(last, change)) continue;
       this.#slots.push({ ...change, ...last ? clamped(change) : this.#start });
     }
+    addSighting(this.#sightings, {
+      offset: end.offset,
+      reachedMs: Math.ceil(answeredMs),
+      heldMs: piece.remainingBytes === 0 ? Math.floor(askedMs) : 0,
+      serverMs: end.timeMs,
+    });
     this.#pieces.push(stream);
     this.openBytes += stream.length;
     this.position = { ...end, timeMs };
@@ -98,6 +113,7 @@ export class Chain {
       id,
       slots: this.#slots,
       reason: this.#reason,
+      sightings: this.#sightings,
       marks: this.#marks,
       stream: concatenated(this.#pieces),
     };
@@ -105,6 +121,7 @@ export class Chain {
     this.#isFirst = false;
     this.#reason = undefined;
     this.#slots = this.#slots.slice(-1);
+    this.#sightings = this.#sightings.slice(-1);
     this.#marks = [];
     this.#pieces = [];
     this.openBytes = 0;

@@ -5,6 +5,7 @@
  */
 
 import { randomId } from "../../../base/random_id.ts";
+import { sleep } from "../../../base/sleep.ts";
 import type { Archive } from "../archive/archive.ts";
 import {
   chainName,
@@ -13,7 +14,7 @@ import {
   type Segment,
   segmentName,
 } from "../archive/objects.ts";
-import { type BackupParts, sleep } from "../parts.ts";
+import type { BackupParts } from "../parts.ts";
 import { shardText } from "../words.ts";
 import { Chain } from "./chain.ts";
 import type { Problems } from "./problems.ts";
@@ -32,6 +33,8 @@ export interface CaptureParts extends BackupParts {
   readonly archive: Archive;
   readonly archiveId: string;
   readonly problems: Problems;
+  /** Unix time by a clock that never steps, for the sightings of all shards. */
+  programMs(): number;
   /** The longest time that writes wait before their upload begins. */
   readonly intervalMs: number;
   /** The memory that the queues of all shards may still take. */
@@ -117,9 +120,10 @@ export class ShardLog {
       const start = { id, offset, timeMs: timeMs - 1 };
       this.chain = new Chain(name, start, this.#reason);
     }
+    const askedMs = this.#parts.programMs();
     const piece = await node.read(this.chain.position);
     if (typeof piece !== "string") {
-      this.chain.add(piece);
+      this.chain.add(piece, askedMs, this.#parts.programMs());
       return piece.remainingBytes > 0;
     }
     problems.log(

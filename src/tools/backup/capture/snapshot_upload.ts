@@ -6,6 +6,7 @@
 
 import { concatenated, fromText } from "../../../base/byte_string.ts";
 import { sha256Hex } from "../../../base/sha256.ts";
+import { sleep } from "../../../base/sleep.ts";
 import { VALKEY_VERSION } from "../../../base/version.ts";
 import {
   ARCHIVE_CAPABILITY,
@@ -26,7 +27,6 @@ import {
   type SnapshotName,
 } from "../archive/objects.ts";
 import { Damage, StorageError } from "../errors.ts";
-import { sleep } from "../parts.ts";
 import type { Chain } from "./chain.ts";
 import type { CaptureParts, ShardLog } from "./shard_log.ts";
 import { type Position, SourceNode } from "./source_node.ts";

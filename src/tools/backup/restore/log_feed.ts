@@ -9,6 +9,7 @@ import type { Listener, Stream } from "../../../base/interfaces.ts";
 import { ListenError } from "../../../base/listen_error.ts";
 import { randomId } from "../../../base/random_id.ts";
 import type { ToolPlatform } from "../../../base/tool_platform.ts";
+import { writeAll } from "../../../base/write_all.ts";
 import { CommandSplitter, ServerError } from "../../follow/mod.ts";
 
 export const LOOPBACK = "127.0.0.1";
@@ -18,12 +19,6 @@ const PORT_COUNT = 16_384;
 const ATTEMPTS_MAX = 50;
 /** A handshake is far shorter. */
 const HANDSHAKE_BYTES_MAX = 16 * 1024;
-
-async function writeAll(stream: Stream, bytes: Uint8Array): Promise<void> {
-  for (let sent = 0; sent < bytes.length;) {
-    sent += await stream.write(bytes.subarray(sent));
-  }
-}
 
 /** A master that accepts one replica, once. */
 export class LogFeed {

@@ -2,7 +2,13 @@
 
 import type { Archive } from "../archive/archive.ts";
 import { gapReasons, holeText, orphanTexts } from "../archive/gaps.ts";
-import { planAt, type Source, windowsOf } from "../archive/plan.ts";
+import {
+  planAt,
+  type ShardPoint,
+  shardsAt,
+  type Source,
+  windowsOf,
+} from "../archive/plan.ts";
 import { readTimeline, type Timeline } from "../archive/timeline.ts";
 import { Refusal } from "../errors.ts";
 import { windowLines } from "../inspect.ts";
@@ -20,7 +26,9 @@ export interface WantedPoint {
 export interface ChosenPoint {
   readonly timeMs: number;
   readonly sources: readonly Source[];
-  /** Why later times cannot be restored, if the latest was asked for. */
+  /** Every shard at that point, from which a consistent cut is sought. */
+  readonly shards: readonly ShardPoint[];
+  /** Remarks for the user, such as why later times cannot be restored. */
   readonly notes: readonly string[];
 }
 
@@ -30,7 +38,10 @@ function refusal(timeline: Timeline, text: string): Refusal {
 
 function atTime(timeline: Timeline, timeMs: number): ChosenPoint {
   const sources = planAt(timeline.runs, timeMs);
-  if (typeof sources !== "string") return { timeMs, sources, notes: [] };
+  const shards = shardsAt(timeline.runs, timeMs);
+  if (typeof sources !== "string") {
+    return { timeMs, sources, shards, notes: [] };
+  }
   throw refusal(timeline, `Cannot restore ${timeText(timeMs)}: ${sources}.`);
 }
 
@@ -87,12 +98,12 @@ async function atOffset(
   );
   const others = timeline.runs.filter((one) => one.shard !== track.shard);
   const point = atTime({ ...timeline, runs: [...others, track] }, timeMs);
-  const sources = point.sources.map((source) =>
-    source.track === track && "timeMs" in source.until
-      ? { ...source, snapshot, until: { offset } }
-      : source
-  );
-  return { ...point, sources };
+  const pin = <Kind extends ShardPoint>(one: Kind): Kind =>
+    one.track === track && "timeMs" in one.until
+      ? { ...one, snapshot, until: { offset } }
+      : one;
+  const sources = point.sources.map(pin);
+  return { ...point, sources, shards: point.shards.map(pin) };
 }
 
 /** Rejects with `Refusal` if the archive cannot restore the point. */

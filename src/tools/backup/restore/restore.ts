@@ -4,9 +4,12 @@ import { count, type Endpoint } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { timeText } from "../words.ts";
+import { consistentPoint } from "./cut/mod.ts";
 import { choosePoint, type WantedPoint } from "./point.ts";
 import { type Part, Staging } from "./staging.ts";
 import { Target, type Totals } from "./target.ts";
+
+const SEARCHING = "Searching the logs for cross-shard transactions";
 
 /** The settings of a restore. */
 export interface RestoreOptions extends WantedPoint {
@@ -37,9 +40,16 @@ export async function restore(
   options: RestoreOptions,
 ): Promise<void> {
   const { screen } = parts;
-  const point = archive && await choosePoint(archive, options);
+  const chosen = archive && await choosePoint(archive, options);
   const target = new Target(parts, options.to, options.isReplacing);
   await target.check(0);
+  const point = chosen && await consistentPoint(archive!, chosen, () => {
+    checkInterrupt(parts);
+    screen.status(SEARCHING, SEARCHING);
+  }).catch((error) => {
+    target.close();
+    throw error;
+  });
   if (point !== undefined) {
     for (const note of point.notes) screen.line(note);
     screen.line(`Restoring the data of ${timeText(point.timeMs)}.`);

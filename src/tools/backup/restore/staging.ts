@@ -7,6 +7,7 @@ import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { SLOTS } from "../../../base/key_slot.ts";
 import { randomId } from "../../../base/random_id.ts";
+import { LEDGER_FILE } from "../../../persistence/mod.ts";
 import { UsageError } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
@@ -111,6 +112,7 @@ export class Staging {
         const text = progressText(label, doneBytes, totalBytes);
         this.#parts.screen.status(label, text);
       }
+      for (const redo of source.redo ?? []) await server.apply(redo);
     });
   }
 
@@ -133,6 +135,8 @@ export class Staging {
     );
     let doneBytes = 0;
     for (const { name, chunks } of header.files) {
+      // The store has the same records.
+      if (name === LEDGER_FILE) continue;
       const file = files.open(`${folder}/${name}`, { mode: "create-new" });
       try {
         for (const hash of chunks) {

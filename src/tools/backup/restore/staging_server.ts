@@ -6,10 +6,11 @@
 import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { RunningProgram } from "../../../base/interfaces.ts";
 import { RespClient } from "../../../base/resp_client.ts";
+import { sleep } from "../../../base/sleep.ts";
 import { type Info, Server, ServerError } from "../../follow/mod.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { Refusal } from "../errors.ts";
-import { type BackupParts, checkInterrupt, sleep } from "../parts.ts";
+import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { barText } from "../words.ts";
 import { LogFeed, LOOPBACK } from "./log_feed.ts";
 

@@ -6,8 +6,8 @@
  */
 
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import { sleep } from "../../../base/sleep.ts";
 import { Refusal, StorageError } from "../errors.ts";
-import { sleep } from "../parts.ts";
 import {
   type Bucket,
   type Lock,

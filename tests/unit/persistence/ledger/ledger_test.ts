@@ -270,3 +270,19 @@ Deno.test("the effects of some slots have no records", async () => {
   assert.deepEqual(results, ["added"]);
   assert.equal(fromBytes(feed.bytes), resp("SELECT 0", "SET k v"));
 });
+
+keeping(
+  "the files of a checkpoint for a backup have its ledger",
+  async (world) => {
+    const node = await world.start("node", LSM);
+    await write(node, fill);
+    const state = fromBytes(node.server!.ledger.save());
+    await node.call("ARCHIVE", "CHECKPOINT");
+    await write(node, advance);
+    await world.until(
+      "the checkpoint is complete",
+      async () => await node.call("ARCHIVE", "CHECKPOINT") !== null,
+    );
+    assert.equal(await node.call("ARCHIVE", "FILE", "ledger", 0), state);
+  },
+);

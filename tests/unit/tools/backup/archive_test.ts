@@ -21,37 +21,10 @@ import { Damage } from "../../../../src/tools/backup/errors.ts";
 import { choosePoint } from "../../../../src/tools/backup/restore/point.ts";
 import { replay } from "../../../../src/tools/backup/restore/replay.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { LOCK, MemoryStorage } from "./_memory_storage.ts";
 
-const LOCK = {
-  confirm: () => Promise.resolve(),
-  release: () => Promise.resolve(),
-};
 /** One write; the log has one every 10 ms. */
 const WRITE = "*1\r\n$4\r\nPING\r\n";
-
-class MemoryStorage {
-  readonly location = "memory";
-  readonly objects: Map<string, Uint8Array>;
-  removalsLeft = Infinity;
-
-  constructor(objects?: Map<string, Uint8Array>) {
-    this.objects = new Map(objects);
-  }
-
-  put = (name: string, bytes: Uint8Array) =>
-    Promise.resolve(void this.objects.set(name, bytes));
-  get = (name: string) => Promise.resolve(this.objects.get(name));
-  lock = () => Promise.resolve(LOCK);
-  list = (folder: string) =>
-    Promise.resolve(
-      [...this.objects.keys()].filter((name) => name.startsWith(folder))
-        .map((name) => ({ name })),
-    );
-  remove = (name: string) =>
-    this.removalsLeft-- > 0
-      ? Promise.resolve(void this.objects.delete(name))
-      : Promise.reject(new Error("killed"));
-}
 
 function pointAt(timeMs: number) {
   return { timeMs, offset: Math.floor(timeMs / 10) * WRITE.length };
