@@ -4,7 +4,7 @@ import type { Clock } from "../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../base/limits.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import type { Channels } from "./channels.ts";
-import { OutcomeUnknown, Refusal, Retry } from "./errors.ts";
+import { OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
 import type { Author } from "./messages.ts";
 import {
   NeededLocks,
@@ -125,7 +125,8 @@ export class Coordinator {
           !isRetry || nowMs > Math.min(job.untilMs, patientUntilMs ?? Infinity)
         ) {
           this.#end(job, "failed");
-          throw isRetry ? new Refusal(error.message) : error;
+          if (!isRetry) throw error;
+          throw new Refusal(nowMs > job.untilMs ? TOO_SLOW : error.message);
         }
         this.figures.retried++;
         if (!error.isConflict) await backOff(retries);

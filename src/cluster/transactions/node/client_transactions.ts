@@ -11,7 +11,7 @@ import { RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
 import type { DetachedExecutor } from "../../../server/scripts/detached_executor.ts";
 import { WHOLE_KEYSPACE } from "../../forwarding/policies.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
-import { Refusal, TOO_LARGE } from "../errors.ts";
+import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { MAY_BLOCK, type Statement } from "../messages.ts";
 import {
   type CommandFacts,
@@ -21,6 +21,7 @@ import {
 import { execute } from "../statements/execute.ts";
 import { sortPatternsOf } from "../statements/gather.ts";
 import { errorReply } from "../statements/resp.ts";
+import { timeoutMsOf } from "../statements/timeouts.ts";
 import { Waiter, type Waiters } from "../waiters.ts";
 import { RelayedScript, type RelayedScriptParts } from "./relayed_script.ts";
 
@@ -332,11 +333,23 @@ export class ClientTransactions {
     const { clock, random } = this.#parts;
     const startMs = clock.monotonicMs();
     for (;;) {
-      const [{ reply, wait }]: Outcome[] = await this.#run(
-        client,
-        job,
-        ({ context }) => execute(context, [statement], random),
-      );
+      let outcomes: Outcome[];
+      try {
+        outcomes = await this.#run(
+          client,
+          job,
+          ({ context }) => execute(context, [statement], random),
+        );
+      } catch (error) {
+        // A wait for locks may last as long as the wait for elements.
+        const isSlow = error instanceof Refusal && error.message === TOO_SLOW;
+        if (!isSlow) throw error;
+        const endMs = untilMs ?? startMs + timeoutMsOf(statement);
+        const end = await waiter.wait(endMs, 0);
+        if (end === "woken") continue;
+        throw end === "error" ? new Refusal(UNBLOCKED) : error;
+      }
+      const [{ reply, wait }] = outcomes;
       if (wait === undefined) return reply;
       ({ statement } = wait);
       untilMs ??= wait.timeoutMs === 0 ? Infinity : startMs + wait.timeoutMs;

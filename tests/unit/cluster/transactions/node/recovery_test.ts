@@ -124,3 +124,25 @@ spanning(
   },
   DURABLE,
 );
+
+spanning(
+  "a blocking command waits for locks until its own timeout",
+  async (test) => {
+    const { world, servers, keys: [list] } = test;
+    const { decider, key } = await halfway(test, "decided");
+    world.network.breakConnections(servers[0].machine, decider.machine);
+    decider.kill();
+    const locked = `{${key}}list`;
+    const patient = await servers[0].connect();
+    patient.post("BLPOP", list, locked, 0);
+    await assert.rejects(
+      servers[0].call("BLPOP", list, locked, 1),
+      /exceeds the limit of 10 seconds/,
+    );
+    await world.run(1000);
+    await decider.start();
+    await servers[0].call("RPUSH", list, "job");
+    assert.deepEqual(await patient.reply(), [list, "job"]);
+  },
+  DURABLE,
+);
