@@ -114,6 +114,8 @@ export function plan(request: Request, division: Division): Plan {
   }
   // A node that is in no cluster yet, or in one that is being made, is all there is.
   if (division.shardCount === 0) return HERE;
+  // EVALSHA works in every shard if the client's node has the script.
+  if (request.name === "script|exists" && division.spansShards) return HERE;
   return policy.kind === "everywhere" ? policy : { kind: policy.kind };
 }
 
