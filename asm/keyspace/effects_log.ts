@@ -83,9 +83,9 @@ export function effectBegin(db: u32, argc: u32): void {
   else header(0x2a, argc);
 }
 
-/** Adds the next argument. */
+/** Adds the next argument. Address 0 means that the host had no memory for its bytes. */
 export function effectArgument(ptr: u32, length: u32): void {
-  if (failed || !bufferReserve(log, length + HEADER_BYTES_MAX + 2)) {
+  if (failed || (ptr == 0 && length != 0) || !bufferReserve(log, length + HEADER_BYTES_MAX + 2)) {
     failed = true;
     return;
   }

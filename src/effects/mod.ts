@@ -157,20 +157,15 @@ export class Effects {
     core.x.effectBegin(db, args.length);
     for (const arg of args) {
       if (arg instanceof Uint8Array) {
-        this.#addCopy(core.putBytes(arg), arg.length);
+        core.x.effectArgument(core.putBytes(arg), arg.length);
       } else if (typeof arg === "object") {
         core.x.effectArgument(arg.ptr, arg.length);
       } else {
         const text = String(arg);
-        this.#addCopy(core.putText(text), text.length);
+        core.x.effectArgument(core.putText(text), text.length);
       }
     }
     core.x.effectEnd();
-  }
-
-  /** Adds an argument from the scratch area. Without memory for that, the batch fails. */
-  #addCopy(ptr: number, length: number): void {
-    this.#core.x.effectArgument(ptr, ptr === 0 ? UNAVAILABLE_BYTES : length);
   }
 
   /**
@@ -253,9 +248,6 @@ export class Effects {
     x.effectsReset();
   }
 }
-
-/** No buffer can grow by so much, which the core notes as a failed batch. */
-const UNAVAILABLE_BYTES = 0xff00_0000;
 
 /** By the core's numbers for them, without their lower bits. */
 const AUDIENCES = ["both", "log", "replicas"] as const;
