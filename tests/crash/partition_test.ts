@@ -7,158 +7,35 @@
  */
 
 import { strict as assert } from "node:assert";
-import {
-  aikvBinary,
-  redisTest,
-  repositoryRoot,
-  RespClient,
-  scaled,
-  sleep,
-} from "../_support/mod.ts";
+import { repositoryRoot, scaled, sleep } from "../_support/mod.ts";
 import { Namespaces, type NetworkMachine } from "../_support/namespaces.ts";
 import { AppendedList } from "../property/_appended_list.ts";
+import { NetworkedNodes, networkTest, run } from "./_networked_nodes.ts";
 import type { Answer } from "./_partition_client.ts";
 
 const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
 const NODES = 3;
-const PORT = 6379;
-const ETCD_PORT = 2379;
-const POLL_MS = 20;
-const WAIT_MS_MAX = 30_000;
 const PARTITION_MS = 2000;
 /** Clocks of two processes may differ by so much. */
 const CLOCK_MS = 1;
 
-/** Starts a program on a machine. */
-function run(
-  { command: [first, ...rest] }: NetworkMachine,
-  words: readonly string[],
-  stdin: "null" | "piped" = "null",
-): Deno.ChildProcess {
-  return new Deno.Command(first, {
-    args: [...rest, ...words],
-    stdin,
-    stdout: stdin === "piped" ? "piped" : "null",
-    stderr: "null",
-  }).spawn();
-}
-
-/** A shard with an etcd, and their processes. */
-class Shard {
-  readonly #directory: string;
-  readonly #processes: Deno.ChildProcess[] = [];
-  readonly places: readonly string[];
-  readonly machines: readonly NetworkMachine[];
-
-  constructor(directory: string, machines: readonly NetworkMachine[]) {
-    this.#directory = directory;
-    this.machines = machines;
-    const nodes = machines.slice(0, NODES);
-    this.places = nodes.map(({ address }) => `${address}:${PORT}`);
-    const etcd = machines[NODES];
-    const url = `http://${etcd.address}:${ETCD_PORT}`;
-    this.#processes.push(run(etcd, [
-      "etcd",
-      `--data-dir=${directory}/etcd`,
-      `--listen-client-urls=${url}`,
-      `--advertise-client-urls=${url}`,
-    ]));
-    for (const [index, node] of nodes.entries()) {
-      Deno.mkdirSync(`${directory}/${index}`);
-      this.#processes.push(run(node, [
-        aikvBinary(),
-        ...["--bind", "0.0.0.0", "--protected-mode", "no"],
-        ...["--port", String(PORT), "--unixsocket", this.#socketOf(index)],
-        ...["--dir", `${directory}/${index}`, "--save", ""],
-        ...["--logfile", this.#logOf(index), "--cluster-enabled", "yes"],
-        ...["--cluster-store", `etcd://${etcd.address}:${ETCD_PORT}/test`],
-        ...["--cluster-secret", "a secret of these nodes"],
-        ...["--cluster-require-full-coverage", "no"],
-      ]));
-    }
-  }
-
-  #socketOf(index: number): string {
-    return `${this.#directory}/${index}/socket`;
-  }
-
-  #logOf(index: number): string {
-    return `${this.#directory}/${index}/log`;
-  }
-
-  get logs(): string {
-    return this.places.map((place, index) =>
-      `${place}:\n${Deno.readTextFileSync(this.#logOf(index)).slice(-3000)}`
-    ).join("\n");
-  }
-
-  /** Asks a node, however its network is. */
-  async ask(
-    index: number,
-    ...command: readonly (string | number)[]
-  ): Promise<unknown> {
-    using client = await RespClient.connect({ path: this.#socketOf(index) });
-    return await client.call(...command as [string]);
-  }
-
-  async until(
-    what: string,
-    isSo: () => Promise<boolean>,
-  ): Promise<void> {
-    const endMs = performance.now() + WAIT_MS_MAX;
-    while (!await isSo().catch(() => false)) {
-      assert(performance.now() < endMs, `not in time: ${what}`);
-      await sleep(POLL_MS);
-    }
-  }
-
+/** One shard of all the nodes. */
+class Shard extends NetworkedNodes {
   async start(): Promise<void> {
-    for (let index = 0; index < NODES; index++) {
-      await this.until(
-        "a node answers",
-        async () =>
-          String(await this.ask(index, "INFO", "replication"))
-            .includes("role:master"),
-      );
-    }
+    await this.untilAllReport("replication", "role:master");
     await this.ask(0, "CLUSTER", "ADDSLOTSRANGE", 0, 16383);
-    const id = String(await this.ask(0, "CLUSTER", "MYID"));
-    for (let index = 1; index < NODES; index++) {
-      const { address } = this.machines[0];
-      await this.ask(index, "CLUSTER", "MEET", address, PORT);
-      await this.ask(index, "CLUSTER", "REPLICATE", id);
-    }
+    for (let index = 1; index < NODES; index++) await this.replicate(index, 0);
     await this.inSync();
   }
 
-  async inSync(): Promise<void> {
-    for (let index = 0; index < NODES; index++) {
-      await this.until(
-        "all copies are in sync",
-        async () =>
-          String(await this.ask(index, "INFO", "cluster"))
-            .includes(`in_sync:${NODES}`),
-      );
-    }
+  inSync(): Promise<void> {
+    return this.untilAllReport("cluster", `in_sync:${NODES}`);
   }
 
   /** The node that leads, besides one. */
-  async leader(besides?: number): Promise<number> {
-    let found = -1;
-    await this.until("a node leads", async () => {
-      for (let index = 0; index < NODES; index++) {
-        if (index === besides) continue;
-        const [role] = await this.ask(index, "ROLE") as string[];
-        if (role === "master") found = index;
-      }
-      return found >= 0;
-    });
-    return found;
-  }
-
-  async stop(): Promise<void> {
-    for (const process of this.#processes) process.kill("SIGKILL");
-    await Promise.all(this.#processes.map(({ status }) => status));
+  leader(besides?: number): Promise<number> {
+    const indexes = [...this.machines.keys()];
+    return this.masterAmong(indexes.filter((index) => index !== besides));
   }
 }
 
@@ -181,16 +58,15 @@ function startClient(machine: NetworkMachine, name: string, shard: Shard) {
   };
 }
 
-const NAME =
-  "a master that is cut off with its clients acknowledges nothing that is lost";
-const problem = Namespaces.problem();
-if (problem === undefined) redisTest(NAME, cutOffMasters, ["etcd"]);
-else Deno.test.ignore(`${NAME} (ignored: ${problem})`, () => {});
+networkTest(
+  "a master that is cut off with its clients acknowledges nothing that is lost",
+  cutOffMasters,
+);
 
 async function cutOffMasters(): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "aikv-partition-" });
   using network = new Namespaces(NODES + 2);
-  const shard = new Shard(directory, network.machines);
+  const shard = new Shard(directory, network.machines.slice(0, NODES + 1));
   try {
     await shard.start();
     for (let round = 0; round < ROUNDS; round++) {
