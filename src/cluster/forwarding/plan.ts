@@ -153,7 +153,9 @@ function planGroups(
 ): Plan {
   const end = request.length - trailing;
   // The handler says what is wrong.
-  if (end <= 1 || (end - 1) % size !== 0) return HERE;
+  if (end <= 1 || (end - 1) % size !== 0) {
+    return division.spansShards ? SPANNING : HERE;
+  }
   const parts = new Map<number, Group[]>();
   for (const group of groupsOf(request, size, end)) {
     const owner = division.ownerOf(group.slot);

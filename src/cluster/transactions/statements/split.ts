@@ -23,6 +23,7 @@ export function splitPlainly(
   if (policy?.kind !== "groups" || statement.name === "json.mset") {
     return undefined;
   }
+  if (lacksValue(statement, keys, policy.size)) return undefined;
   const groups = context.byShard(keys);
   return {
     pieces: piecesOf(context, statement, groups, policy.size),
@@ -38,6 +39,15 @@ export function splitPlainly(
       );
     },
   };
+}
+
+/** Whether the last key has fewer than `size - 1` values, which only the whole command can report. */
+function lacksValue(
+  { args }: Statement,
+  keys: readonly Key[],
+  size: number,
+): boolean {
+  return keys.at(-1)!.index + size > args.length;
 }
 
 /** The statement once for each group, with only that group's keys and their `size - 1` values. */
@@ -88,6 +98,9 @@ export async function writeAllOrNone(
 ): Promise<Outcome> {
   const { transaction } = context;
   const size = statement.name === "json.mset" ? 3 : 2;
+  if (lacksValue(statement, keys, size)) {
+    return await gather(context, statement, keys);
+  }
   const savepoint = transaction.savepoint();
   const results = await transaction.run(
     piecesOf(context, statement, context.byShard(keys), size),
