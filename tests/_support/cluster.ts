@@ -10,6 +10,8 @@ const SETTLE_MS_MAX = 30_000;
 /** Options of all nodes. */
 export interface ClusterOptions {
   readonly binary?: string;
+  /** Whether the binary is a build of AiKv; by default, only the server under test is. */
+  readonly isAikv?: boolean;
   readonly options?: readonly string[];
   readonly environment?: Record<string, string>;
 }
@@ -64,7 +66,7 @@ export class TestCluster implements AsyncDisposable {
   /** Starts another node, which is alone. */
   async add(): Promise<TestServer> {
     const { binary = aikvBinary(), options = [] } = this.#options;
-    const isAikv = binary === aikvBinary();
+    const isAikv = this.#options.isAikv ?? binary === aikvBinary();
     const node = await startServer({
       binary,
       environment: this.#options.environment,

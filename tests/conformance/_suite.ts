@@ -3,6 +3,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { chosenFirstTier, chosenReactor } from "../_support/mod.ts";
+import {
+  forwardedUnit,
+  ForwardingCluster,
+  withoutHashTags,
+} from "./_forwarding.ts";
 import { parseSuiteOutput, type UnitResult } from "./_output.ts";
 import {
   INSTANCE_FOLDERS,
@@ -99,11 +104,14 @@ export class Suite {
    */
   async runUnit(name: string): Promise<UnitResult> {
     if (name === UNADAPTED) return await this.#runUnadapted();
-    const { scratch, waiting, unitTimeoutMs } = this.options;
+    const { scratch } = this.options;
     const { unit, directive: own } = unitVariant(name);
     const directive = withChosenReactor(
       withChosenFirstTier(withChosenThreads(own)),
     );
+    if (forwardedUnit(unit) !== undefined) {
+      return await this.#runForwarded(name, forwardedUnit(unit)!, directive);
+    }
     // Valkey's suite has a client of another name, and waits by itself.
     if (existsSync(join(scratch, CLIENT))) {
       await this.#adapt(CLIENT, (text) => clientFor(text, directive));
@@ -112,17 +120,80 @@ export class Suite {
     const unitPath = program === undefined
       ? `tests/${unit}.tcl`
       : instanceUnitPath(unit);
-    await this.#adapt(unitPath, (text) =>
-      leaveOutBlocks(
-        renewWords(text.replace(ABSENT, "ping"), changedWords(waiting, name)),
-        waitingBlocks(waiting, name),
-      ));
-    const skipFile = join(scratch, "skip.txt");
-    const names = waitingTests(waiting, name).map(({ name }) => name);
-    await Deno.writeTextFile(skipFile, names.join("\n"));
+    const skipFile = await this.#applyWaiting(unitPath, [name]);
     const command = program === undefined
       ? await this.#command(unit, directive, skipFile)
       : await this.#instanceCommand(program, unit, directive, skipFile);
+    return await this.#runCommand(name, command);
+  }
+
+  /** Runs a unit through a forwarding port. What waits on one server waits there, too. */
+  async #runForwarded(
+    name: string,
+    unit: string,
+    directive: string,
+  ): Promise<UnitResult> {
+    const { server, source, onLine } = this.options;
+    await using cluster = await ForwardingCluster.start(server, directive);
+    await this.#adapt(
+      CLIENT,
+      (text) => clientFor(text, directive) + cluster.clientScript,
+    );
+    const path = `tests/${unit}.tcl`;
+    const skipFile = await this.#applyWaiting(
+      path,
+      [unit, name],
+      withoutHashTags,
+    );
+    const command = await this.#command(unit, directive, skipFile);
+    const result = await this.#runCommand(name, [
+      ...command,
+      ...cluster.arguments,
+    ]);
+    // A few tests by themselves need not span shards.
+    const text = this.options.only.length > 0
+      ? ""
+      : await Deno.readTextFile(join(source, path));
+    const failed = [...result.failed, ...await cluster.inspect(text, onLine)];
+    return { ...result, failed };
+  }
+
+  /**
+   * Adapts a unit's file to the entries that waiting.json has under the given names, and
+   * returns the path of a file that lists the tests to skip.
+   */
+  async #applyWaiting(
+    path: string,
+    units: readonly string[],
+    change: (text: string) => string = (text) => text,
+  ): Promise<string> {
+    const { scratch, waiting } = this.options;
+    const words = units.flatMap((unit) => changedWords(waiting, unit));
+    const blocks = units.flatMap((unit) => waitingBlocks(waiting, unit));
+    const tests = units.flatMap((unit) => waitingTests(waiting, unit));
+    await this.#adapt(
+      path,
+      (text) =>
+        change(
+          leaveOutBlocks(
+            renewWords(text.replace(ABSENT, "ping"), words),
+            blocks,
+          ),
+        ),
+    );
+    const skipFile = join(scratch, "skip.txt");
+    await Deno.writeTextFile(
+      skipFile,
+      tests.map(({ name }) => name).join("\n"),
+    );
+    return skipFile;
+  }
+
+  async #runCommand(
+    name: string,
+    command: readonly string[],
+  ): Promise<UnitResult> {
+    const { scratch, unitTimeoutMs } = this.options;
     const startMs = performance.now();
     const { output, timedOut } = await this.#execute(
       command,

@@ -9,6 +9,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { forwardedUnit, FORWARDING } from "./_forwarding.ts";
 import type { UnitResult } from "./_output.ts";
 import {
   type Baseline,
@@ -37,6 +38,8 @@ const WORK = join(ROOT, ".work/conformance");
 const USAGE = `deno task conformance [options] [unit …]
   sentinel stands for all units that need Sentinel, such as sentinel/05-manual,
   cluster for those of clusters, such as cluster/02-failover;
+  forwarding for those that run through a forwarding port of three shards,
+  such as forwarding/unit/multi;
   cluster-unadapted is ./runtest-cluster as it is, on ports from 30000 and 40000
   --server PATH       the server under test (bin/aikv-server)
   --source DIR        unpacked sources of redis, or valkey (fetched when not given)
@@ -94,7 +97,11 @@ async function main(): Promise<number> {
     : waitingIn(await readJson(join(HERE, "waiting.json")), version);
   const units: string[] = [];
   for (const name of positionals) {
-    units.push(...await unitsNamed(name, source));
+    units.push(
+      ...name === FORWARDING
+        ? Object.keys(baseline).filter(forwardedUnit)
+        : await unitsNamed(name, source),
+    );
   }
   if (units.length === 0) units.push(...unitsOf(baseline, values.part));
   // The suite waits two minutes for a server that cannot start, each time.
