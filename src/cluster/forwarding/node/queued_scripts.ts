@@ -7,15 +7,15 @@
 import type { Client } from "../../../commands/client.ts";
 import type { CommandEntry, CommandTable } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import type { Access } from "../../../server/execution/access.ts";
 import { frameOf } from "../../bus/frame_writer.ts";
 import { frameArguments, frameBytes } from "./frame_request.ts";
+import type { ReadAheadParts } from "./read_ahead.ts";
 
 /** Parts of the server that queued scripts use. */
 export interface QueuedScriptParts {
   readonly core: Core;
-  readonly table: Pick<CommandTable, "names">;
-  readonly access: Pick<Access, "findDenial">;
+  readonly table: CommandTable;
+  readonly access: ReadAheadParts["access"];
   readonly scripting: {
     find(ptr: number): { readonly source: Uint8Array } | undefined;
     load(ptr: number, length: number, isLasting: boolean): unknown;
