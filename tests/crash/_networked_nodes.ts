@@ -8,7 +8,8 @@ import { Namespaces, type NetworkMachine } from "../_support/namespaces.ts";
 export const PORT = 6379;
 const ETCD_PORT = 2379;
 const POLL_MS = 20;
-const WAIT_MS_MAX = 60_000;
+/** On an overloaded machine, the restart of a node alone can take a minute. */
+const WAIT_MS_MAX = 180_000;
 
 /** Declares a test that is skipped where there are no namespaces or no etcd. */
 export function networkTest(name: string, body: () => Promise<void>): void {
