@@ -81,10 +81,14 @@ function waitHandler(call: Call): void {
 function writtenBy(
   { client, services: { effects, replication } }: Call,
 ): Pick<Client, "writtenOffset" | "writtenPosition"> {
-  if (client.origin === undefined && !client.isScript) return client;
+  const { offset } = replication.stream;
+  if (client.origin !== undefined || client.isScript) {
+    return { writtenOffset: offset, writtenPosition: effects.offset };
+  }
   return {
-    writtenOffset: replication.stream.offset,
-    writtenPosition: effects.offset,
+    // The stream may have restarted at a lower offset since, as after CLUSTER RESET.
+    writtenOffset: Math.min(client.writtenOffset, offset),
+    writtenPosition: client.writtenPosition,
   };
 }
 

@@ -2,7 +2,13 @@
 
 import { strict as assert } from "node:assert";
 import { simulate } from "../../../_support/simulation/mod.ts";
-import { nodeIdOf, startCluster, startNode, untilInSync } from "./_nodes.ts";
+import {
+  addReplicas,
+  nodeIdOf,
+  startCluster,
+  startNode,
+  untilInSync,
+} from "./_nodes.ts";
 
 /** More than the microtasks between the end of a flush and entering the next shard. */
 const MICROTASKS = 10;
@@ -28,5 +34,17 @@ Deno.test("a node whose view changes just as it has dropped its data joins its n
     await replica.call("CLUSTER", "REPLICATE", await nodeIdOf(master));
     await untilInSync(world, master, 2);
     assert.equal(flushCount, 1);
+  });
+});
+
+Deno.test("WAIT counts the replicas for a client whose last write was before CLUSTER RESET", async () => {
+  await simulate(async (world) => {
+    const [master] = await startCluster(world, 1);
+    await master.call("SET", "a", "x".repeat(10_000));
+    await master.call("FLUSHALL");
+    await master.call("CLUSTER", "RESET", "HARD");
+    await master.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
+    await addReplicas(world, master, 1);
+    assert.equal(await master.call("WAIT", 1, 2000), 1);
   });
 });
