@@ -39,7 +39,7 @@ export function hostInThread(args: readonly string[], note: Note): Host {
     if (output === undefined) hear(message);
     else take(output);
   });
-  worker.on("error", (error) => note(error.stack ?? String(error)));
+  worker.on("error", (error: Error) => note(error.stack ?? String(error)));
   worker.unref();
   return {
     send: (message) => worker.postMessage(message),

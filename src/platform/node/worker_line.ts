@@ -17,7 +17,7 @@ export function startWorker(
     send: (message, transfer) => worker.postMessage(message, transfer),
     listen: (hear, failed) => {
       worker.on("message", hear);
-      worker.on("error", (error) => failed(error.message));
+      worker.on("error", (error: Error) => failed(error.message));
     },
     close: () => void worker.terminate(),
   };
