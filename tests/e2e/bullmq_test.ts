@@ -432,7 +432,7 @@ Deno.test({
   fn: async (context) => {
     const options = ["--cluster-forward", "yes"];
     await using cluster = await TestCluster.create(3, { options });
-    // One tag for all queues: scripts need their keys in one shard.
+    // One tag for all queues keeps their scripts in one shard.
     const prefix = "{bull}";
     using client = await cluster.nodes[0].connect();
     const slot = Number(await client.call("CLUSTER", "KEYSLOT", prefix));
