@@ -18,6 +18,7 @@ import { UNSERVED } from "./plan.ts";
 import { ReplyError, ReplyScanner } from "./reply_scanner.ts";
 import type { Persona, Session, SessionUser, WaitRest } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
+import { PATIENCE_MS, UNREACHABLE, UNSETTLED } from "./unavailable.ts";
 import { WaitLimit } from "./wait_limit.ts";
 
 /** Receives the reply of an order. */
@@ -81,17 +82,12 @@ export interface PipelineParts {
   onLost(): void;
 }
 
-/** Time in which somebody must be found who runs a command. */
-const PATIENCE_MS = 5000;
 const RETRY_MS_MIN = 5;
 const RETRY_MS_MAX = 100;
 /** So many nodes may point to others before it is given a little time. */
 const DETOURS_MAX = 4;
 
 const ASKING = toBytes("*1\r\n$6\r\nASKING\r\n");
-const UNREACHABLE = "CLUSTERDOWN The node that serves the keys is unreachable";
-const UNSETTLED =
-  "CLUSTERDOWN The nodes disagree about which one serves the keys";
 const APART = "CROSSSLOT Keys in request no longer hash to the same shard";
 
 /** The node that the first order was sent on to. */

@@ -2,7 +2,9 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../base/limits.ts";
+import { sleep } from "../../base/sleep.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
+import { PATIENCE_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
 import { OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
 import type { Author } from "./messages.ts";
@@ -12,8 +14,6 @@ import {
   type TransactionWaiter,
 } from "./transaction.ts";
 
-/** Time in which the shards must be found, as for any forwarded command. */
-const PATIENCE_MS = 5000;
 const RETRY_MS_MIN = 2;
 const RETRY_MS_MAX = 100;
 /** A transaction that meets other locks at each attempt then locks everything, and so ends. */
@@ -161,6 +161,5 @@ export class Coordinator {
 }
 
 function backOff(retries: number): Promise<void> {
-  const delayMs = Math.min(RETRY_MS_MIN * 2 ** retries, RETRY_MS_MAX);
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
+  return sleep(Math.min(RETRY_MS_MIN * 2 ** retries, RETRY_MS_MAX));
 }

@@ -14,9 +14,6 @@ export const TOO_SLOW = `ERR The cross-shard transaction exceeds the limit of ${
   TRANSACTION_MS_MAX / 1000
 } seconds and was rolled back`;
 
-export const UNREACHABLE =
-  "CLUSTERDOWN The node that serves the keys is unreachable";
-
 /** Nothing has changed, and another attempt may succeed. The message is an error text. */
 export class Retry {
   readonly message: string;

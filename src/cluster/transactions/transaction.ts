@@ -8,6 +8,7 @@ import { strict as assert } from "node:assert";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
+import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
 import type { Channel, Channels } from "./channels.ts";
 import {
   OutcomeUnknown,
@@ -15,7 +16,6 @@ import {
   Retry,
   TOO_LARGE,
   TOO_SLOW,
-  UNREACHABLE,
 } from "./errors.ts";
 import type {
   Author,
@@ -85,8 +85,6 @@ class Branch {
 const SEQUENTIAL_SHARDS_MAX = 2;
 /** The bytes that are counted for each argument besides its own. */
 const ARGUMENT_BYTES = 8;
-const UNSETTLED =
-  "CLUSTERDOWN The nodes disagree about which one serves the keys";
 
 /** See the top of the file. */
 export class Transaction {

@@ -2,6 +2,7 @@
 
 import type { Clock } from "../../../base/interfaces.ts";
 import type { ClusterView } from "../../topology/view.ts";
+import { UNSETTLED } from "../../forwarding/unavailable.ts";
 import { Retry } from "../errors.ts";
 import type { RunRequest } from "../messages.ts";
 
@@ -19,8 +20,6 @@ export interface SlotChecksParts {
   isInTransit(isConcerned: (slot: number) => boolean): boolean;
 }
 
-const UNSETTLED =
-  "CLUSTERDOWN The nodes disagree about which one serves the keys";
 const MOVING = "TRYAGAIN The keys are being migrated to another node";
 
 /** If locks do not go, such as those of a transaction in doubt, slots open again for as long. */

@@ -3,6 +3,7 @@
  * the participant for its shard.
  */
 
+import { sleep } from "../../../base/sleep.ts";
 import type { Random } from "../../../base/interfaces.ts";
 import { randomId } from "../../../base/random_id.ts";
 import type { Keyspace } from "../../../keyspace/mod.ts";
@@ -230,7 +231,7 @@ export class Transactions {
     const untilMs = clock.monotonicMs() + FREE_MS_MAX;
     while (!this.drain(slots)) {
       if (this.#isClosed || clock.monotonicMs() > untilMs) return false;
-      await new Promise((resolve) => setTimeout(resolve, FREE_POLL_MS));
+      await sleep(FREE_POLL_MS);
     }
     return true;
   }
