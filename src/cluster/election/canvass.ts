@@ -3,8 +3,10 @@
  * hears one, and which copy it holds.
  */
 
+import { RetryInterval } from "../retry_interval.ts";
 import type { Here, LeaderName } from "./messages.ts";
 import { isListed, type ListedCopy } from "./record.ts";
+import { isRecordCheck } from "./record_check.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
 
@@ -20,6 +22,7 @@ export class Canvass {
   readonly #store: StoreDialogue;
   #sinceMs: number | undefined = undefined;
   #askedMs = -Infinity;
+  readonly #retry = new RetryInterval();
   #question = "";
   #questionCount = 0;
   /** Copies that were listed when the question was asked. */
@@ -48,16 +51,21 @@ export class Canvass {
       .filter((name) => name !== node);
   }
 
+  get #intervalMs(): number {
+    return this.#retry.ms(this.#store.pauseMs);
+  }
+
   /** Asks all, and the store, again and again. */
   ask(): void {
     const { nowMs, run } = this.#state;
     this.#store.read();
-    const isDue = this.#state.isPast(this.#askedMs + this.#store.pauseMs);
+    const isDue = this.#state.isPast(this.#askedMs + this.#intervalMs);
     if (this.#sinceMs === undefined) {
       this.#sinceMs = nowMs;
       this.#answers.clear();
     } else if (!isDue) return;
     this.#askedMs = nowMs;
+    this.#retry.advance();
     this.#question = `${run}/${++this.#questionCount}`;
     this.#listed = this.#store.record?.inSync ?? [];
     for (const copy of this.#gone) {
@@ -78,7 +86,11 @@ export class Canvass {
       this.rumoured = { node: leader.node, epoch: leader.epoch };
     }
     // An earlier process of the node may have answered an earlier question.
-    if (question !== this.#question) return;
+    if (question !== this.#question) {
+      const isLate = question !== "" && !isRecordCheck(here);
+      if (isLate) this.#retry.noteLateAnswer();
+      return;
+    }
     this.#answers.set(node, { here, cameMs: this.#state.nowMs });
     for (const listed of this.#listed) {
       if (listed.node === node && listed.copy !== copy) {
@@ -89,7 +101,7 @@ export class Canvass {
 
   /** The latest answers, by node, without those of nodes that have fallen silent. */
   get answers(): ReadonlyMap<string, Answer> {
-    const leastMs = this.#state.nowMs - 3 * this.#store.pauseMs;
+    const leastMs = this.#state.nowMs - 3 * this.#intervalMs;
     return new Map(
       [...this.#answers].filter(([, { cameMs }]) => cameMs >= leastMs),
     );

@@ -6,6 +6,7 @@
  *    └── disconnected, declined, silence, another leader ─────────┘
  */
 
+import { RetryInterval } from "../retry_interval.ts";
 import type { Accept, Decline, Heartbeat, LeaderName } from "./messages.ts";
 import type { MemberState } from "./state.ts";
 import type { StoreDialogue } from "./store_dialogue.ts";
@@ -24,6 +25,7 @@ export class Following {
   #attempt = 0;
   #leader: LeaderName = { node: "", epoch: -1 };
   #askedMs = -Infinity;
+  readonly #retry = new RetryInterval();
   /** The answer that a snapshot belongs to. */
   #accepted: Accept | undefined = undefined;
   /** Of the latest heartbeat: when it was sent, by the leader's clock, and when it came. */
@@ -123,7 +125,7 @@ export class Following {
         // A snapshot is worth waiting for.
         ? this.#phase === "following" &&
           this.isSilentSince(sinceMs)
-        : this.#state.isPast(this.#askedMs + pauseMs);
+        : this.#state.isPast(this.#askedMs + this.#retry.ms(pauseMs));
       if (!isDue) return;
     }
     this.stop();
@@ -132,6 +134,7 @@ export class Following {
     this.#phase = "asking";
     this.#leader = leader;
     this.#askedMs = nowMs;
+    this.#retry.advance();
     const attempt = ++this.#attempt;
     this.#link = `${run}/${attempt}`;
     const { copy, acceptedEpoch, position } = held;
@@ -189,9 +192,16 @@ export class Following {
     return link === this.#link && epoch >= this.#leastEpoch;
   }
 
+  /** {@linkcode #isDue} for an answer to `follow`. */
+  #takesAnswer(message: Accept | Decline): boolean {
+    const isLate = this.#phase === "asking" && message.link !== this.#link;
+    if (isLate) this.#retry.noteLateAnswer();
+    return this.#isDue(message);
+  }
+
   /** The leader takes it as a replica. */
   begin(message: Accept): void {
-    if (this.#phase !== "asking" || !this.#isDue(message)) return;
+    if (this.#phase !== "asking" || !this.#takesAnswer(message)) return;
     const { kind, link, epoch, epochs } = message;
     const { held } = this.#state;
     // Another was elected, so its own request to lead will never be done.
@@ -236,14 +246,14 @@ export class Following {
 
   /** The leader lacks effects of this copy, which it may not drop. */
   noteAhead(message: Decline): void {
-    if (!this.#isDue(message)) return;
+    if (!this.#takesAnswer(message)) return;
     this.stop();
     this.aheadOfEpoch = message.epoch; // R20
   }
 
   /** The leader takes this node for one that is leaving. Returns whether it is. */
   dismiss(message: Decline): boolean {
-    if (!this.#isDue(message)) return false;
+    if (!this.#takesAnswer(message)) return false;
     this.stop();
     return this.#state.settings.isLeaving;
   }

@@ -14,8 +14,8 @@ import type { StoreDialogue } from "./store_dialogue.ts";
 const LONG_STALL = 4;
 const RECORD_QUESTION = "/record/";
 
-/** Whether a `where` comes from a node that doubts the record. */
-export function isRecordCheck({ question }: Where): boolean {
+/** Whether a question is that of a node that doubts the record. */
+export function isRecordCheck({ question }: Where | Here): boolean {
   return question.includes(RECORD_QUESTION);
 }
 

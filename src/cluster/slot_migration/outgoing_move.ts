@@ -8,6 +8,7 @@
  *                                                                    cancelled
  */
 
+import { RetryInterval } from "../retry_interval.ts";
 import type { MoveEvent, SlotTable } from "./events.ts";
 import { type Attempt, type Have, isSame } from "./messages.ts";
 import type { MoveState } from "./state.ts";
@@ -40,6 +41,8 @@ export class OutgoingMove {
   readonly to: string;
   #seenTable: SlotTable | undefined = undefined;
   #wasOwner = false;
+  /** How long an offer waits for its answer. */
+  readonly offers: RetryInterval = new RetryInterval();
   readonly #state: MoveState;
   readonly #newAttempt: () => Attempt;
   #phase: "waiting" | "offered" | "copying" | "paused" | "asked" = "waiting";
@@ -149,7 +152,7 @@ export class OutgoingMove {
     if (this.#phase === "paused") {
       this.#state.isPast(this.#pauseEndMs);
     } else if (this.#phase === "offered") {
-      this.#state.isPast(this.#sinceMs + 2 * retryMs);
+      this.#state.isPast(this.#offerEndMs);
     } else this.#state.isPast(this.#sinceMs + retryMs);
   }
 
@@ -196,12 +199,16 @@ export class OutgoingMove {
     this.#attempt = attempt;
     const { slots } = this;
     this.#state.send(leader.node, { kind: "offer", attempt, slots });
+    this.offers.advance();
     this.#enter("offered");
   }
 
   #offerAgain(): void {
-    const { retryMs } = this.#state.settings;
-    if (this.#state.isPast(this.#sinceMs + 2 * retryMs)) this.#restart();
+    if (this.#state.isPast(this.#offerEndMs)) this.#restart();
+  }
+
+  get #offerEndMs(): number {
+    return this.#sinceMs + this.offers.ms(2 * this.#state.settings.retryMs);
   }
 
   /** Gives the attempt up, before anything has been asked for, and begins another. */

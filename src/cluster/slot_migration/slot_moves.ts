@@ -115,9 +115,12 @@ export class SlotMoves {
     switch (message.kind) {
       case "offer":
         return this.#consider(from, message);
-      case "accept":
-        return this.#outgoing.find((one) => one.isOf(attempt))
-          ?.accept(from, message.epoch);
+      case "accept": {
+        const move = this.#outgoing.find((one) => one.isOf(attempt));
+        if (move !== undefined) return move.accept(from, message.epoch);
+        for (const { offers } of this.#outgoing) offers.noteLateAnswer();
+        return;
+      }
       case "have": {
         const move = this.#outgoing.find((one) => one.isOf(attempt));
         if (move !== undefined) return move.advance(message);

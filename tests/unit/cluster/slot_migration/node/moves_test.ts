@@ -446,6 +446,17 @@ Deno.test("slots move to a node that is far away, while clients write without a 
   });
 });
 
+Deno.test("slots move although a round trip takes longer than the wait for an answer to an offer", async () => {
+  await simulate(async (world) => {
+    const [first, second] = await startCluster(world, 2);
+    await first.call("SET", "b", "1");
+    world.network.setQuality(first.machine, second.machine, { latencyMs: 250 });
+    await second.call("CLUSTER", "MIGRATION", "IMPORT", SLOT, SLOT);
+    await untilMoved(world, second);
+    assert.equal(await second.call("GET", "b"), "1");
+  });
+});
+
 /** Commands for something that expires. */
 interface Mortal {
   readonly make: (key: string, ttlMs: number) => (string | number)[][];
