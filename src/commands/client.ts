@@ -224,6 +224,8 @@ export class Client implements Subscriber {
   inMulti = false;
   /** EXEC must fail: a command was rejected while queueing. */
   multiFailed = false;
+  /** The reason, if this is a proxy client: its own client hears only the reply to EXEC. */
+  unseenRefusal: string | undefined = undefined;
   /** EXEC must give null: a watched key changed. */
   isDirtyCas = false;
   queue: QueuedCommand[] = [];

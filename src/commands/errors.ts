@@ -21,9 +21,15 @@ export const STRING_TOO_LONG =
   "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 export const WOULD_OVERFLOW = "ERR increment or decrement would overflow";
 export const NO_AUTH = "NOAUTH Authentication required.";
-export const EXEC_ABORT =
-  "EXECABORT Transaction discarded because of previous errors.";
 export const SAME_OBJECT = "ERR source and destination objects are the same";
+
+/** The reply of an EXEC that runs nothing; with the error that caused it, unless the client has seen that. */
+export function execAbort(refusal?: string): string {
+  const start = "EXECABORT Transaction discarded because of";
+  return refusal === undefined
+    ? `${start} previous errors.`
+    : `${start}: ${refusal.replace(/^ERR /, "")}`;
+}
 
 /** For clients that go to the master themselves: CLIENT CAPA REDIRECT. */
 export function redirect(host: string, port: number): string {

@@ -62,8 +62,9 @@ function execHandler(call: Call): void {
   }
   // The reply tells whether watched keys have changed.
   client.knowsData ||= client.watched.length > 0 || client.isDirtyCas;
-  if (client.multiFailed) call.reply.error(errors.EXEC_ABORT);
-  else if (client.isDirtyCas || services.watches.anyExpired(client)) {
+  if (client.multiFailed) {
+    call.reply.error(errors.execAbort(client.unseenRefusal));
+  } else if (client.isDirtyCas || services.watches.anyExpired(client)) {
     call.reply.nullArray();
   } else {
     services.watches.unwatchAll(client);

@@ -3,6 +3,7 @@
 import type { Call } from "../../commands/call.ts";
 import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
+import { execAbort } from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Monitors } from "./monitor.ts";
@@ -52,6 +53,9 @@ export class Rejections {
       return;
     }
     flagTransaction(client);
+    if (client.origin !== undefined && client.inMulti) {
+      client.unseenRefusal ??= text;
+    }
     if (entry.subcommands.length > 0 && x.frameCount() > 1) {
       // No command at all, so none to count it for.
       client.lastCommand = undefined;
@@ -72,11 +76,7 @@ export class Rejections {
   /** EXEC that is itself refused ends the transaction, with the reason. */
   #abortExec(client: Client, text: string): void {
     discardTransaction(this.#services, client);
-    const message = text.replace(/^ERR /, "");
-    this.#errorReply(
-      client,
-      `EXECABORT Transaction discarded because of: ${message}`,
-    );
+    this.#errorReply(client, execAbort(text));
     // Monitors have been told of MULTI, so they are told of its end.
     const { monitors } = this.#parts;
     if (monitors.isActive) monitors.feed(client);

@@ -40,6 +40,7 @@ export function discardTransaction(services: Services, client: Client): void {
   client.multiBytes = 0;
   client.inMulti = false;
   client.multiFailed = false;
+  client.unseenRefusal = undefined;
   client.isDirtyCas = false;
   services.watches.unwatchAll(client);
   client.forwarded?.endTransaction();

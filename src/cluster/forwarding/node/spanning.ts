@@ -6,7 +6,7 @@ import { latin1FromBytes } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import { AT_WORK, type Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
-import { OUT_OF_MEMORY } from "../../../commands/errors.ts";
+import { execAbort, OUT_OF_MEMORY } from "../../../commands/errors.ts";
 import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
 import { NO_TOUCH, type Statement } from "../../transactions/messages.ts";
 import type {
@@ -83,9 +83,7 @@ export class Spanning {
       const running = this.#transactions.exec(client, queue, watched, end);
       return this.#reply(state, entry, running);
     }
-    const reason = queue.replace(/^ERR /, "");
-    const text = `EXECABORT Transaction discarded because of: ${reason}`;
-    this.#reply(state, entry, failed(text));
+    this.#reply(state, entry, failed(execAbort(queue)));
     end();
   }
 

@@ -4,7 +4,7 @@ import type { Random } from "../../../base/interfaces.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
-import { OUT_OF_MEMORY } from "../../../commands/errors.ts";
+import { execAbort, OUT_OF_MEMORY } from "../../../commands/errors.ts";
 import { getKeys } from "../../../commands/key_positions.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
@@ -183,9 +183,7 @@ export class ClientTransactions {
     if (!isKnown) throw error;
     const text = error instanceof Refusal ? error.message : OUT_OF_MEMORY;
     const whole = isExec && !/^(CLUSTERDOWN|TRYAGAIN) /.test(text)
-      ? `EXECABORT Transaction discarded because of: ${
-        text.replace(/^ERR /, "")
-      }`
+      ? execAbort(text)
       : text;
     this.#parts.stats.countError(whole);
     return errorReply(whole);

@@ -183,6 +183,13 @@ spanning(
       "EXEC",
     );
     assert.match(replies.at(-1), /^-EXECABORT .*OOM/);
+    const inOneShard = await pipeline(
+      client,
+      "MULTI",
+      `INCR ${keys[2]}`,
+      "EXEC",
+    );
+    assert.match(inOneShard.at(-1), /^-EXECABORT .*because of: OOM/);
     assert.equal(await client.call("DEL", ...keys), 0);
   },
 );
