@@ -59,6 +59,22 @@ export function hasOneKey(entry: CommandEntry, count: number): boolean {
     POLICIES[fullName]?.kind !== "here";
 }
 
+function isPlain(entry: CommandEntry, count: number): boolean {
+  return hasOneKey(entry, count) && !isArityWrong(entry, count);
+}
+
+function isSame(
+  bytes: Uint8Array,
+  one: number,
+  other: number,
+  length: number,
+): boolean {
+  for (let i = 0; i < length; i++) {
+    if (bytes[one + i] !== bytes[other + i]) return false;
+  }
+  return true;
+}
+
 /** See the top of the file. */
 export class ReadAhead {
   readonly #parts: ReadAheadParts;
@@ -81,10 +97,19 @@ export class ReadAhead {
     const limit = Math.min(end, first + FORWARDED_BYTES_MAX);
     const spans = this.#spans;
     let start = first;
+    // Pipelines repeat a command, whose name is then neither decoded nor looked up again.
+    let entry: CommandEntry | undefined = undefined;
+    let headBytes = 0;
+    let previous = first;
     while (scatter.count < FORWARDED_COMMANDS_MAX) {
       const count = this.#read(core.u8, start, limit);
-      const entry = count < 2 ? undefined : this.#entryOf(spans[0], spans[1]);
-      if (entry === undefined || !this.#isPlain(client, entry, count)) break;
+      if (count < 2) break;
+      if (entry === undefined || !isSame(core.u8, previous, start, headBytes)) {
+        entry = this.#entryOf(spans[0], spans[1]);
+        if (entry === undefined || !isPlain(entry, count)) break;
+        headBytes = spans[0] + spans[1] - start;
+      }
+      if (!this.#isAllowed(client, entry, count)) break;
       const slot = x.keySlot(spans[2], spans[3]);
       const node = map.leaderOf(slot);
       if (node === undefined) break;
@@ -97,6 +122,7 @@ export class ReadAhead {
         isRepeatable,
       };
       scatter.add(node, command);
+      previous = start;
       start = this.#at;
       client.commandsProcessed++;
       client.lastCommand = entry;
@@ -104,8 +130,7 @@ export class ReadAhead {
     x.laneInput(x.laneState(), start, end - start);
   }
 
-  #isPlain(client: Client, entry: CommandEntry, count: number): boolean {
-    if (!hasOneKey(entry, count) || isArityWrong(entry, count)) return false;
+  #isAllowed(client: Client, entry: CommandEntry, count: number): boolean {
     if (client.user.runsEverything) return true;
     const { access, core: { x } } = this.#parts;
     x.frameClear();
