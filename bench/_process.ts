@@ -145,17 +145,7 @@ export class BenchServer {
 
   /** CPU time of all threads it has now, in nanoseconds; exact while it waits. */
   cpuNs(): number {
-    const directory = `/proc/${this.pid}/task`;
-    let sum = 0;
-    for (const { name } of Deno.readDirSync(directory)) {
-      try {
-        const text = Deno.readTextFileSync(`${directory}/${name}/schedstat`);
-        sum += Number(text.split(" ")[0]);
-      } catch {
-        // A thread of the runtime's pool has ended meanwhile.
-      }
-    }
-    return sum;
+    return cpuNsOf(this.pid);
   }
 
   /** The part of {@linkcode cpuNs} that the main thread used. */
@@ -212,6 +202,21 @@ export class BenchServer {
   }
 }
 
+/** See {@linkcode BenchServer.cpuNs}. */
+export function cpuNsOf(pid: number): number {
+  const directory = `/proc/${pid}/task`;
+  let sum = 0;
+  for (const { name } of Deno.readDirSync(directory)) {
+    try {
+      const text = Deno.readTextFileSync(`${directory}/${name}/schedstat`);
+      sum += Number(text.split(" ")[0]);
+    } catch {
+      // A thread of the runtime's pool has ended meanwhile.
+    }
+  }
+  return sum;
+}
+
 function statusBytes(pid: number, field: string): number {
   const status = Deno.readTextFileSync(`/proc/${pid}/status`);
   const match = new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(status);
@@ -222,7 +227,7 @@ function statusBytes(pid: number, field: string): number {
 let nextPort = FIRST_PORT;
 
 /** A loopback port of the bench's range that was free a moment ago, as was its bus port. */
-function findFreePort(): number {
+export function findFreePort(): number {
   for (let attempt = FIRST_PORT; attempt <= LAST_PORT; attempt++) {
     const port = nextPort;
     nextPort = nextPort === LAST_PORT ? FIRST_PORT : nextPort + 1;

@@ -2,12 +2,13 @@
  * Measures what continuous backup costs, and how far behind it is:
  *
  *   deno run --allow-all bench/backup.ts [--engines memory,lsm] [--pipelines 1,16]
- *     [--rounds N] [--seconds N] [--compress]
+ *     [--rounds N] [--seconds N] [--compress] [--peer REDIS-SERVER]
  *
  * Two servers take SET from 50 clients in alternating rounds, and `aikv-backup run`
  * archives one of them to a temporary directory. The program shares this machine, so with
  * few cores its own work lowers the throughput too; the server's CPU time per request
  * shows the cost with the program elsewhere. The lag is the age of the latest stored write.
+ * `--peer` also measures what Redis pays for a log of its writes, an append-only file.
  */
 
 import { parseArgs } from "node:util";
@@ -31,6 +32,7 @@ const { values } = parseArgs({
     pipelines: { ...text, default: "1,16" },
     rounds: { ...text, default: "5" },
     seconds: { ...text, default: "2" },
+    peer: text,
     compress: { type: "boolean", default: false },
   },
 });
@@ -70,7 +72,6 @@ async function runRound(server: BenchServer, load: Load, pipeline: number) {
 
 async function compare(
   servers: Readonly<Record<typeof SIDES[number], BenchServer>>,
-  archive: string,
   pipeline: number,
 ): Promise<void> {
   const shape = { test: "set", pipeline, clients: CLIENTS };
@@ -78,12 +79,7 @@ async function compare(
   using archivedLoad = await Load.connect(servers.with.port, shape);
   const loads = { without: plainLoad, with: archivedLoad };
   const medians = new Medians();
-  const lagsMs: number[] = [];
   const ratios: number[] = [];
-  const sampler = setInterval(
-    () => lagsMs.push(Date.now() - storedMs(archive)),
-    SAMPLE_MS,
-  );
   // The first round warms both servers up.
   for (let round = 0; round <= Number(values.rounds); round++) {
     const rates = { without: 0, with: 0 };
@@ -94,14 +90,32 @@ async function compare(
     }
     if (round > 0) ratios.push(rates.with / rates.without);
   }
-  clearInterval(sampler);
   medians.print();
   const cost = (100 * (1 - median(ratios))).toFixed(1);
+  console.log(`Cost ${cost}% of throughput`);
+}
+
+/** Reports how far behind an archive is during some work. */
+async function watchLag(archive: string, work: Promise<void>): Promise<void> {
+  const lagsMs: number[] = [];
+  const sampler = setInterval(
+    () => lagsMs.push(Date.now() - storedMs(archive)),
+    SAMPLE_MS,
+  );
+  await work.finally(() => clearInterval(sampler));
   const [usual, most] = [median(lagsMs), Math.max(...lagsMs)]
     .map((ms) => (ms / 1000).toFixed(2));
-  console.log(
-    `Cost ${cost}% of throughput; lag ${usual} s, at most ${most} s\n`,
-  );
+  console.log(`Lag ${usual} s, at most ${most} s\n`);
+}
+
+async function measurePeer(path: string, pipeline: number): Promise<void> {
+  console.log(`Redis, SET, ${CLIENTS} clients, ${pipeline} at a time`);
+  await using plain = await BenchServer.start("plain", path);
+  await using logged = await BenchServer.start("logged", path, [
+    ...["--appendonly", "yes", "--aof-timestamp-enabled", "yes"],
+    ...["--auto-aof-rewrite-percentage", "0"],
+  ]);
+  await compare({ without: plain, with: logged }, pipeline);
 }
 
 async function measure(engine: string, pipeline: number): Promise<void> {
@@ -135,7 +149,10 @@ async function measure(engine: string, pipeline: number): Promise<void> {
   const output = backup.output();
   try {
     await untilBackedUp(archived);
-    await compare({ without: plain, with: archived }, archive, pipeline);
+    await watchLag(
+      archive,
+      compare({ without: plain, with: archived }, pipeline),
+    );
   } finally {
     backup.kill("SIGTERM");
     const { stdout } = await output;
@@ -153,4 +170,7 @@ for (const engine of values.engines.split(",")) {
   for (const pipeline of values.pipelines.split(",")) {
     await measure(engine, Number(pipeline));
   }
+}
+for (const pipeline of values.peer ? values.pipelines.split(",") : []) {
+  await measurePeer(values.peer!, Number(pipeline));
 }

@@ -3,20 +3,22 @@
  * transactions and scripts over one shard and over two.
  *
  *   deno run --allow-all bench/forwarding.ts [--rounds N] [--seconds N] [--only REGEX]
- *     [--baseline SERVER]
+ *     [--baseline SERVER] [--peer REDIS-SERVER]
  *
  * 48 clients take turns at each load. "Direct" clients send each key to its owner; the
  * others use the first node, and the keys of their transactions are on the other two.
  * `--baseline` names the `bin/aikv-server` of another build, whose cluster gets the loads
- * that stay in one shard.
+ * that stay in one shard. `--peer` adds three Redis servers, used directly and through
+ * twemproxy (`nutcracker`).
  */
 
 import { parseArgs } from "node:util";
 import { slotOfKey } from "../tests/_support/slots.ts";
 import { formCluster, nodeOfSlot } from "./_cluster.ts";
 import { commandText, Load } from "./_load.ts";
-import { type BenchServer, DEFAULT_SERVER } from "./_process.ts";
+import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { inTurn, Medians } from "./_rounds.ts";
+import { type Endpoint, startTwemproxy } from "./_twemproxy.ts";
 
 const NODES = 3;
 const CLIENTS = 48;
@@ -32,6 +34,7 @@ const { values } = parseArgs({
     seconds: { ...text, default: "1" },
     only: { ...text, default: "" },
     baseline: text,
+    peer: text,
   },
 });
 
@@ -109,12 +112,35 @@ const SCENARIOS = [
 /** A scenario's clients on a cluster. */
 interface Side {
   readonly name: string;
-  readonly nodes: readonly BenchServer[];
+  /** The first is the one that forwards. */
+  readonly nodes: readonly Endpoint[];
   readonly loads: readonly Load[];
   readonly operationsATurn: number;
 }
 
-async function sidesOf(
+async function sideOf(
+  stack: AsyncDisposableStack,
+  { name, pipeline, commands = 1, isDirect, make }: Scenario,
+  nodes: readonly Endpoint[],
+  suffix: string,
+): Promise<Side> {
+  const targets = isDirect ? nodes : nodes.slice(0, 1);
+  const loads: Load[] = [];
+  for (const [node, { port }] of targets.entries()) {
+    const clients = CLIENTS / targets.length;
+    const shape = {
+      test: "",
+      pipeline,
+      clients,
+      make: (at: number) => make(at, node),
+    };
+    loads.push(stack.use(await Load.connect(port, shape)));
+  }
+  const operationsATurn = CLIENTS * pipeline / commands;
+  return { name: name + suffix, nodes, loads, operationsATurn };
+}
+
+async function clusterSides(
   stack: AsyncDisposableStack,
   path: string,
   isBaseline: boolean,
@@ -127,27 +153,30 @@ async function sidesOf(
   }
   const sides: Side[] = [];
   for (const scenario of SCENARIOS) {
-    const { name, pipeline, commands = 1, isDirect, make } = scenario;
     if (isBaseline && !scenario.isInOneShard) continue;
-    const targets = isDirect ? nodes : nodes.slice(0, 1);
-    const loads: Load[] = [];
-    for (const [node, { port }] of targets.entries()) {
-      const clients = CLIENTS / targets.length;
-      const shape = {
-        test: "",
-        pipeline,
-        clients,
-        make: (at: number) => make(at, node),
-      };
-      loads.push(stack.use(await Load.connect(port, shape)));
+    sides.push(
+      await sideOf(stack, scenario, nodes, isBaseline ? " (baseline)" : ""),
+    );
+  }
+  return sides;
+}
+
+async function peerSides(
+  stack: AsyncDisposableStack,
+  path: string,
+): Promise<Side[]> {
+  const servers: BenchServer[] = [];
+  while (servers.length < NODES) {
+    servers.push(stack.use(await BenchServer.start("Redis", path)));
+  }
+  const proxied = [await startTwemproxy(stack, servers), ...servers];
+  const sides: Side[] = [];
+  for (const scenario of SCENARIOS) {
+    if (scenario.isDirect) {
+      sides.push(await sideOf(stack, scenario, servers, " (Redis)"));
+    } else if (scenario.name.endsWith("all shards")) {
+      sides.push(await sideOf(stack, scenario, proxied, " (twemproxy)"));
     }
-    const operationsATurn = CLIENTS * pipeline / commands;
-    sides.push({
-      name: isBaseline ? `${name} (baseline)` : name,
-      nodes,
-      loads,
-      operationsATurn,
-    });
   }
   return sides;
 }
@@ -158,6 +187,7 @@ async function measure(
 ) {
   const cpuNs = () => nodes.reduce((sum, node) => sum + node.cpuNs(), 0);
   const [startMs, startNs] = [performance.now(), cpuNs()];
+  const firstStartNs = nodes[0].cpuNs();
   let operations = 0;
   while (performance.now() - startMs < seconds * 1000) {
     await Promise.all(loads.map((load) => load.run(TURNS_A_BURST)));
@@ -167,12 +197,16 @@ async function measure(
     "k operations per second": operations / (performance.now() - startMs),
     "CPU of all nodes per operation (µs)": (cpuNs() - startNs) / 1000 /
       operations,
+    "of the first (µs)": (nodes[0].cpuNs() - firstStartNs) / 1000 / operations,
   };
 }
 
 await using stack = new AsyncDisposableStack();
-const sides = await sidesOf(stack, DEFAULT_SERVER, false);
-if (values.baseline) sides.push(...await sidesOf(stack, values.baseline, true));
+const sides = await clusterSides(stack, DEFAULT_SERVER, false);
+if (values.baseline) {
+  sides.push(...await clusterSides(stack, values.baseline, true));
+}
+if (values.peer) sides.push(...await peerSides(stack, values.peer));
 for (const side of sides) await measure(side, WARM_UP_SECONDS);
 sides.sort((one, other) => one.name.localeCompare(other.name));
 const medians = new Medians();
