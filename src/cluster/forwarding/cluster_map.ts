@@ -63,10 +63,9 @@ export class ClusterMap implements Division, NodeMap, Places {
       return slot < 0 ? [] : [{ id, slot }];
     });
     this.shardCount = this.#places.length;
-    this.slotCount = owners.reduce(
-      (sum, owner) => owner === NOBODY ? sum : sum + 1,
-      0,
-    );
+    let slotCount = owners.length;
+    for (let at = -1; (at = owners.indexOf(NOBODY, at + 1)) >= 0;) slotCount--;
+    this.slotCount = slotCount;
     this.spansShards = sources.hasTransactions === true && this.shardCount > 1;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }

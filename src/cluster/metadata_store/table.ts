@@ -186,8 +186,10 @@ export class StoreTable {
     if (revision < this.#forgotten || revision > this.#revision) {
       return undefined;
     }
-    const first = this.#history.findIndex((step) => step.revision > revision);
-    return first < 0 ? [] : this.#history.slice(first);
+    const known = this.#history.findLastIndex((step) =>
+      step.revision <= revision
+    );
+    return this.#history.slice(known + 1);
   }
 
   watch(prefix: string, after: number, watcher: Watcher): Watch {

@@ -230,9 +230,12 @@ export class ClusterChanges {
   ): Promise<"done" | "refused" | "journaled" | "not leading" | "locked"> {
     const { hold, identity: { ids }, journal, leads, mirror } = this.#parts;
     const mine = shardOf(before, ids.node);
-    const lost = before.owners.flatMap((owner, slot) =>
-      owner === mine?.id && after.owners[slot] !== owner ? [slot] : []
-    );
+    const lost: number[] = [];
+    if (after.owners !== before.owners) {
+      before.owners.forEach((owner, slot) => {
+        if (owner === mine?.id && after.owners[slot] !== owner) lost.push(slot);
+      });
+    }
     // Keys that cannot leave must not come into a slot just before it is opened.
     const opened = [...shardOf(after, ids.node)?.migrating.keys() ?? []]
       .filter((slot) =>

@@ -68,6 +68,8 @@ export class ViewKeeper {
   readonly #copy: ClusterCopy;
   /** Facts about nodes that the store no longer has, or not yet. */
   #remembered: Remembered["facts"];
+  /** What each node of the view has published, and the text that it was parsed from. */
+  readonly #published = new Map<string, { text: string; facts: NodeFacts }>();
   /** When nodes have left the cluster, by their ids. */
   readonly #left = new Map<string, number>();
   readonly #onView: (view: ClusterView, before: ClusterView) => void;
@@ -234,7 +236,9 @@ export class ViewKeeper {
       if (nowMs - leftMs >= FORGOTTEN_MS) this.#left.delete(node);
     }
     for (const node of before.nodes.keys()) {
-      if (!this.#view.nodes.has(node)) this.#left.set(node, nowMs);
+      if (this.#view.nodes.has(node)) continue;
+      this.#left.set(node, nowMs);
+      this.#published.delete(node);
     }
     this.#remember(before);
     this.#onView(this.#view, before);
@@ -295,8 +299,16 @@ export class ViewKeeper {
     const entry = this.mirror.get(nodeKey(node));
     const facts = entry === undefined
       ? this.#remembered.get(node) ?? UNKNOWN_FACTS
-      : parseFacts(entry.value);
+      : this.#parsed(node, entry.value);
     return node === this.#parts.identity.ids.node ? this.#facts(facts) : facts;
+  }
+
+  #parsed(node: string, text: string): NodeFacts {
+    const known = this.#published.get(node);
+    if (known?.text === text) return known.facts;
+    const facts = parseFacts(text);
+    this.#published.set(node, { text, facts });
+    return facts;
   }
 
   /** Facts about this node: an address that others have met it by stays, also in another store. */

@@ -1,6 +1,7 @@
 /** Parts of a document replaced by others, and all that follows from that. */
 
 import type { ClusterDocument, Shard } from "./document.ts";
+import { ownedSlotsOf } from "./slots.ts";
 
 /**
  * The same with other owners. Slots that have changed hands are open no longer; a shard
@@ -12,8 +13,8 @@ export function withOwners(
 ): ClusterDocument {
   const owners = document.owners.map((owner, slot) => ownerOf(slot, owner));
   const shards = new Map(document.shards);
-  const hadSlots = new Set(document.owners);
-  const hasSlots = new Set(owners);
+  const hadSlots = ownedSlotsOf(document.owners).ranges;
+  const hasSlots = ownedSlotsOf(owners).ranges;
   const haveReplicas = [...shards.values()].some(({ nodes }) =>
     nodes.length > 1
   );

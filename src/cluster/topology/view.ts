@@ -132,10 +132,13 @@ export class ClusterView {
     table: Table,
     valueOf: (owner: ShardView | undefined) => number,
   ): Table {
-    const { places } = this.#slots;
-    const values = this.#owners.map(valueOf);
-    for (let slot = 0; slot < table.length; slot++) {
-      table[slot] = values[places[slot]];
+    table.fill(valueOf(undefined));
+    for (const shard of this.shards) {
+      const value = valueOf(shard);
+      for (const { first, last } of shard.slots) {
+        if (first === last) table[first] = value;
+        else table.fill(value, first, last + 1);
+      }
     }
     return table;
   }

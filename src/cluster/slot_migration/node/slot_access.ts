@@ -48,6 +48,8 @@ export interface SlotAccessParts {
 export class SlotAccess {
   readonly #parts: SlotAccessParts;
   readonly #access = new Uint8Array(SLOT_COUNT);
+  /** The slots whose keys may not change. */
+  #still: number[] = [];
   #view: ClusterView;
 
   constructor(parts: SlotAccessParts, view: ClusterView) {
@@ -74,6 +76,10 @@ export class SlotAccess {
 
   #tell(): void {
     const { blocking, routing } = this.#parts;
+    this.#still = [];
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      if (this.#access[slot] >= ACCESS_READS) this.#still.push(slot);
+    }
     // Keys stay as they are before anybody relies on that, and until nobody does.
     this.#update();
     routing.holds.restrict(this.#access.slice());
@@ -88,10 +94,8 @@ export class SlotAccess {
         owner === undefined || owner === myShard ? SLOT_OPEN : SLOT_HIDDEN,
     );
     for (const slot of myShard.importing.keys()) states[slot] = SLOT_OPEN;
-    for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      const isStill = states[slot] === SLOT_OPEN &&
-        this.#access[slot] >= ACCESS_READS;
-      if (isStill) states[slot] = SLOT_STILL;
+    for (const slot of this.#still) {
+      if (states[slot] === SLOT_OPEN) states[slot] = SLOT_STILL;
     }
     this.#parts.keyspace.slots?.setStates(states);
   }
