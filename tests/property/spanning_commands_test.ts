@@ -10,6 +10,7 @@ import type { SeededRandom } from "../_support/mod.ts";
 import { scaled } from "../_support/scale.ts";
 import { simulate } from "../_support/simulation/mod.ts";
 import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
+import { addReplicas, untilAgreed } from "../unit/cluster/node/_nodes.ts";
 
 const COUNT = scaled(1500, "AIKV_SPANNING_COMMANDS");
 
@@ -47,6 +48,7 @@ const TEMPLATES = [
   ...["XREAD COUNT # STREAMS x x 0 0|+", "XREAD BLOCK 5 STREAMS x x $ $|bad"],
   ...["XREADGROUP GROUP group c COUNT 1 NOACK STREAMS x x > >", "KEYS ?"],
   ...["JSON.MGET j j $", "JSON.MSET j $|$.a.b # j $ #|{", "DBSIZE"],
+  ...["SPUBLISH ? #", "PUBLISH ? #"],
 ];
 const KEY_TYPES = "lszkxhgj";
 const SCRIPT = `
@@ -110,9 +112,30 @@ Deno.test("the commands that are tried include all that name several keys", () =
   assert.deepEqual(missing.map(({ name }) => name), []);
 });
 
-Deno.test("commands on keys of several shards act as on one server", async () => {
+/** Gives each shard a replica, and has a client listen to all notifications. */
+async function addListeners(world, { servers }: ForwardingCluster) {
+  const replicas = [];
+  for (const server of servers) {
+    replicas.push(...await addReplicas(world, server, 1));
+  }
+  await untilAgreed(world, [...servers, ...replicas]);
+  await servers[0].call("CONFIG", "SET", "notify-keyspace-events", "KEAn");
+  await (await servers[0].connect()).call(
+    "SUBSCRIBE",
+    "__keyevent@0__:expired",
+  );
+}
+
+Deno.test("commands on keys of several shards act as on one server", () =>
+  compare(false));
+
+Deno.test("the same holds with replicas and notifications", () =>
+  compare(true));
+
+async function compare(hasListeners: boolean) {
   await simulate(async (world) => {
     const cluster = await ForwardingCluster.start(world, 3);
+    if (hasListeners) await addListeners(world, cluster);
     const alone = await world.start("alone");
     const random = world.random.fork();
     const single = await alone.connect();
@@ -181,4 +204,4 @@ Deno.test("commands on keys of several shards act as on one server", async () =>
       );
     }
   });
-});
+}

@@ -23,7 +23,7 @@ import {
 import { RedoLog } from "../redo_log.ts";
 import type { Session } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
-import type { Trials, Workspace } from "./trials.ts";
+import { selectOf, type Trials, type Workspace } from "./trials.ts";
 
 /** Parts of the server that a participant uses. */
 export interface ParticipantServer {
@@ -80,6 +80,8 @@ export class Branch implements Workspace {
 
 const NOT_SERVING =
   "CLUSTERDOWN The node that serves the keys is not available";
+/** The redo log of a branch that has only published messages. */
+const NO_EFFECTS = selectOf(0);
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
 
 /** See the top of the file. */
@@ -308,7 +310,7 @@ export class Participant {
     if (decider === undefined) throw new Retry(LOCKS_LOST);
     const { id, anchor, locks: { shared, exclusive, whole } } = branch;
     const slots = whole ? "all" : [...new Set([...exclusive, ...shared])];
-    const redo = Buffer.from(branch.redo.effects, "latin1");
+    const redo = Buffer.from(branch.redo.effects || NO_EFFECTS, "latin1");
     ledger.prepare({ id, anchor, decider, slots, redo });
     effects.close();
     branch.state = "prepared";

@@ -326,6 +326,7 @@ export class Trials {
   }
 }
 
-function selectOf(db: number): string {
+/** `SELECT` as RESP. */
+export function selectOf(db: number): string {
   return `*2\r\n$6\r\nSELECT\r\n$${String(db).length}\r\n${db}\r\n`;
 }
