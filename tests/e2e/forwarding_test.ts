@@ -156,3 +156,21 @@ Deno.test("ioredis has one Redis in any node, whatever its mode", async () => {
     }
   }
 });
+
+Deno.test("a cross-shard script that loops over its node's own key lets other clients in", async () => {
+  const options = ["--cluster-forward", "yes"];
+  await using cluster = await TestCluster.create(2, { options });
+  const [node] = cluster.nodes;
+  using looper = await node.connect();
+  using other = await node.connect();
+  // `b` is in the first half of the slots, and `a` in the second.
+  const script = `redis.call("get", "a")
+    while not redis.call("info", "commandstats"):find("cmdstat_echo") do
+      redis.call("get", "b")
+    end
+    return "stopped"`;
+  const ending = looper.call("EVAL", script, 2, "a", "b");
+  await sleep(200);
+  await other.call("ECHO", "stop");
+  assert.equal(await ending, "stopped");
+});

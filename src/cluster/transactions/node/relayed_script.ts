@@ -82,7 +82,7 @@ interface PendingCall {
 
 const PENDING_CALLS_MAX = 1000;
 const PENDING_BYTES_MAX = 1024 * 1024;
-/** A script that computes for so long lets other clients have their turn. */
+/** A script that has run for so long lets other clients have their turn. */
 const SLICE_MS = 5;
 const SELECTIVE_REPLICATION =
   "ERR redis.set_repl is not supported in a script that uses several shards";
@@ -136,6 +136,7 @@ export class RelayedScript implements ScriptHost {
     this.#client.protocol = 2;
     let proceed = (): Outcome => machine.interpret(this, script, given);
     let result: ScriptResult | undefined = undefined;
+    this.#beginSlice();
     for (;;) {
       this.#slice(found, () => {
         if (proceed() === "suspended") proceed = machine.park();
@@ -148,7 +149,11 @@ export class RelayedScript implements ScriptHost {
         const error = await this.#flush(script.name);
         if (error !== undefined) return { reply: error, hasFailed: true };
         if (result !== undefined) return result;
-      } else await this.#giveWay();
+      }
+      // This node's own shard answers in microtasks, which let no other client in.
+      if (this.#parts.clock.monotonicMs() > this.#sliceEndMs) {
+        await this.#giveWay();
+      }
       while (this.#parts.scripting.isBusy) await this.#giveWay();
     }
   }
@@ -158,6 +163,11 @@ export class RelayedScript implements ScriptHost {
       this.#parts.afterWaitingEvents(resolve)
     );
     this.#scope.check();
+    this.#beginSlice();
+  }
+
+  #beginSlice(): void {
+    this.#sliceEndMs = this.#parts.clock.monotonicMs() + SLICE_MS;
   }
 
   /** Has the command's own handler check its arguments; its error reply if it finds no script. */
@@ -175,9 +185,8 @@ export class RelayedScript implements ScriptHost {
 
   /** Runs Lua until it ends or is suspended. */
   #slice({ writer }: FoundScript, run: () => void): void {
-    const { clock, core: { x }, pubsub, turns } = this.#parts;
+    const { core: { x }, pubsub, turns } = this.#parts;
     turns.tick();
-    this.#sliceEndMs = clock.monotonicMs() + SLICE_MS;
     pubsub.hold = (deliver) => this.#scope.messages.push(deliver);
     try {
       this.#detached.inFrame(() =>
