@@ -1,5 +1,6 @@
 /** Applies a forwarding client's `CONFIG SET notify-keyspace-events` on the other nodes. */
 
+import { formatKeyspaceEvents } from "../../../config/keyspace_events.ts";
 import type { Config } from "../../../config/mod.ts";
 import type { FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
@@ -37,7 +38,11 @@ export function sendSetting(
       resolve();
     };
     links.reach(node).then(() => {
-      const [[, value]] = config.get([SETTING]);
+      // The form of CONFIG GET leaves out `n` behind `A`.
+      const value = formatKeyspaceEvents(
+        config.values.notifyKeyspaceEvents,
+        true,
+      );
       if (!links.open(node, SETTING_FLOWS, [value], untilEnd(end))) end();
     }, end);
   });

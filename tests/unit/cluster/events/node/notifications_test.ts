@@ -121,3 +121,16 @@ Deno.test("INFO keyspace adds up all shards, and keeps the last figures of one t
     }
   });
 });
+
+Deno.test("a class that CONFIG GET hides behind A reaches the other nodes", async () => {
+  await simulate(async (world) => {
+    const { nodes, keys } = await startShards(world);
+    await nodes[0].call("CONFIG", "SET", "notify-keyspace-events", "KAn");
+    const client = await listen(nodes[2], `PSUBSCRIBE ${PATTERN}`);
+    await nodes[0].call("SET", keys[1], 1);
+    assert.deepEqual(await heard(world, client), [
+      event(keys[1], "new"),
+      event(keys[1], "set"),
+    ]);
+  });
+});
