@@ -99,6 +99,8 @@ export interface ForwardedCommands {
   readonly gathersReplies: boolean;
   /** Nothing is watched elsewhere any more, or queued for another node. */
   endTransaction(): void;
+  /** Calls back once the next reply has been written. */
+  afterReply(callback: () => void): void;
 }
 
 /** The node that a client is connected to, if it is not this one. */

@@ -305,7 +305,10 @@ export class Tracking implements TrackingControl, TouchedListener {
    * Returns a function that invalidates those that the client may cache.
    */
   invalidator(client: Client, keys: readonly string[]): () => void {
-    const cached = this.#cachedOf(client, keys);
+    return this.#invalidatorOf(client, this.#cachedOf(client, keys));
+  }
+
+  #invalidatorOf(client: Client, cached: readonly string[]): () => void {
     return () => {
       if (client.tracking === undefined) return;
       // One message per key, as in Redis: redis-py fails on a list of MGET's keys.
@@ -333,13 +336,20 @@ export class Tracking implements TrackingControl, TouchedListener {
     };
   }
 
+  /**
+   * Like `tracker`, for keys that a script reads without having declared them. Its
+   * `CLIENT CACHING` has ended by then, so they are tracked in any case.
+   */
+  undeclaredTracker(client: Client, keys: readonly string[]): () => void {
+    const covered = coveredOf(client, keys);
+    return this.relay?.covers(client)
+      ? this.relay.track(client, covered)
+      : this.#invalidatorOf(client, covered);
+  }
+
   /** Those of the keys that the client's present command lets it cache. */
   #cachedOf(client: Client, keys: readonly string[]): readonly string[] {
-    const tracking = client.tracking!;
-    const prefixes = tracking.isBroadcast ? [...tracking.prefixes] : [""];
-    return this.#isNotWanted(tracking)
-      ? []
-      : keys.filter((key) => prefixes.some((one) => key.startsWith(one)));
+    return this.#isNotWanted(client.tracking!) ? [] : coveredOf(client, keys);
   }
 
   /** A client has been sent the reply of a forwarded command that read a key. */
@@ -617,4 +627,10 @@ export class Tracking implements TrackingControl, TouchedListener {
     client.port.push(ptr, text.length);
     core.x.outputSelect(selected);
   }
+}
+
+/** Those of the keys that have one of a tracking client's prefixes, if it has any. */
+function coveredOf({ tracking }: Client, keys: readonly string[]): string[] {
+  const prefixes = tracking!.isBroadcast ? [...tracking!.prefixes] : [""];
+  return keys.filter((key) => prefixes.some((one) => key.startsWith(one)));
 }

@@ -50,6 +50,7 @@ export class ClientCommands implements ForwardedCommands {
   #reply: (() => void) | undefined = undefined;
   /** A reply has begun. */
   #isReplying = false;
+  readonly #afterReply: (() => void)[] = [];
 
   constructor(parts: ClientCommandsParts, client: Client) {
     this.#parts = parts;
@@ -158,6 +159,16 @@ export class ClientCommands implements ForwardedCommands {
 
   // ------------------------------------------------------------------ replies
 
+  afterReply(callback: () => void): void {
+    this.#afterReply.push(callback);
+  }
+
+  /** A whole reply has been written. */
+  noteReplied(): void {
+    if (this.#afterReply.length === 0) return;
+    for (const callback of this.#afterReply.splice(0)) callback();
+  }
+
   /**
    * Takes the reply of a command.
    * @param isHeard the client wants to hear it (CLIENT REPLY)
@@ -169,7 +180,9 @@ export class ClientCommands implements ForwardedCommands {
       take: (bytes, isComplete) => {
         if (onReply !== undefined) first ??= bytes.slice(0, 3);
         if (isHeard) this.write(bytes, isComplete);
-        if (isComplete) onReply?.(first!);
+        if (!isComplete) return;
+        onReply?.(first!);
+        this.noteReplied();
       },
       refuse: (text) => {
         this.#parts.countError(text);

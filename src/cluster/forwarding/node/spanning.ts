@@ -233,6 +233,7 @@ export class Spanning {
       if (client.isClosed) return;
       if (isHeard) state.writeText(reply);
       afterReply?.();
+      state.noteReplied();
       client.port.flush();
       state.endWait();
     }, (error) => {

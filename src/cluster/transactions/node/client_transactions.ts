@@ -35,6 +35,9 @@ export interface ClientTransactionParts extends RelayedScriptParts {
     mayReadAllKeys(client: Client, entry: CommandEntry): boolean;
   };
   readonly effects: { close(): void };
+  readonly tracking: {
+    undeclaredTracker(client: Client, keys: readonly string[]): () => void;
+  };
   readonly stats: { countError(text: string): void };
   readonly whenSettled: (callback: () => void) => void;
 }
@@ -259,14 +262,19 @@ export class ClientTransactions {
     const { transaction } = context;
     const savepoint = transaction.savepoint();
     const published = messages.length;
+    const track = client.tracking && this.#readTracker(client, statement);
     const script = new RelayedScript(this.#parts, this.#detached, {
       caller: client,
       untilMs: job.untilMs,
       messages,
       isRelayed: this.#isRelayed,
       refusal: (one, entry) => this.refusal(client, one, entry),
-      run: async (statements) =>
-        (await execute(context, statements, random)).map(({ reply }) => reply),
+      run: async (statements) => {
+        track?.(statements);
+        return (await execute(context, statements, random)).map(({ reply }) =>
+          reply
+        );
+      },
       check: () => transaction.check(),
     });
     const { reply, hasFailed } = await script.run(statement);
@@ -275,6 +283,24 @@ export class ClientTransactions {
       messages.length = published;
     }
     return reply;
+  }
+
+  /** Returns a function that tracks what a script's calls read, besides its declared keys. */
+  #readTracker(
+    client: Client,
+    script: Statement,
+  ): (calls: readonly Statement[]) => void {
+    const keysOf = (one: Statement): string[] =>
+      this.#facts.keysOf(one).map(({ index }) => one.args[index]);
+    const known = new Set(keysOf(script));
+    return (calls) => {
+      const keys = calls.filter(({ name }) => !this.#facts.mayWrite(name))
+        .flatMap(keysOf).filter((key) => known.size < known.add(key).size);
+      if (keys.length === 0 || client.tracking === undefined) return;
+      client.forwarded!.afterReply(
+        this.#parts.tracking.undeclaredTracker(client, keys),
+      );
+    };
   }
 
   /** Runs a command without keys for its client. */

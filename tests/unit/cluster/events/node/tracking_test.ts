@@ -177,3 +177,24 @@ Deno.test("no cache keeps an outdated value when reads race with writes, migrati
     });
   }
 });
+
+Deno.test("the keys that a cross-shard script reads are tracked, declared or not", async () => {
+  await simulate(async (world) => {
+    const { servers, keys } = await startShards(world);
+    const client = await listen(servers[0], ON);
+    const script = `EVAL return(redis.call('mget',unpack(ARGV)))`;
+    for (
+      const lines of [
+        [`${script} 0 ${keys.join(" ")}`],
+        [`${script} 1 ${keys[1]} ${keys.join(" ")}`],
+        ["MULTI", `${script} 0 ${keys.join(" ")}`, "EXEC"],
+      ]
+    ) {
+      assert.equal((await heard(world, client, ...lines)).length, lines.length);
+      for (const key of keys) {
+        await servers[2].call("SET", key, "a");
+        assert.deepEqual(await heard(world, client), [invalidate(key)]);
+      }
+    }
+  });
+});
