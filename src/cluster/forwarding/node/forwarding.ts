@@ -55,6 +55,8 @@ import {
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;
 
+const MOVABLE_WRITE = MOVABLE | FLAG_BITS.write;
+
 /** A shard lacks a script that the client's node may have. */
 const UNKNOWN_SCRIPT = "TRYAGAIN NOSCRIPT";
 
@@ -248,10 +250,12 @@ export class Forwarding {
     const { core } = this.#parts;
     const name = entry.fullName;
     if (name === "flushall" || name === "flushdb") return !client.isClusterTool;
-    // A replica would refuse a script that may write before it reaches a key.
+    // A replica would refuse a script that may write before it reaches a key, and a
+    // malformed write before its handler can say what is wrong.
+    const mayLackKeys = RUN_SCRIPTS.has(name) ||
+      (entry.flagBits & MOVABLE_WRITE) === MOVABLE_WRITE;
     const isReplicas = this.#map!.own < 0 && !client.isReadOnly &&
-      RUN_SCRIPTS.has(name) &&
-      new FrameRequest(core, entry).keys().length === 0;
+      mayLackKeys && new FrameRequest(core, entry).keys().length === 0;
     return isReplicas || followsPatterns(core, entry);
   }
 

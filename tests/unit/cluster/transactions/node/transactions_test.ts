@@ -1,7 +1,9 @@
 /** Cross-shard transactions: WATCH, scripts, limits, and what others see of them. */
 
 import { strict as assert } from "node:assert";
+import { simulate } from "../../../../_support/simulation/mod.ts";
 import { slotOfKey } from "../../../../_support/slots.ts";
+import { startShards } from "../../events/node/_cluster.ts";
 import { pipeline } from "../../forwarding/node/_cluster.ts";
 import { spanning } from "./_spanning.ts";
 
@@ -331,3 +333,13 @@ spanning(
   },
   "cluster-direct-port-offset 1",
 );
+
+Deno.test("a replica gives a master's error for a write whose keys cannot be found", async () => {
+  await simulate(async (world) => {
+    const { replica } = await startShards(world);
+    await assert.rejects(
+      replica.call("ZUNIONSTORE", "z", 2, "z"),
+      /syntax error/,
+    );
+  });
+});
