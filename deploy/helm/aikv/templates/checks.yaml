@@ -18,6 +18,9 @@
 {{- if and $cluster.etcd.url $cluster.etcd.existingSecret }}
 {{- fail "set either cluster.etcd.url or cluster.etcd.existingSecret" }}
 {{- end }}
+{{- if has (int $cluster.directPortOffset) (list 2742 10000) }}
+{{- fail "cluster.directPortOffset must not be 2742 or 10000, which give the ports of the metrics and the cluster bus" }}
+{{- end }}
 {{- if and $cluster.secret $cluster.existingSecret }}
 {{- fail "set either cluster.secret or cluster.existingSecret" }}
 {{- end }}
