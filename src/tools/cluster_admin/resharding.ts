@@ -92,7 +92,9 @@ export async function addShard(
     ],
     isBalanced: true,
   });
-  parts.screen.line("The shard is added, and the slots are balanced.");
+  const wasThere = old.length + added.length === servingShards(census).length;
+  const outcome = wasThere ? "was already in the cluster" : "is added";
+  parts.screen.line(`The shard ${outcome}, and the slots are balanced.`);
 }
 
 /** Drains the shard of one node, balances the slots, and removes the shard's nodes. */

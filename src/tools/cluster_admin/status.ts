@@ -21,10 +21,21 @@ export async function status(
     if (findings.length === 0) screen.line("\nNo problems found.");
     return print(parts, findings);
   }
-  const { text, isWell } = await statusText({ files, connect }, local.folder);
+  const { text, isWell, ids } = await statusText(
+    { files, connect },
+    local.folder,
+  );
   screen.line(text);
   try {
-    return print(parts, diagnose(await takeCensus(parts))) && isWell;
+    const census = await takeCensus(parts);
+    const hasOthers = census.shards.flatMap(({ nodes }) => nodes)
+      .some((line) => census.reportOf(line) && !ids.includes(line.id));
+    if (hasOthers) {
+      screen.line(
+        `\nWith the nodes outside this directory:\n${nodeTable(census)}`,
+      );
+    }
+    return print(parts, diagnose(census)) && isWell;
   } catch (error) {
     // No node answers, as the table says.
     if (error instanceof AdminError) return false;

@@ -25,11 +25,20 @@ interface NodeReport {
 
 const HEADINGS = ["node", "port", "pid", "role", "slots", "keys", "memory"];
 
-/** The table, and whether all nodes run, see all slots served and are replicated. */
+/** The state of a folder's nodes. */
+interface LocalStatus {
+  readonly text: string;
+  /** Whether all nodes run, see all slots served and are replicated. */
+  readonly isWell: boolean;
+  /** The IDs of those that answer. */
+  readonly ids: readonly string[];
+}
+
+/** Asks each node of a folder. */
 export async function statusText(
   parts: ClientParts,
   { nodes }: ClusterFolder,
-): Promise<{ readonly text: string; readonly isWell: boolean }> {
+): Promise<LocalStatus> {
   const reports = await Promise.all(nodes.map((node) => ask(parts, node)));
   const nameOf = (id: string) =>
     nodes.find((_, index) => Object(reports[index]).id === id)?.name ?? id;
@@ -47,6 +56,7 @@ export async function statusText(
   });
   return {
     text: tableOf([HEADINGS, ...rows]),
+    ids: reports.flatMap((one) => typeof one === "string" ? [] : [one.id]),
     isWell: reports.every((one) =>
       typeof one !== "string" && one.problems.length === 0
     ),

@@ -73,7 +73,9 @@ async function atOffset(
   const own = timeline.runs.filter((track) => track.shard.startsWith(shard));
   if (new Set(own.map((track) => track.shard)).size !== 1) {
     throw new Refusal(
-      "Each shard has its own offsets. Name one with --shard, as `aikv-backup list` shows it.",
+      own.length === 0 && shard !== STANDALONE
+        ? `The archive has no shard ${shard}. See \`aikv-backup list\`.`
+        : "Each shard has its own offsets. Name one with --shard, as `aikv-backup list` shows it.",
     );
   }
   const tracks = own.filter(({ snapshots, start, end }) =>
