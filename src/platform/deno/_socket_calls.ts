@@ -16,6 +16,9 @@ const EPOLL_CTL_MOD = 3;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const SHUT_WR = 1;
+const SOL_SOCKET = 1;
+const SO_REUSEADDR = 2;
+const ON = Int32Array.of(1);
 const EPIPE = 32;
 /** Copying so few bytes is quicker than making a view of them. */
 const SHORT_BYTES = 96;
@@ -56,6 +59,10 @@ export const SOCKET_SYMBOLS = {
   recv: TRANSFER,
   send: TRANSFER,
   shutdown: { parameters: ["i32", "i32"], result: "i32" },
+  setsockopt: {
+    parameters: ["i32", "i32", "i32", "buffer", "u32"],
+    result: "i32",
+  },
   getsockname: NAME,
   getpeername: NAME,
   __errno_location: { parameters: [], result: "pointer" },
@@ -84,6 +91,11 @@ export class SocketCalls {
     this.#errno = new Int32Array(
       Deno.UnsafePointerView.getArrayBuffer(libc.__errno_location()!, 4),
     );
+  }
+
+  /** Lets a server listen on the local port of an outgoing connection, as Redis does. */
+  shareLocalPort(socket: number): void {
+    this.#libc.setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, ON, ON.byteLength);
   }
 
   /** Creates an epoll set. */

@@ -78,7 +78,11 @@ export class Descriptors {
       return this.#calls.unwatch(this.#runtimeSet, known) ? known : undefined;
     }
     const local = conn.localAddr;
-    if (!("path" in local)) return this.#search(local, conn.remoteAddr);
+    if (!("path" in local)) {
+      const outgoing = this.#search(local, conn.remoteAddr);
+      if (outgoing !== undefined) this.#calls.shareLocalPort(outgoing);
+      return outgoing;
+    }
     // An outgoing Unix connection has no address to be found by.
     if (!local.path || this.#hasMissedUnix) return undefined;
     const found = this.#search(local, undefined);
