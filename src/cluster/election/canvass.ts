@@ -80,7 +80,10 @@ export class Canvass {
     this.#sinceMs = undefined;
   }
 
-  note(node: string, here: Here): void {
+  note(node: string, told: Here): void {
+    const here = this.#isOfThisShard(told)
+      ? told
+      : { ...told, leader: undefined };
     const { leader, question, copy } = here;
     if (leader !== undefined && leader.epoch > (this.rumoured?.epoch ?? -1)) {
       this.rumoured = { node: leader.node, epoch: leader.epoch };
@@ -97,6 +100,16 @@ export class Canvass {
         this.#gone.add(listed.copy); // R22
       }
     }
+  }
+
+  /**
+   * Either node may have changed its shard, and epochs of different shards do not compare.
+   * An earlier release, and a node without a record, does not name its shard.
+   */
+  #isOfThisShard({ record, leader }: Here): boolean {
+    const { node, shard } = this.#state.settings;
+    if (record?.shard !== undefined) return record.shard === shard;
+    return [node, ...this.nodes].some((name) => name === leader?.node);
   }
 
   /** The latest answers, by node, without those of nodes that have fallen silent. */
