@@ -92,6 +92,23 @@ Deno.test("a replica does not stand while another hears the leader", () => {
   assert.equal(probe.take("swap").length, 1);
 });
 
+Deno.test("a replica follows its own leader, whatever it hears of another shard's", () => {
+  const record = { shard: "former", epoch: 3, version: 0, hasAsked: false };
+  // The second is a listed node that has moved, the third knows no record yet.
+  for (
+    const [node, known] of [["x", record], ["c", record], ["x", undefined]]
+  ) {
+    const probe = new Probe({ shard: "present" });
+    const leader = { node, epoch: 3, silentMs: 0 };
+    probe.receive(node, { ...HERE, leader, record: known });
+    probe.learn({});
+    probe.wait(FAILOVER_MS / 2);
+    const asked = probe.take("send")
+      .filter(({ message }) => message.kind === "follow").map(({ to }) => to);
+    assert.deepEqual([...new Set(asked)], ["b"]);
+  }
+});
+
 Deno.test("a replica without priority stands only if it is asked to", () => {
   const probe = new Probe({ priority: 0 });
   probe.learn({ inSync: [probe.own, { node: "b", copy: "copy-b" }] });
