@@ -42,7 +42,7 @@ COPY deno.json LICENSE ./
 COPY bin ./bin
 COPY src ./src
 COPY --from=build /app/console/dist ./console/dist
-COPY --from=build /app/wasm/aikv.wasm /app/wasm/aikv_lsm.wasm /app/wasm/constants.ts ./wasm/
+COPY --from=build /app/wasm/aikv.wasm /app/wasm/aikv_lsm.wasm /app/wasm/aikv_search.wasm /app/wasm/constants.ts ./wasm/
 COPY --from=build /app/node_modules ./node_modules
 COPY deploy/docker/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
 RUN ln -s aikv-server bin/redis-server && ln -s aikv-server bin/valkey-server

@@ -1,7 +1,8 @@
 /**
- * Compiles the two modules of `asm/` with AssemblyScript: the core
- * (`asm/index.ts` to `wasm/aikv.wasm`) and the LSM store (`asm/lsm/index.ts` to
- * `wasm/aikv_lsm.wasm`). Each is what the server runs, and beside it stands
+ * Compiles the three modules of `asm/` with AssemblyScript: the core
+ * (`asm/index.ts` to `wasm/aikv.wasm`), the LSM store (`asm/lsm/index.ts` to
+ * `wasm/aikv_lsm.wasm`) and search (`asm/search/index.ts` to
+ * `wasm/aikv_search.wasm`). Each is what the server runs, and beside it stands
  * `…_invariants.wasm`: the same code with the expensive checks in, which the
  * unit tests run. What TypeScript must know of them is generated, too: the
  * declarations of their exports, and the numbers in `asm/constants.ts`.
@@ -15,6 +16,8 @@ import { isMainThread, Worker, workerData } from "node:worker_threads";
 
 const OUT_DIR = "wasm";
 const CONSTANTS = "constants.ts";
+/** No module outside this folder imports from it. */
+const SEARCH_DIR = "asm/search";
 const PROGRESS_INTERVAL_MS = 5000;
 
 interface Module {
@@ -36,6 +39,11 @@ const MODULES: readonly Module[] = [
     entry: "asm/lsm/index.ts",
     name: "aikv_lsm",
     declarations: "lsm_exports.d.ts",
+  },
+  {
+    entry: "asm/search/index.ts",
+    name: "aikv_search",
+    declarations: "search_exports.d.ts",
   },
 ];
 
@@ -60,13 +68,15 @@ const FLAGS = [
   "always",
 ];
 
-async function newestSource(dir: string): Promise<number> {
+/** The time of the last change in a folder that can affect the module. */
+function newestSource(dir: string, module: Module): number {
+  if (dir === SEARCH_DIR && !module.entry.startsWith(dir)) return 0;
   let newest = 0;
-  for await (const entry of Deno.readDir(dir)) {
+  for (const entry of Deno.readDirSync(dir)) {
     const path = `${dir}/${entry.name}`;
     const time = entry.isDirectory
-      ? await newestSource(path)
-      : (await Deno.stat(path)).mtime?.getTime() ?? 0;
+      ? newestSource(path, module)
+      : Deno.statSync(path).mtime?.getTime() ?? 0;
     if (time > newest) newest = time;
   }
   return newest;
@@ -76,7 +86,8 @@ function binaryOf({ module, invariants }: Job): string {
   return `${module.name}${invariants ? "_invariants" : ""}.wasm`;
 }
 
-function isFresh(job: Job, sourceMs: number): boolean {
+function isFresh(job: Job): boolean {
+  const sourceMs = newestSource("asm", job.module);
   const generated = job.invariants ? [] : [job.module.declarations];
   try {
     return [binaryOf(job), CONSTANTS, ...generated].every((name) =>
@@ -158,6 +169,7 @@ async function writeConstants(): Promise<void> {
   const options = ["--runtime", "stub", "--enable", "simd,bulk-memory"];
   await runCompiler([
     "asm/constants.ts",
+    `${SEARCH_DIR}/${CONSTANTS}`,
     ...typeConstantFiles(),
     ...options,
     "--use",
@@ -246,12 +258,9 @@ async function main(args: readonly string[]): Promise<void> {
   const only = args.find((argument) => argument.startsWith("--only="))
     ?.slice("--only=".length);
   const variants = args.includes("--no-invariants") ? [false] : [false, true];
-  const sourceMs = args.includes("--if-stale")
-    ? await newestSource("asm")
-    : Infinity;
   const jobs = MODULES.filter(({ name }) => only === undefined || only === name)
     .flatMap((module) => variants.map((invariants) => ({ module, invariants })))
-    .filter((job) => !isFresh(job, sourceMs));
+    .filter((job) => !(args.includes("--if-stale") && isFresh(job)));
   try {
     if (jobs.length > 0) await build(jobs);
   } catch (error) {

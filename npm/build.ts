@@ -33,6 +33,7 @@ const COPIED = [
   ["LICENSE", "LICENSE"],
   ["wasm/aikv.wasm", "wasm/aikv.wasm"],
   ["wasm/aikv_lsm.wasm", "wasm/aikv_lsm.wasm"],
+  ["wasm/aikv_search.wasm", "wasm/aikv_search.wasm"],
   ...["index.html", "icon.svg", "main.js", "style.css"].map((name) => [
     `console/dist/${name}`,
     `console/dist/${name}`,

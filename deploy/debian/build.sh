@@ -37,7 +37,8 @@ put_programs() {
   (cd "$root" && run_deno task -q --node-modules-dir=manual build-npm "dist/${library##*/}")
   mkdir -p "$tree/usr/lib/aikv" "$tree/usr/bin" "$tree/usr/share/nodejs"
   tar -C "$root" --exclude=.deno-path -cf - bin src node_modules deno.json \
-    console/dist wasm/aikv.wasm wasm/aikv_lsm.wasm wasm/constants.ts |
+    console/dist wasm/aikv.wasm wasm/aikv_lsm.wasm wasm/aikv_search.wasm \
+    wasm/constants.ts |
     tar -C "$tree/usr/lib/aikv" -xf -
   put 755 "$(cat "$root/node_modules/.deno-path")" usr/lib/aikv/deno
   for program in "$root"/bin/*; do

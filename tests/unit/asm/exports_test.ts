@@ -39,7 +39,7 @@ Deno.test("TypeScript calls every export of the core, or tests do and the core i
   const inCore = countWords(
     wordsOf(["asm"], /\/(?:index|constants|build|exports)\.ts$/),
   );
-  const unused = ["exports.d.ts", "lsm_exports.d.ts"]
+  const unused = ["exports.d.ts", "lsm_exports.d.ts", "search_exports.d.ts"]
     .flatMap((file) => generatedNames(file, /^ {2}(\w+)\(/gm))
     .filter((name) => !inServer.has(name))
     // A definition is one use; what only tests call is dead with its tests.
