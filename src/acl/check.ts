@@ -171,6 +171,20 @@ export function mayUseAllKeys(
   );
 }
 
+/** Tests keys that a call finds by itself against the selectors that allow the call. */
+export function usableKeys(
+  user: User,
+  request: AclRequest,
+  permissions: number,
+): (key: string) => boolean {
+  const keysOf = memoized(() => request.keys());
+  const selectors = user.selectors.filter((selector) =>
+    denialBy(selector, request, keysOf) === undefined
+  );
+  return (key) =>
+    selectors.some((one) => one.isAllKeys || allowsKey(one, key, permissions));
+}
+
 /**
  * The channels that subscribers may still listen to when a user becomes
  * another; undefined if nothing they could listen to is taken away.

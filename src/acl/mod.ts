@@ -14,6 +14,7 @@ export {
   findDenial,
   type KeyUse,
   mayUseAllKeys,
+  usableKeys,
 } from "./check.ts";
 export {
   describeChannels,

@@ -60,8 +60,9 @@ export interface CommandEntry {
   readonly tellsOfData: boolean;
 }
 
-/** A data type as the command table sees it. */
-export interface CommandOwner<Spec> extends TypeTraits {
+/** A data type, or search, as the command table sees it. */
+export interface CommandOwner<Spec>
+  extends Pick<TypeTraits, "module" | "oldestServer" | "expiringElements"> {
   /** The top-level commands. */
   readonly commands: readonly Spec[];
   /** The groups of these commands, with their headings in the command reference. */

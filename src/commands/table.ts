@@ -3,7 +3,7 @@
  * Nothing registers itself.
  */
 
-import { CommandTable, type Rename } from "./entries.ts";
+import { type CommandOwner, CommandTable, type Rename } from "./entries.ts";
 import type { CommandSpec } from "./spec.ts";
 import {
   expire,
@@ -70,6 +70,7 @@ import { script } from "./scripting/script.ts";
 import { discard, exec, multi } from "./transactions/multi.ts";
 import { unwatch, watch } from "./transactions/watch.ts";
 import { sort, sortRo } from "./generic/sort.ts";
+import { SEARCH_COMMANDS } from "../search/commands/command_list.ts";
 import { DATA_TYPES } from "../types/registry.ts";
 
 /** The commands that belong to no data type. */
@@ -175,17 +176,23 @@ const GENERAL_COMMANDS: readonly CommandSpec[] = [
   watch,
 ];
 
+/** The data types and search, each with its commands. */
+export const COMMAND_OWNERS: readonly CommandOwner<CommandSpec>[] = [
+  ...DATA_TYPES,
+  SEARCH_COMMANDS,
+];
+
 /** Every top-level command, sorted by name; containers carry their subcommands. */
 export const COMMANDS: readonly CommandSpec[] = [
   ...GENERAL_COMMANDS,
-  ...DATA_TYPES.flatMap(({ commands }) => commands),
+  ...COMMAND_OWNERS.flatMap(({ commands }) => commands),
 ].sort((one, other) => one.name < other.name ? -1 : 1);
 
 /** The table of all commands after some `rename-command` lines. */
 export function commandTable(
   renames: readonly Rename[] = [],
 ): CommandTable<CommandSpec> {
-  return new CommandTable(COMMANDS, renames, DATA_TYPES);
+  return new CommandTable(COMMANDS, renames, COMMAND_OWNERS);
 }
 
 /** The commands with everything derived from their specs. */

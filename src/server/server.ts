@@ -80,6 +80,7 @@ import { Turns } from "./execution/turns.ts";
 import type { Forwarding } from "../cluster/forwarding/node/forwarding.ts";
 import { Replication } from "../replication/node/replication.ts";
 import type { ClusterNode } from "../cluster/node/cluster_node.ts";
+import { Search } from "../search/node/search.ts";
 import { Migrations } from "./migrate_command/migrations.ts";
 import { Scripting } from "./scripts/scripting.ts";
 import { TYPE_TABLE } from "../types/derived.ts";
@@ -177,6 +178,7 @@ export class Server implements Services, ServerFigures {
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
   readonly observers: Observers = new Observers(this);
+  readonly search: Search = new Search(this);
 
   // Durability.
   readonly replyGate: ReplyGate;

@@ -14,10 +14,11 @@ import type { CommandSpec } from "../commands/spec.ts";
 import type { Config, Option } from "../config/mod.ts";
 import type { Exports } from "../core/mod.ts";
 import type { EffectArgument } from "../effects/mod.ts";
+import type { TypeTraits } from "../keyspace/mod.ts";
 import type { FieldCompiler } from "./fields.ts";
 
 /** A data type, as the TypeScript half of the server sees it. */
-export interface DataType extends CommandOwner<CommandSpec> {
+export interface DataType extends TypeTraits, CommandOwner<CommandSpec> {
   /** The reply of `OBJECT ENCODING`: one name, or a name for each `ENCODING_*` of the type. */
   readonly encodings: string | Readonly<Record<number, string>>;
 

@@ -15,7 +15,10 @@ const CLUSTER = [
   "cluster/transactions",
 ];
 const FIGURES = ["monitoring/log", "monitoring/stats"];
-const COMMANDS = ["commands", "types"];
+const COMMANDS = [
+  ...["commands", "types"],
+  ...["search", "search/catalog", "search/commands"],
+];
 /** Everything below the parts of a running server. */
 const SUBSYSTEMS = [
   ...DATA,
@@ -37,6 +40,7 @@ const SERVER_PARTS: Record<string, readonly string[]> = {
   "server/execution": ["server/clients", "server/changes"],
   "server/scripts": ["server/execution", "server/changes"],
   "server/migrate_command": ["server/clients"],
+  "search/node": ["server/clients", "server/changes"],
   "persistence/node": ["server/execution", "server/clients"],
   "replication/node": ["server/execution", "server/clients"],
   "cluster/bus/node": ["server/clients"],
@@ -85,6 +89,9 @@ export const MAY_IMPORT: Record<string, readonly string[]> = {
   ),
   commands: [...DATA, ...COMMANDS, "acl", "pubsub"],
   types: [...DATA, ...COMMANDS, "acl", "pubsub"],
+  search: ["base", "core", "keyspace"],
+  "search/catalog": [...DATA, "types", "search"],
+  "search/commands": [...DATA, ...COMMANDS],
   "monitoring/log": DATA,
   "monitoring/stats": [...DATA, "monitoring/log"],
   "monitoring/otel": ["base", "commands", ...FIGURES],

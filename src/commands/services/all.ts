@@ -33,6 +33,7 @@ import type { HotKeysControl } from "./hot_keys.ts";
 import type { PubSubControl } from "./messages.ts";
 import type { ObserverControl } from "./observers.ts";
 import type { ReplicationControl } from "./replication.ts";
+import type { SearchControl } from "./search.ts";
 import type { MigrationControl } from "./migrate_command.ts";
 import type {
   DebugSwitches,
@@ -59,6 +60,7 @@ export interface Services<Call> {
   readonly pubsub: PubSubControl;
   readonly tracking: TrackingControl;
   readonly observers: ObserverControl;
+  readonly search: SearchControl<Call>;
   readonly executor: Executor;
   readonly access: AccessControl;
   readonly scripting: ScriptControl<Call>;

@@ -59,6 +59,12 @@ export interface AccessControl {
     offset: number,
     db: number,
   ): Denial | undefined;
+  /** Tests keys that the command in the current frame finds by itself; undefined if it may use any. */
+  usableKeys(
+    client: Client,
+    entry: CommandEntry,
+    permissions: number,
+  ): ((key: string) => boolean) | undefined;
   /** SORT: whether the client may run the command in the current frame and read any key. */
   mayReadAllKeys(client: Client, entry: CommandEntry): boolean;
   /** Removes a user and closes its connections; false if there is none of this name. */

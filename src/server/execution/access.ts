@@ -18,6 +18,7 @@ import {
   parseAclFile,
   type Pattern,
   READ,
+  usableKeys,
   type User,
   type UserContext,
   type UserDefinition,
@@ -251,6 +252,18 @@ export class Access implements AccessControl {
   mayReadAllKeys(client: Client, entry: CommandEntry): boolean {
     return client.user.runsEverything ||
       mayUseAllKeys(client.user, this.#request(entry, 0, client.db), READ);
+  }
+
+  usableKeys(
+    client: Client,
+    entry: CommandEntry,
+    permissions: number,
+  ): ((key: string) => boolean) | undefined {
+    const { user } = client;
+    if (user.runsEverything) return undefined;
+    const request = this.#request(entry, 0, client.db);
+    if (mayUseAllKeys(user, request, permissions)) return undefined;
+    return usableKeys(user, request, permissions);
   }
 
   #request(entry: CommandEntry, offset: number, db: number): AclRequest {

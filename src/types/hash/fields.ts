@@ -1,6 +1,6 @@
 /** Reads the fields of hashes by name. */
 
-import { FIELD_FOUND } from "../../core/mod.ts";
+import { type Core, FIELD_FOUND } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { FieldReader } from "../fields.ts";
 
@@ -8,10 +8,34 @@ import type { FieldReader } from "../fields.ts";
 export function compileHashField(name: string): FieldReader {
   return ({ core }, entry) => {
     const { x } = core;
-    const namePtr = core.putText(name);
-    if (namePtr === 0) throw new OutOfMemory();
-    if (x.hashFind(entry, namePtr, name.length) !== FIELD_FOUND) return [];
+    if (!hasField(core, entry, name)) return [];
     x.hashFoundView(entry);
     return [core.text(x.hashValuePtr(), x.hashValueLength())];
   };
+}
+
+/** The fields of a hash that have not expired, with their values. */
+export function hashPairs(core: Core, entry: number): [string, string][] {
+  const { x } = core;
+  const pairs: [string, string][] = [];
+  const expiring = new Set<string>();
+  x.hashEachBegin(entry);
+  while (x.hashEachNext()) {
+    x.hashEachName();
+    const name = core.text(x.hashNamePtr(), x.hashNameLength());
+    x.hashEachValue();
+    pairs.push([name, core.text(x.hashValuePtr(), x.hashValueLength())]);
+    if (x.hashEachWhen() !== 0n) expiring.add(name);
+  }
+  if (expiring.size === 0) return pairs;
+  return pairs.filter(([name]) =>
+    !expiring.has(name) || hasField(core, entry, name)
+  );
+}
+
+/** Looks a field up, after which the core can view its value. */
+function hasField(core: Core, entry: number, name: string): boolean {
+  const namePtr = core.putText(name);
+  if (namePtr === 0) throw new OutOfMemory();
+  return core.x.hashFind(entry, namePtr, name.length) === FIELD_FOUND;
 }

@@ -21,12 +21,30 @@ const VALUE_BYTES = 16;
 
 /** The reader of the values at a path. */
 export function compileJsonField(selector: string): FieldReader {
+  return compileReader(selector, fieldValueOf);
+}
+
+/** The reader that gives strings as they are, and other values as their text. */
+export function compileJsonTexts(selector: string): FieldReader {
+  return compileReader(selector, (json, value, work) => {
+    const text = typeof value === "string"
+      ? fromText(value)
+      : fromBytes(json.writer.write(value));
+    work.hold(VALUE_BYTES + text.length);
+    return text;
+  });
+}
+
+function compileReader(
+  selector: string,
+  convert: typeof fieldValueOf,
+): FieldReader {
   const path = withFieldErrors(() => compilePath(selector));
   return ({ json }, entry) =>
     withFieldErrors(() => {
       const work = json.newWork(entry);
       return path.values(json.of(entry).root, work)
-        .map((value) => fieldValueOf(json, value, work));
+        .map((value) => convert(json, value, work));
     });
 }
 

@@ -1,0 +1,68 @@
+/** Reads the keys that an index covers: hashes and JSON documents. */
+
+import { fromBytes } from "../../base/byte_string.ts";
+import { TYPE_HASH, TYPE_JSON } from "../../core/mod.ts";
+import type {
+  FieldReader,
+  FieldValue,
+  ValueStores,
+} from "../../types/fields.ts";
+import { compileHashField, hashPairs } from "../../types/hash/fields.ts";
+import { compileJsonField, compileJsonTexts } from "../../types/json/fields.ts";
+import type { Schema } from "../model/schema.ts";
+
+/** The most compiled selectors that an index keeps. Queries can name any number. */
+const READERS_MAX = 2048;
+
+/** The value of a key. The methods throw `FieldError` and `OutOfMemory`. */
+export interface StoredDocument {
+  /** The value of a hash field, or the matches of a JSONPath. */
+  values(selector: string): FieldValue[];
+  /** The same for a reply: strings as they are, and other JSON values as their text. */
+  texts(selector: string): string[];
+  /** The fields of a hash with their values, or `$` with the text of a JSON document. */
+  pairs(): [name: string, value: string][];
+}
+
+/** Makes the documents of one index, and caches their compiled selectors. */
+export class DocumentReader {
+  /** The type of the keys, as the core numbers it. */
+  readonly type: number;
+  readonly #stores: ValueStores;
+  readonly #valuesOf: (selector: string) => FieldReader;
+  readonly #textsOf: (selector: string) => FieldReader;
+
+  constructor(stores: ValueStores, on: Schema["on"]) {
+    const isHash = on === "HASH";
+    this.type = isHash ? TYPE_HASH : TYPE_JSON;
+    this.#stores = stores;
+    this.#valuesOf = cached(isHash ? compileHashField : compileJsonField);
+    this.#textsOf = isHash ? this.#valuesOf : cached(compileJsonTexts);
+  }
+
+  /** The document of an entry of the right type, valid as long as the entry. */
+  documentOf(entry: number): StoredDocument {
+    const stores = this.#stores;
+    return {
+      values: (selector) => this.#valuesOf(selector)(stores, entry),
+      texts: (selector) => this.#textsOf(selector)(stores, entry) as string[],
+      pairs: () =>
+        this.type === TYPE_HASH
+          ? hashPairs(stores.core, entry)
+          : [["$", fromBytes(stores.json.text(entry))]],
+    };
+  }
+}
+
+function cached(
+  compile: (selector: string) => FieldReader,
+): (selector: string) => FieldReader {
+  const readers = new Map<string, FieldReader>();
+  return (selector) => {
+    let reader = readers.get(selector);
+    if (reader !== undefined) return reader;
+    if (readers.size >= READERS_MAX) readers.clear();
+    readers.set(selector, reader = compile(selector));
+    return reader;
+  };
+}

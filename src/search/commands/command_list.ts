@@ -1,0 +1,24 @@
+/** The `FT.*` commands. */
+
+import type { CommandOwner } from "../../commands/entries.ts";
+import type { CommandSpec } from "../../commands/spec.ts";
+import { SEARCH_MODULE } from "../catalog/module.ts";
+
+const COMMANDS: readonly CommandSpec[] = [
+  // Definitions.
+
+  // Queries.
+
+  // Text.
+];
+
+/** The commands have the group `search`, and get the ACL category of that name. */
+export const SEARCH_COMMANDS: CommandOwner<CommandSpec> = {
+  commands: COMMANDS,
+  groups: { search: "Search" },
+  aclCategories: ["search"],
+  module: SEARCH_MODULE,
+  oldestServer: undefined,
+  expiringElements: undefined,
+  isReplicatedAsText: false,
+};

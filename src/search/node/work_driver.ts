@@ -1,0 +1,117 @@
+/** Runs the long computations of search in slices, with other clients' commands in between. */
+
+import type { Clock } from "../../base/interfaces.ts";
+import { SLICE_MS } from "../../base/limits.ts";
+import type { Call } from "../../commands/call.ts";
+import type {
+  SearchIndex,
+  WorkOptions,
+} from "../../commands/services/search.ts";
+import { isFetchFailure } from "../../keyspace/mod.ts";
+import {
+  UnfinishedCommand,
+  type UnfinishedParts,
+} from "../../server/clients/unfinished_command.ts";
+import { isClientError, withSearchErrors } from "../catalog/errors.ts";
+import type { Work } from "../model/work.ts";
+
+const TIMED_OUT = "Timeout limit was reached";
+const DROPPED = "The index was dropped before the query could be executed";
+
+/** Parts of the server that the driver uses. */
+export interface DriverParts extends UnfinishedParts {
+  readonly clock: Clock;
+  readonly observers: { drain(): void };
+  readonly persistence: { readonly isLoading: boolean };
+  readonly scripting: { readonly isBusy: boolean };
+  afterWaitingEvents(callback: () => void): void;
+}
+
+/** Writes the reply of a computation that has ended. */
+type Ending = (call: Call) => void;
+
+/** One command's computation. */
+export class WorkDriver<Result> {
+  readonly #parts: DriverParts;
+  readonly #index: SearchIndex;
+  readonly #work: Work<Result>;
+  readonly #options: WorkOptions<Call, Result>;
+  readonly #deadlineMs: number;
+
+  constructor(
+    parts: DriverParts,
+    index: SearchIndex,
+    work: Work<Result>,
+    options: WorkOptions<Call, Result>,
+  ) {
+    this.#parts = parts;
+    this.#index = index;
+    this.#work = work;
+    this.#options = options;
+    const { timeoutMs } = options;
+    this.#deadlineMs = parts.clock.monotonicMs() + (timeoutMs || Infinity);
+  }
+
+  /** Runs the first slice in the command's handler, or all of them if the client cannot wait. */
+  start(call: Call): void {
+    const ending = this.#runSlice(call.canBlock ? SLICE_MS : Infinity);
+    if (ending !== undefined) return withSearchErrors(ending)(call);
+    const command = UnfinishedCommand.begin(call);
+    if (command === undefined) this.#abandon();
+    else this.#resumeLater(command);
+  }
+
+  #resumeLater(command: UnfinishedCommand): void {
+    const parts = this.#parts;
+    parts.afterWaitingEvents(() => {
+      // The writes of a suspended script may yet be rolled back.
+      if (parts.scripting.isBusy) return this.#resumeLater(command);
+      const ending = this.#resume(command);
+      if (ending === undefined) this.#resumeLater(command);
+      else command.end(parts, withSearchErrors(ending));
+    });
+  }
+
+  #resume({ client }: UnfinishedCommand): Ending | undefined {
+    const { observers, persistence, turns } = this.#parts;
+    if (this.#index.isDropped || persistence.isLoading || client.isClosed) {
+      return this.#fail(DROPPED);
+    }
+    turns.tick();
+    observers.drain();
+    return this.#runSlice(SLICE_MS);
+  }
+
+  /** Undefined if the work goes on. */
+  #runSlice(sliceMs: number): Ending | undefined {
+    const { clock } = this.#parts;
+    const options = this.#options;
+    const sliceEndMs = clock.monotonicMs() + sliceMs;
+    try {
+      for (;;) {
+        const step = this.#work.next();
+        if (step.done) return (call) => options.onDone(call, step.value);
+        const nowMs = clock.monotonicMs();
+        if (nowMs >= this.#deadlineMs) {
+          const failure = this.#fail(TIMED_OUT);
+          return options.onTimeout?.bind(options) ?? failure;
+        }
+        if (nowMs >= sliceEndMs) return undefined;
+      }
+    } catch (error) {
+      if (!isClientError(error) && !isFetchFailure(error)) throw error;
+      return () => {
+        throw error;
+      };
+    }
+  }
+
+  #fail(text: string): Ending {
+    this.#abandon();
+    return (call) => call.reply.error(text);
+  }
+
+  #abandon(): void {
+    this.#work.return(undefined as Result);
+  }
+}
