@@ -1,0 +1,173 @@
+/** Converts what a hash or a JSON document holds to the values of a field's type. */
+
+import { toBytes } from "../../base/byte_string.ts";
+import type { FieldValue } from "../../types/fields.ts";
+import { SearchError } from "../model/errors.ts";
+import type { Field, TagField, VectorField } from "../model/schema.ts";
+import { parseNumber } from "./numbers.ts";
+import { foldCase } from "./words.ts";
+
+const COMPONENT_BYTES = { FLOAT16: 2, FLOAT32: 4, FLOAT64: 8 };
+/** The latitudes that a geohash can hold. */
+const LATITUDE_MAX = 85.05112878;
+
+/** A document does not fit the schema, for the reason that `FT.INFO` reports. */
+export class IndexingFailure extends SearchError {
+  constructor(readonly field: Field, reason: string) {
+    super(reason);
+  }
+}
+
+/** The length of one vector of a field. */
+export function vectorBytesOf(field: VectorField): number {
+  return field.dimension * COMPONENT_BYTES[field.component];
+}
+
+function wrongJsonType(field: Field, value: FieldValue): IndexingFailure {
+  const reason = typeof value === "string"
+    ? "String type can represent only TEXT, TAG, GEO or GEOMETRY field"
+    : typeof value === "number"
+    ? "Numeric type can represent only NUMERIC field"
+    : typeof value === "boolean"
+    ? "Boolean type can be represent only TAG field"
+    : "Object type can represent only GEOMETRY fields";
+  return new IndexingFailure(field, `Invalid JSON type: ${reason}`);
+}
+
+/** The scalars of one type that a path matched, singly or as one array, without nulls. */
+function scalarsOf(
+  field: Field,
+  values: readonly FieldValue[],
+  type: "string" | "number",
+): readonly FieldValue[] {
+  let items = values;
+  if (values.length === 1) {
+    const [value] = values;
+    const actual: string = typeof value;
+    if (actual === type) return values;
+    if (actual === "boolean" && field.type === "TAG") return [`${value}`];
+    if (Array.isArray(value)) items = value;
+    else if (value !== null) throw wrongJsonType(field, value);
+  }
+  items = items.filter((item) => item !== null);
+  if (items.every((item) => (typeof item as string) === type)) return items;
+  throw new IndexingFailure(
+    field,
+    type === "string"
+      ? "TEXT/TAG fields can only contain strings or nulls"
+      : "NUMERIC fields can only contain numeric or nulls",
+  );
+}
+
+export function stringsOf(
+  field: Field,
+  values: readonly FieldValue[],
+): readonly string[] {
+  return scalarsOf(field, values, "string") as readonly string[];
+}
+
+export function numbersOf(
+  field: Field,
+  values: readonly FieldValue[],
+  isJson: boolean,
+): readonly number[] {
+  if (isJson) return scalarsOf(field, values, "number") as readonly number[];
+  const number = parseNumber(values[0] as string);
+  if (number !== undefined) return [number];
+  const quoted = (values[0] as string).slice(0, 256);
+  throw new IndexingFailure(field, `Invalid numeric value: '${quoted}'`);
+}
+
+/** `trim` would also remove the byte A0, which is part of many characters in UTF-8. */
+function trimmed(text: string): string {
+  const isSpace = (at: number): boolean => " \t\n\v\f\r".includes(text[at]);
+  let start = 0;
+  let end = text.length;
+  while (start < end && isSpace(start)) start++;
+  while (start < end && isSpace(end - 1)) end--;
+  return text.slice(start, end);
+}
+
+export function tagsOf(field: TagField, texts: readonly string[]): string[] {
+  const { separator } = field;
+  const tags: string[] = [];
+  for (const text of texts) {
+    const isSplit = separator !== "" && text.includes(separator);
+    for (const piece of isSplit ? text.split(separator) : [text]) {
+      const tag = separator === "" ? piece : trimmed(piece);
+      if (tag === "" && !field.indexesEmpty) continue;
+      tags.push(field.isCaseSensitive ? tag : foldCase(tag));
+    }
+  }
+  return tags;
+}
+
+/** Parses `longitude,latitude` or `longitude latitude`. */
+export function pointOf(field: Field, text: string): [number, number] {
+  const parts = text.length > 128 ? null : /^([^ ,]+)[ ,] *(\S+)$/.exec(text);
+  const [longitude, latitude] = parts?.slice(1).map(parseNumber) ?? [];
+  if (longitude === undefined || latitude === undefined) {
+    throw new IndexingFailure(field, "Invalid geo string");
+  }
+  if (Math.abs(longitude) > 180 || Math.abs(latitude) > LATITUDE_MAX) {
+    const point = `${longitude.toFixed(6)}, ${latitude.toFixed(6)}`;
+    throw new IndexingFailure(field, `Invalid geo coordinates: ${point}`);
+  }
+  return [longitude, latitude];
+}
+
+function vectorFromBlob(field: VectorField, blob: string): Uint8Array {
+  const expected = vectorBytesOf(field);
+  if (blob.length === expected) return toBytes(blob);
+  throw new IndexingFailure(
+    field,
+    `Could not add vector with blob size ${blob.length} (expected size ${expected})`,
+  );
+}
+
+/** The bits of the nearest IEEE 754 half-precision number, ties to even. */
+function toFloat16(value: number): number {
+  const size = Math.abs(value);
+  const exponent = Math.max(Math.floor(Math.log2(size)), -14);
+  // Doubles from 2 ** 52 on are integers, so that the addition rounds.
+  const significand = size * 2 ** (10 - exponent) + 2 ** 52 - 2 ** 52;
+  const bits = Math.min((exponent + 14) * 1024 + significand, 0x7c00);
+  return value < 0 ? 0x8000 | bits : bits;
+}
+
+function vectorFromArray(field: VectorField, array: FieldValue): Uint8Array {
+  if (!Array.isArray(array)) throw wrongJsonType(field, array);
+  if (array.length !== field.dimension) {
+    throw new IndexingFailure(
+      field,
+      array.length === 0
+        ? "Empty array for vector field on JSON document"
+        : `Invalid vector length. Expected ${field.dimension}, got ${array.length}`,
+    );
+  }
+  const invalid = array.findIndex((item) => typeof item !== "number");
+  if (invalid >= 0) {
+    const reason = `Invalid vector element at index ${invalid}`;
+    throw new IndexingFailure(field, reason);
+  }
+  const components = field.component === "FLOAT32"
+    ? new Float32Array(array)
+    : field.component === "FLOAT64"
+    ? new Float64Array(array)
+    : Uint16Array.from(array, toFloat16);
+  return new Uint8Array(components.buffer);
+}
+
+export function vectorsOf(
+  field: VectorField,
+  values: readonly FieldValue[],
+  isJson: boolean,
+): Uint8Array[] {
+  const [first] = values;
+  if (!isJson) return [vectorFromBlob(field, first as string)];
+  const isNested = values.length === 1 && Array.isArray(first) &&
+    Array.isArray(first[0]);
+  return (isNested ? first as FieldValue[] : values)
+    .filter((value) => value !== null)
+    .map((value) => vectorFromArray(field, value));
+}

@@ -1,0 +1,7 @@
+/** Text analysis: from the values of a key to the terms, tags and numbers of an index. */
+
+export { analyze, type ValueReader } from "./analyze.ts";
+export { IndexingFailure, vectorsOf } from "./field_values.ts";
+export { isLanguage } from "./stemmer.ts";
+export { normalize } from "./words.ts";
+export { type Synonyms, withSynonyms } from "./synonyms.ts";
