@@ -25,7 +25,7 @@ const WINDOW: u32 = 64;
 const WAYS: u32 = 256;
 
 /** Farther than any node. */
-const FAR: f32 = 4;
+const FAR: f32 = isDefined(ownDistance) ? Infinity : 4;
 /** Links of a node with their lengths, for the duration of one call. */
 const LENGTHS: u32 = <u32>memory.data(WINDOW * 8, 16);
 

@@ -5,6 +5,9 @@
  *
  * The distance is 1 less the cosine of the angle: 0 to 2, or a little beyond that by
  * rounding where vectors are not quantised.
+ *
+ * A module with a stored form of its own defines the global function `ownDistance`,
+ * which replaces these distances when it is compiled (asm/search/vector/code.ts).
  */
 import {
   Graph,
@@ -205,6 +208,7 @@ export function distanceOf(
   b: u32,
   rangeB: f32,
 ): f32 {
+  if (isDefined(ownDistance)) return ownDistance(graph, a, b);
   if (graph.quantisation == VECTOR_Q8) {
     if (rangeA == 0 || rangeB == 0) return 1;
     const scale = rangeA / STEPS * (rangeB / STEPS);

@@ -1,0 +1,96 @@
+/**
+ * Vectors at full precision. Whatever the type of their components, they are widened to
+ * f64 and padded with zeros to a multiple of 16 components.
+ */
+
+/** Types of components and metrics. `src/search/vector/codes.ts` has the same order. */
+const FLOAT32: u32 = 0;
+const FLOAT64: u32 = 1;
+export const L2: u32 = 0;
+export const IP: u32 = 1;
+export const COSINE: u32 = 2;
+
+/** The components of a padded vector. */
+// @ts-ignore: decorator
+@inline
+export function padded(dimension: u32): u32 {
+  return dimension + 15 & ~15;
+}
+
+/** The value of an IEEE 754 binary16 number. */
+function halfValue(bits: u32): f64 {
+  const magnitude = bits & 0x7fff;
+  const shifted = magnitude << 13;
+  // The factor, 2^112, changes the exponent's bias and normalizes a subnormal number.
+  const size = magnitude >= 0x7c00
+    ? <f64>reinterpret<f32>(shifted | 0x7f800000)
+    : <f64>reinterpret<f32>(shifted) * 5192296858534828e18;
+  return bits & 0x8000 ? -size : size;
+}
+
+/** Writes the components at `from` as a padded vector at `to`. */
+export function widen(component: u32, dimension: u32, from: u32, to: u32): void {
+  if (component == FLOAT64) memory.copy(to, from, dimension << 3);
+  else if (component == FLOAT32) {
+    for (let i: u32 = 0; i < dimension; i += 2) {
+      const pair = v128.load64_zero(from + (i << 2));
+      v128.store(to + (i << 3), f64x2.promote_low_f32x4(pair));
+    }
+  } else {
+    for (let i: u32 = 0; i < dimension; i++) {
+      store<f64>(to + (i << 3), halfValue(load<u16>(from + (i << 1))));
+    }
+  }
+  for (let i = dimension; i < padded(dimension); i++) store<f64>(to + (i << 3), 0);
+}
+
+// @ts-ignore: decorator
+@inline
+export function sumOfLanes(sums: v128): f64 {
+  return f64x2.extract_lane(sums, 0) + f64x2.extract_lane(sums, 1);
+}
+
+export function dotProduct(dimension: u32, a: u32, b: u32): f64 {
+  let x = f64x2.splat(0);
+  let y = f64x2.splat(0);
+  for (const end = a + (padded(dimension) << 3); a < end; a += 32, b += 32) {
+    x = f64x2.add(x, f64x2.mul(v128.load(a), v128.load(b)));
+    y = f64x2.add(y, f64x2.mul(v128.load(a, 16), v128.load(b, 16)));
+  }
+  return sumOfLanes(f64x2.add(x, y));
+}
+
+function squaredDistance(dimension: u32, a: u32, b: u32): f64 {
+  let x = f64x2.splat(0);
+  let y = f64x2.splat(0);
+  for (const end = a + (padded(dimension) << 3); a < end; a += 32, b += 32) {
+    const low = f64x2.sub(v128.load(a), v128.load(b));
+    const high = f64x2.sub(v128.load(a, 16), v128.load(b, 16));
+    x = f64x2.add(x, f64x2.mul(low, low));
+    y = f64x2.add(y, f64x2.mul(high, high));
+  }
+  return sumOfLanes(f64x2.add(x, y));
+}
+
+/** Scales a vector to length 1. False for the zero vector, which stays. */
+export function normalize(dimension: u32, vector: u32): bool {
+  const length = Math.sqrt(dotProduct(dimension, vector, vector));
+  if (length == 0) return false;
+  const factor = f64x2.splat(1 / length);
+  for (let at = vector; at < vector + (dimension << 3); at += 16) {
+    v128.store(at, f64x2.mul(v128.load(at), factor));
+  }
+  return true;
+}
+
+/**
+ * The distance as RediSearch defines it: the squared Euclidean distance, or 1 less the
+ * inner product or the cosine. A zero vector is at a right angle to every vector.
+ */
+export function exactDistance(metric: u32, dimension: u32, a: u32, b: u32): f64 {
+  if (metric == L2) return squaredDistance(dimension, a, b);
+  const product = dotProduct(dimension, a, b);
+  if (metric == IP) return 1 - product;
+  const lengths = Math.sqrt(dotProduct(dimension, a, a) * dotProduct(dimension, b, b));
+  return lengths == 0 ? 1 : Math.max(0, 1 - product / lengths);
+}

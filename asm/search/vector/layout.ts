@@ -1,0 +1,77 @@
+/**
+ * The index of one vector field. It is an HNSW graph (asm/structures/hnsw) whose nodes
+ * hold codes (code.ts), and whose items are document IDs. A FLAT field uses the graph's
+ * storage and links nothing.
+ *
+ * The nodes of a document form a singly linked list. It begins in `firsts`, and
+ * continues in the word of each node that vector sets use for `length`.
+ *
+ *   firsts    u32 for each document ID: the number of a node, or NO_NODE
+ *   scratch   +0 the components as TypeScript has written them, with room for f64
+ *             then two padded vectors (exact.ts), then a code
+ *
+ * The field owns both blocks. `scratch` holds nothing across a yield.
+ */
+import {
+  Graph,
+  Node,
+  nodeAt,
+  NO_NODE,
+  vectorOf,
+} from "../../structures/hnsw/layout";
+import { padded } from "./exact";
+
+@unmanaged
+export class Field extends Graph {
+  /** The dimension of the vectors. To the graph, each byte of a code is a dimension. */
+  components: u32;
+  /** The type of a component, and the metric (exact.ts). */
+  component: u32;
+  metric: u32;
+  /** The candidates that an insertion considers; 0 for FLAT. */
+  efConstruction: u32;
+  firsts: u32;
+  /** The number of document IDs that `firsts` has room for. */
+  idCount: u32;
+  scratch: u32;
+  /** The number of nodes ever added, which seeds the level of the next. */
+  addedCount: u32;
+  /** The bytes of the nodes' links above layer 0. */
+  layersBytes: u32;
+}
+
+/** The parts of `scratch`. */
+export const INPUT: u32 = 0;
+export const QUERY: u32 = 1;
+export const VECTOR: u32 = 2;
+export const CODE: u32 = 3;
+
+export function scratchAt(field: Field, part: u32): u32 {
+  return field.scratch + part * (padded(field.components) << 3);
+}
+
+// @ts-ignore: decorator
+@inline
+export function codeOf(field: Field, number: u32): u32 {
+  return vectorOf(field, nodeAt(field, number));
+}
+
+/** The address of the word with the first node of a document below `idCount`. */
+// @ts-ignore: decorator
+@inline
+export function firstSlot(field: Field, id: u32): u32 {
+  return field.firsts + (id << 2);
+}
+
+/** The address of the word with the node that follows this one in its document. */
+// @ts-ignore: decorator
+@inline
+export function nextSlot(field: Field, number: u32): u32 {
+  return changetype<u32>(nodeAt(field, number)) + <u32>offsetof<Node>("length");
+}
+
+// @ts-ignore: decorator
+@inline
+export function firstNode(field: Field, id: u32): u32 {
+  return id < field.idCount ? load<u32>(firstSlot(field, id)) : NO_NODE;
+}

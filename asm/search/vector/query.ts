@@ -1,0 +1,121 @@
+/**
+ * Finds candidates for a query, which TypeScript re-ranks by their exact distances. A
+ * candidate is 8 bytes, in an array of the caller's:
+ *
+ *   +0 u32 document ID   +4 f32 a lower bound of its distance (code.ts)
+ */
+import { nodeAt, NO_NODE } from "../../structures/hnsw/layout";
+import {
+  heapPush,
+  heapReplace,
+  heapSort,
+  nearDistance,
+  nearOf,
+} from "../../structures/hnsw/near";
+import {
+  descend,
+  foundAt,
+  searchBegin,
+  searchEnd,
+  searchLayer,
+  searchRun,
+  SEARCH_DONE,
+} from "../../structures/hnsw/search";
+import { encode, likelyShare, lowerBound } from "./code";
+import { exactDistance, padded, widen } from "./exact";
+import {
+  CODE,
+  codeOf,
+  Field,
+  firstNode,
+  INPUT,
+  nextSlot,
+  QUERY,
+  scratchAt,
+  VECTOR,
+} from "./layout";
+
+/** Makes the vector in the input the query, until the next query or `vectorsPut`. */
+export function vectorsQuery(field: Field): void {
+  const query = scratchAt(field, QUERY);
+  const copy = scratchAt(field, VECTOR);
+  widen(field.component, field.components, scratchAt(field, INPUT), query);
+  memory.copy(copy, query, padded(field.components) << 3);
+  encode(field, copy, scratchAt(field, CODE));
+}
+
+/** The exact distance of the vector in the input from the query. */
+export function vectorsDistance(field: Field): f64 {
+  const vector = scratchAt(field, VECTOR);
+  widen(field.component, field.components, scratchAt(field, INPUT), vector);
+  return exactDistance(field.metric, field.components, scratchAt(field, QUERY), vector);
+}
+
+/** The number that all document IDs are below. */
+export function vectorsIdEnd(field: Field): u32 {
+  return field.idCount;
+}
+
+/** Turns a heap of documents with bounds (near.ts) into candidates, the lowest bound first. */
+function sortCandidates(heap: u32, count: u32): void {
+  heapSort(heap, count);
+  for (let at = heap; at < heap + (count << 3); at += 8) {
+    store<f32>(at, nearDistance(load<u64>(at)), 4);
+  }
+}
+
+/**
+ * Writes a candidate for each of `count` documents that may be within `limit` of the
+ * query, up to the `foundMax` lowest, and returns their number. The IDs are the u32 at
+ * `ids`, or count up from `firstId` if that is 0. The bounds are certain, or only likely.
+ */
+export function vectorsScan(
+  field: Field,
+  ids: u32,
+  firstId: u32,
+  count: u32,
+  limit: f32,
+  isCertain: bool,
+  candidates: u32,
+  foundMax: u32,
+): u32 {
+  const query = scratchAt(field, CODE);
+  const share = isCertain ? 1 : likelyShare(field.components);
+  let foundCount: u32 = 0;
+  for (let i: u32 = 0; i < count; i++) {
+    const id = ids == 0 ? firstId + i : load<u32>(ids + (i << 2));
+    let number = firstNode(field, id);
+    if (number == NO_NODE) continue;
+    let bound: f32 = Infinity;
+    for (; number != NO_NODE; number = load<u32>(nextSlot(field, number))) {
+      bound = min(bound, lowerBound(field, query, codeOf(field, number), share));
+    }
+    if (bound > limit) continue;
+    const near = nearOf(bound, id);
+    if (foundCount < foundMax) heapPush(candidates, foundCount++, near);
+    else if (near < load<u64>(candidates)) heapReplace(candidates, foundCount, near);
+  }
+  sortCandidates(candidates, foundCount);
+  return foundCount;
+}
+
+/**
+ * Searches a graph that is not empty for the `ef` codes nearest to the query. Writes a
+ * candidate with a likely bound for each and returns their number; 0 when out of memory.
+ */
+export function vectorsTraverse(field: Field, ef: u32, candidates: u32): u32 {
+  const query = scratchAt(field, CODE);
+  const search = searchBegin(field, query, 0, ef);
+  if (!search) return 0;
+  searchLayer(search, 0, descend(search, 0));
+  const count = searchRun(search) == SEARCH_DONE ? search.foundCount : 0;
+  const share = likelyShare(field.components);
+  for (let i: u32 = 0; i < count; i++) {
+    const number = foundAt(search, i);
+    const bound = lowerBound(field, query, codeOf(field, number), share);
+    heapPush(candidates, i, nearOf(bound, nodeAt(field, number).item));
+  }
+  searchEnd(search);
+  sortCandidates(candidates, count);
+  return count;
+}

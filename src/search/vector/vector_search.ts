@@ -1,0 +1,206 @@
+/**
+ * One vector query, by filter and refine. The codes give candidates with lower bounds of
+ * their distances. These are re-ranked with the vectors in their keys, the lowest bound
+ * first, until no other can be in the result.
+ */
+
+import type { Knn, VectorQuery } from "../model/query.ts";
+import type { Work } from "../model/work.ts";
+import type { Candidates, Codes, Slice } from "./codes.ts";
+
+export interface Neighbor {
+  readonly id: number;
+  readonly distance: number;
+}
+
+/** Reads a document's vectors from its key; undefined if the query must skip the document. */
+export type VectorReader = (id: number) => readonly Uint8Array[] | undefined;
+
+/** The documents that match the rest of a KNN query. */
+export interface Filter {
+  /** Roughly how many there are. */
+  readonly estimate: number;
+  /** Their IDs, ascending. */
+  all(): Work<Uint32Array>;
+  /** Those of some ascending IDs that match. */
+  among(ids: Uint32Array): Work<Uint32Array>;
+}
+
+/** A traversal costs as much as a scan of this many vectors for each one that it keeps. */
+const TRAVERSAL_COST = 12;
+/** A traversal does not yield. A query that needs a wider one scans. */
+const TRAVERSAL_EF_MAX = 4096;
+/** Candidates beyond `k`, so that the first search usually finds one that is out of reach. */
+const SPARE_CANDIDATES = 8;
+/** The components that are scanned, and those that are re-ranked, between two yields. */
+const SCANNED_COMPONENTS = 1 << 23;
+const RANKED_COMPONENTS = 1 << 17;
+/** The cost of a vector apart from its components, in components. */
+const VECTOR_OVERHEAD = 128;
+
+function byDistance(a: Neighbor, b: Neighbor): number {
+  return a.distance - b.distance || a.id - b.id;
+}
+
+export class VectorSearch {
+  readonly #codes: Codes;
+  readonly #query: Uint8Array;
+  readonly #read: VectorReader;
+  readonly #k: number;
+  /** No farther document is in the result: the radius, or the k-th distance so far. */
+  #limit: number;
+  /** Whether `k` documents are within the limit. */
+  #isFull = false;
+  readonly #found: Neighbor[] = [];
+  readonly #rankedIds = new Set<number>();
+  /** The cost of an average document, in components. */
+  readonly #documentCost: number;
+  #costSinceYield = 0;
+
+  /** A search for at most `k` documents within `radius`. Either may be infinite. */
+  constructor(
+    codes: Codes,
+    query: VectorQuery,
+    read: VectorReader,
+    k: number,
+    radius: number,
+  ) {
+    this.#codes = codes;
+    this.#query = query.vector;
+    this.#read = read;
+    this.#k = k;
+    this.#limit = codes.rounded(radius);
+    this.#documentCost = (codes.field.dimension + VECTOR_OVERHEAD) *
+      Math.max(1, codes.count / Math.max(1, codes.documentCount));
+  }
+
+  /** The nearest documents that pass the filter, the nearest first. */
+  *nearest(knn: Knn, filter: Filter | undefined): Work<Neighbor[]> {
+    if (this.#k === 0) return [];
+    if (!(yield* this.#traverseNearest(knn, filter))) {
+      yield* this.#scan(filter && (yield* filter.all()));
+    }
+    this.#prune();
+    return this.#found;
+  }
+
+  /** The documents within the radius, by ascending ID. */
+  *within(epsilon: number): Work<Neighbor[]> {
+    const reach = this.#limit + Math.abs(this.#limit) * epsilon;
+    for (let ef = 2 * SPARE_CANDIDATES;; ef *= 4) {
+      if (!this.#isTraversalCheaper(ef, 1)) {
+        yield* this.#scan(undefined);
+        break;
+      }
+      const candidates = this.#codes.traverse(this.#query, ef);
+      // Half of the candidates are out of reach, so that few within it are missed.
+      if (candidates.bounds[candidates.bounds.length >> 1] > reach) {
+        yield* this.#rank(candidates);
+        break;
+      }
+      yield;
+    }
+    return this.#found.sort((a, b) => a.id - b.id);
+  }
+
+  /** Whether to search the graph rather than scan a share of the documents. */
+  #isTraversalCheaper(ef: number, share: number): boolean {
+    return this.#codes.field.algorithm === "HNSW" && ef <= TRAVERSAL_EF_MAX &&
+      ef * TRAVERSAL_COST < this.#codes.count * share;
+  }
+
+  /**
+   * Searches the graph ever more widely, until it finds a candidate that is too far for
+   * the result. False if a scan has become cheaper.
+   */
+  *#traverseNearest(knn: Knn, filter: Filter | undefined): Work<boolean> {
+    if (knn.hybridPolicy === "ADHOC_BF") return false;
+    const { documentCount, field } = this.#codes;
+    const share = Math.min(1, (filter?.estimate ?? Infinity) / documentCount);
+    const wanted = Math.max(
+      knn.efRuntime ?? field.efRuntime,
+      knn.k + SPARE_CANDIDATES,
+    );
+    const scannedShare = knn.hybridPolicy === "BATCHES" ? 1 : share;
+    let ef = Math.max(wanted, knn.batchSize ?? Math.ceil(wanted / share));
+    for (; this.#isTraversalCheaper(ef, scannedShare); ef *= 2) {
+      const candidates = this.#codes.traverse(this.#query, ef);
+      const matches = filter &&
+        (yield* filter.among(Uint32Array.from(new Set(candidates.ids)).sort()));
+      yield* this.#rank(candidates, matches && new Set(matches));
+      if (this.#isTooFar(candidates.bounds.at(-1)!)) return true;
+      yield;
+    }
+    return false;
+  }
+
+  /** Scans the codes of some documents, or of all. */
+  *#scan(ids: Uint32Array | undefined): Work<void> {
+    const codes = this.#codes;
+    const step = Math.ceil(SCANNED_COMPONENTS / this.#documentCost);
+    // Documents that are updated meanwhile may get higher IDs.
+    const end = () => ids?.length ?? codes.core.x.vectorsIdEnd(codes.pointer);
+    for (let first = 0; first < end(); first += step) {
+      const length = Math.min(step, end() - first);
+      yield* this.#scanSlice(
+        ids?.subarray(first, first + length) ?? { first, length },
+      );
+      if (length === step) yield;
+    }
+  }
+
+  /** Takes few candidates at first, because sorting all would cost more than the scan. */
+  *#scanSlice(slice: Slice): Work<void> {
+    const codes = this.#codes;
+    const isCertain = codes.field.algorithm === "FLAT";
+    const few = Math.min(slice.length, 8 * (this.#k + SPARE_CANDIDATES));
+    for (const countMax of [few, slice.length]) {
+      // The bounds are rounded to f32 too, and rounding keeps the order.
+      const limit = Math.fround(this.#limit);
+      const found = codes.scan(this.#query, slice, limit, isCertain, countMax);
+      yield* this.#rank(found);
+      if (found.ids.length < countMax || countMax === slice.length) return;
+      if (this.#isTooFar(found.bounds.at(-1)!)) return;
+    }
+  }
+
+  #isTooFar(bound: number): boolean {
+    // No distance is below 0 except with IP, so further duplicates need not be read.
+    return bound > Math.fround(this.#limit) ||
+      this.#isFull && this.#limit === 0 && this.#codes.field.metric !== "IP";
+  }
+
+  /** Measures the exact distances of those candidates that may be in the result. */
+  *#rank(candidates: Candidates, matches?: Set<number>): Work<void> {
+    const { ids, bounds } = candidates;
+    for (let i = 0; i < ids.length && !this.#isTooFar(bounds[i]); i++) {
+      const id = ids[i];
+      if (this.#rankedIds.has(id) || matches?.has(id) === false) continue;
+      this.#rankedIds.add(id);
+      const vectors = this.#read(id);
+      if (vectors?.length) {
+        this.#offer(id, this.#codes.distance(this.#query, vectors));
+      }
+      this.#costSinceYield += this.#documentCost;
+      if (this.#costSinceYield < RANKED_COMPONENTS) continue;
+      this.#costSinceYield = 0;
+      yield;
+    }
+  }
+
+  #offer(id: number, distance: number): void {
+    if (distance > this.#limit) return;
+    const count = this.#found.push({ id, distance });
+    // For a large k, the limit is lowered in steps, so that sorting stays a small cost.
+    if (count >= this.#k + (this.#isFull ? this.#k / 8 : 0)) this.#prune();
+  }
+
+  /** Sorts the documents found and keeps the nearest `k`. */
+  #prune(): void {
+    this.#found.sort(byDistance);
+    if (this.#found.length < this.#k) return;
+    this.#found.length = this.#k;
+    this.#limit = this.#found[this.#k - 1].distance;
+    this.#isFull = true;
+  }
+}
