@@ -12,3 +12,4 @@ export {
 } from "../base/memory";
 export { memoryCheck } from "../base/_memory_check";
 export { setHashSeed } from "../base/siphash";
+export * from "./vector/exports";

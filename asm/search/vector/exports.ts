@@ -8,7 +8,6 @@ export {
   vectorsFree,
   vectorsHas,
   vectorsInput,
-  vectorsMove,
   vectorsNew,
   vectorsPut,
   vectorsTrim,
@@ -28,6 +27,7 @@ export {
 } from "./saved";
 
 /** 0 if the graph of an HNSW field is valid, or else the number of the problem. */
-export function vectorsCheck(field: Field): u32 {
+export function vectorsCheck(index: u32): u32 {
+  const field = changetype<Field>(index);
   return field.efConstruction == 0 ? 0 : graphCheck(field);
 }

@@ -34,14 +34,14 @@ import {
 const ID_MAX: u32 = (1 << 30) - 1;
 const ADDED = changetype<Vector>(memory.data(offsetof<Vector>(), 4));
 
-/** An empty index, which is FLAT if `efConstruction` is 0; null when out of memory. */
+/** An empty index, which is FLAT if `efConstruction` is 0; 0 when out of memory. */
 export function vectorsNew(
   dimension: u32,
   component: u32,
   metric: u32,
   m: u32,
   efConstruction: u32,
-): Field | null {
+): u32 {
   const block = alloc(<u32>offsetof<Field>());
   const scratch = alloc(CODE * (padded(dimension) << 3) + codeBytes(dimension));
   const field = changetype<Field>(block);
@@ -53,38 +53,40 @@ export function vectorsNew(
       field.metric = metric;
       field.efConstruction = efConstruction;
       field.scratch = scratch;
-      return field;
+      return block;
     }
   }
   free(block);
   free(scratch);
-  return null;
+  return 0;
 }
 
-export function vectorsFree(field: Field): void {
+export function vectorsFree(index: u32): void {
+  const field = changetype<Field>(index);
   while (field.count != 0) graphFreeLast(field);
   graphFree(field);
   free(field.firsts);
   free(field.scratch);
-  free(changetype<u32>(field));
+  free(index);
 }
 
-export function vectorsCount(field: Field): u32 {
-  return field.count;
+export function vectorsCount(index: u32): u32 {
+  return changetype<Field>(index).count;
 }
 
-export function vectorsBytes(field: Field): f64 {
+export function vectorsBytes(index: u32): f64 {
+  const field = changetype<Field>(index);
   return graphBytes(field) + <f64>field.layersBytes + <f64>field.idCount * 4 +
     <f64>usableSize(field.scratch);
 }
 
 /** The address where TypeScript writes the components of a vector. */
-export function vectorsInput(field: Field): u32 {
-  return scratchAt(field, INPUT);
+export function vectorsInput(index: u32): u32 {
+  return scratchAt(changetype<Field>(index), INPUT);
 }
 
-export function vectorsHas(field: Field, id: u32): bool {
-  return firstNode(field, id) != NO_NODE;
+export function vectorsHas(index: u32, id: u32): bool {
+  return firstNode(changetype<Field>(index), id) != NO_NODE;
 }
 
 /** Makes room in `firsts` for a document; false when out of memory. */
@@ -172,7 +174,8 @@ function takeEqual(field: Field, from: u32, code: u32): u32 {
  * Inserts the vector in the input among those of a document. If one at or after that
  * position has the same code, its node is used. False when out of memory.
  */
-export function vectorsPut(field: Field, id: u32, position: u32): bool {
+export function vectorsPut(index: u32, id: u32, position: u32): bool {
+  const field = changetype<Field>(index);
   if (!reserveId(field, id)) return false;
   const vector = scratchAt(field, VECTOR);
   const code = scratchAt(field, CODE);
@@ -186,27 +189,13 @@ export function vectorsPut(field: Field, id: u32, position: u32): bool {
 }
 
 /** Removes the vectors of a document, except the first `keptCount`. */
-export function vectorsTrim(field: Field, id: u32, keptCount: u32): void {
-  while (vectorsHas(field, id)) {
+export function vectorsTrim(index: u32, id: u32, keptCount: u32): void {
+  const field = changetype<Field>(index);
+  while (firstNode(field, id) != NO_NODE) {
     const slot = slotAt(field, id, keptCount);
     const number = load<u32>(slot);
     if (number == NO_NODE) return;
     store<u32>(slot, load<u32>(nextSlot(field, number)));
     removeNode(field, number);
   }
-}
-
-/** Gives a document's vectors to an ID that has none; false when out of memory. */
-export function vectorsMove(field: Field, from: u32, to: u32): bool {
-  const first = firstNode(field, from);
-  if (first == NO_NODE || from == to) return true;
-  if (vectorsHas(field, to)) unreachable();
-  if (!reserveId(field, to)) return false;
-  store<u32>(firstSlot(field, from), NO_NODE);
-  store<u32>(firstSlot(field, to), first);
-  for (let number = first; number != NO_NODE;) {
-    nodeAt(field, number).item = to;
-    number = load<u32>(nextSlot(field, number));
-  }
-  return true;
 }

@@ -36,7 +36,8 @@ import {
 } from "./layout";
 
 /** Makes the vector in the input the query, until the next query or `vectorsPut`. */
-export function vectorsQuery(field: Field): void {
+export function vectorsQuery(index: u32): void {
+  const field = changetype<Field>(index);
   const query = scratchAt(field, QUERY);
   const copy = scratchAt(field, VECTOR);
   widen(field.component, field.components, scratchAt(field, INPUT), query);
@@ -45,15 +46,16 @@ export function vectorsQuery(field: Field): void {
 }
 
 /** The exact distance of the vector in the input from the query. */
-export function vectorsDistance(field: Field): f64 {
+export function vectorsDistance(index: u32): f64 {
+  const field = changetype<Field>(index);
   const vector = scratchAt(field, VECTOR);
   widen(field.component, field.components, scratchAt(field, INPUT), vector);
   return exactDistance(field.metric, field.components, scratchAt(field, QUERY), vector);
 }
 
 /** The number that all document IDs are below. */
-export function vectorsIdEnd(field: Field): u32 {
-  return field.idCount;
+export function vectorsIdEnd(index: u32): u32 {
+  return changetype<Field>(index).idCount;
 }
 
 /** Turns a heap of documents with bounds (near.ts) into candidates, the lowest bound first. */
@@ -70,7 +72,7 @@ function sortCandidates(heap: u32, count: u32): void {
  * `ids`, or count up from `firstId` if that is 0. The bounds are certain, or only likely.
  */
 export function vectorsScan(
-  field: Field,
+  index: u32,
   ids: u32,
   firstId: u32,
   count: u32,
@@ -79,6 +81,7 @@ export function vectorsScan(
   candidates: u32,
   foundMax: u32,
 ): u32 {
+  const field = changetype<Field>(index);
   const query = scratchAt(field, CODE);
   const share = isCertain ? 1 : likelyShare(field.components);
   let foundCount: u32 = 0;
@@ -103,7 +106,8 @@ export function vectorsScan(
  * Searches a graph that is not empty for the `ef` codes nearest to the query. Writes a
  * candidate with a likely bound for each and returns their number; 0 when out of memory.
  */
-export function vectorsTraverse(field: Field, ef: u32, candidates: u32): u32 {
+export function vectorsTraverse(index: u32, ef: u32, candidates: u32): u32 {
+  const field = changetype<Field>(index);
   const query = scratchAt(field, CODE);
   const search = searchBegin(field, query, 0, ef);
   if (!search) return 0;

@@ -29,12 +29,14 @@ class SavedNode {
 const CODE_OFFSET: u32 = <u32>offsetof<SavedNode>();
 
 /** The most bytes of a record. */
-export function vectorsRecordBytesMax(field: Field): u32 {
+export function vectorsRecordBytesMax(index: u32): u32 {
+  const field = changetype<Field>(index);
   return CODE_OFFSET + field.vectorBytes + (LEVEL_MAX + 2) * layerBytes(field);
 }
 
 /** Writes the record of a node; returns its bytes. */
-export function vectorsSaveNode(field: Field, number: u32, to: u32): u32 {
+export function vectorsSaveNode(index: u32, number: u32, to: u32): u32 {
+  const field = changetype<Field>(index);
   const node = nodeAt(field, number);
   const saved = changetype<SavedNode>(to);
   saved.id = node.item;
@@ -71,7 +73,8 @@ function loadLinks(field: Field, layer: u32, links: u32): bool {
  * Appends the node of the record at `from`, and returns the record's bytes. After 0, for
  * an invalid record or a lack of memory, the index can only be freed.
  */
-export function vectorsLoadNode(field: Field, from: u32, availableBytes: u32): u32 {
+export function vectorsLoadNode(index: u32, from: u32, availableBytes: u32): u32 {
+  const field = changetype<Field>(index);
   const saved = changetype<SavedNode>(from);
   const number = field.count;
   let bytes = CODE_OFFSET + field.vectorBytes;
@@ -94,6 +97,7 @@ export function vectorsLoadNode(field: Field, from: u32, availableBytes: u32): u
 }
 
 /** Completes the index after its last record; false when out of memory. */
-export function vectorsLoadEnd(field: Field): bool {
+export function vectorsLoadEnd(index: u32): bool {
+  const field = changetype<Field>(index);
   return field.count == 0 || field.efConstruction == 0 || graphMend(field);
 }

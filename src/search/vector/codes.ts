@@ -1,6 +1,7 @@
 /** One field's codes in the search module (`asm/search/vector`), and the calls that query them. */
 
 import type { SearchCore } from "../../core/search.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { VectorField } from "../model/schema.ts";
 
@@ -28,10 +29,6 @@ export type Slice = Uint32Array | {
   readonly length: number;
 };
 
-export function outOfMemory(): RangeError {
-  return new RangeError("out of memory in a vector index");
-}
-
 export class Codes {
   /** The number of documents that have a vector. */
   documentCount = 0;
@@ -49,7 +46,7 @@ export class Codes {
       isFlat ? 0 : field.m,
       isFlat ? 0 : Math.min(ef, EF_CONSTRUCTION_MAX),
     );
-    if (this.#pointer === 0) throw outOfMemory();
+    if (this.#pointer === 0) throw new OutOfMemory();
   }
 
   /** The address of the index. A query can outlive it, and fails then. */
@@ -70,7 +67,7 @@ export class Codes {
   /** Calls `use` with a block of the module's memory, which is freed afterwards. */
   withBlock<Result>(bytes: number, use: (block: number) => Result): Result {
     const block = this.core.x.alloc(bytes) >>> 0;
-    if (block === 0) throw outOfMemory();
+    if (block === 0) throw new OutOfMemory();
     try {
       return use(block);
     } finally {
@@ -137,7 +134,7 @@ export class Codes {
     this.#select(query);
     return this.withBlock(ef * CANDIDATE_BYTES, (block) => {
       const count = this.core.x.vectorsTraverse(this.pointer, ef, block);
-      if (count === 0) throw outOfMemory();
+      if (count === 0) throw new OutOfMemory();
       return this.#candidates(block, count);
     });
   }

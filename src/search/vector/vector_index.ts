@@ -1,8 +1,9 @@
 import type { SearchCore } from "../../core/search.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Knn, VectorRangeNode } from "../model/query.ts";
 import type { VectorField } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
-import { Codes, outOfMemory } from "./codes.ts";
+import { Codes } from "./codes.ts";
 import {
   type Filter,
   type Neighbor,
@@ -15,7 +16,7 @@ const PIECE_BYTES = 1 << 20;
 
 /**
  * The index of one vector field. It holds a compact code of each vector, and queries read
- * the vectors themselves from the keys. Methods throw `RangeError` when out of memory.
+ * the vectors themselves from the keys. Methods throw `OutOfMemory`.
  */
 export class VectorIndex {
   readonly #x: SearchCore["x"];
@@ -49,18 +50,11 @@ export class VectorIndex {
     const isPut = vectors.every((vector, at) => codes.put(id, at, vector));
     this.#x.vectorsTrim(codes.pointer, id, isPut ? vectors.length : 0);
     codes.documentCount += Number(this.has(id)) - Number(wasPresent);
-    if (!isPut) throw outOfMemory();
+    if (!isPut) throw new OutOfMemory();
   }
 
   remove(id: number): void {
     this.put(id, []);
-  }
-
-  /** Gives a document's vectors to an ID that has none. After a lack of memory they are gone. */
-  move(from: number, to: number): void {
-    if (this.#x.vectorsMove(this.#codes.pointer, from, to)) return;
-    this.remove(from);
-    throw outOfMemory();
   }
 
   free(): void {
@@ -77,11 +71,6 @@ export class VectorIndex {
   within(range: VectorRangeNode, read: VectorReader): Work<Neighbor[]> {
     return new VectorSearch(this.#codes, range, read, Infinity, range.radius)
       .within(range.epsilon ?? this.#codes.field.epsilon);
-  }
-
-  /** The exact distance of the nearest of a document's vectors. */
-  distance(query: Uint8Array, vectors: readonly Uint8Array[]): number {
-    return this.#codes.distance(query, vectors);
   }
 
   /** The saved form (`asm/search/vector/saved.ts`). The index must not change between pieces. */

@@ -138,10 +138,9 @@ export class VectorSearch {
   *#scan(ids: Uint32Array | undefined): Work<void> {
     const codes = this.#codes;
     const step = Math.ceil(SCANNED_COMPONENTS / this.#documentCost);
-    // Documents that are updated meanwhile may get higher IDs.
-    const end = () => ids?.length ?? codes.core.x.vectorsIdEnd(codes.pointer);
-    for (let first = 0; first < end(); first += step) {
-      const length = Math.min(step, end() - first);
+    const end = ids?.length ?? codes.core.x.vectorsIdEnd(codes.pointer);
+    for (let first = 0; first < end; first += step) {
+      const length = Math.min(step, end - first);
       yield* this.#scanSlice(
         ids?.subarray(first, first + length) ?? { first, length },
       );
