@@ -97,7 +97,7 @@ export interface ConstantNode extends NodeBase {
   readonly kind: "all" | "none";
 }
 
-/** What both kinds of vector query have. */
+/** The parts that both kinds of vector query have. */
 export interface VectorQuery {
   readonly field: VectorField;
   /** Components of the field's type, little-endian; the length has been checked. */

@@ -1,0 +1,68 @@
+/** Completes a parsed query: words gain their stems and synonyms, options become filters. */
+
+import { lowerCase } from "../../base/byte_string.ts";
+import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
+import { SearchError } from "../model/errors.ts";
+import { isLanguage, type Stemmer, stemmerOf } from "../text/stemmer.ts";
+import { QUERY_DEPTH_MAX } from "./limits.ts";
+import { tooDeep } from "./parser.ts";
+import { geoFilter, numericFilter } from "./predicates.ts";
+import type { QueryOptions, Syntax, TermSyntax } from "./syntax.ts";
+
+/**
+ * A word matches itself, its synonym groups, the words with its stem, and the stem as a
+ * word, which is indexed without a term for its stem.
+ */
+function expandWord(
+  node: TermSyntax,
+  { synonyms }: QueryOptions,
+  stemmer: Stemmer,
+): Syntax {
+  const { pattern, fields, weight } = node;
+  const children: TermSyntax[] = [{ ...node, weight: undefined }];
+  const add = (text: string, fields: TermSyntax["fields"]): void => {
+    const pattern = { kind: "exact", text } as const;
+    children.push({ kind: "term", role: "expansion", pattern, fields });
+  };
+  for (const id of synonyms.get(pattern.text) ?? []) {
+    add(SYNONYM_MARK + id, fields);
+  }
+  const stemmed = fields?.filter((field) => field.isStemmed);
+  if (stemmed?.length !== 0) {
+    const term = stemmer.termOf(pattern.text);
+    add(term || STEM_MARK + pattern.text, stemmed);
+    if (term) add(term.slice(STEM_MARK.length), stemmed);
+  }
+  if (children.length === 1) return node;
+  return { kind: "or", fields, weight, children };
+}
+
+/** Also bounds the depth, which attributes and dialect 1 raise without parentheses. */
+export function expand(root: Syntax, options: QueryOptions): Syntax {
+  const language = lowerCase(options.language ?? options.schema.language);
+  if (!isLanguage(language)) throw new SearchError("No such language");
+  const stemmer = stemmerOf(language);
+  const visit = (node: Syntax, depth: number): Syntax => {
+    if (depth > QUERY_DEPTH_MAX) throw tooDeep();
+    if ("children" in node) {
+      const children = node.children.map((child) => visit(child, depth + 1));
+      return { ...node, children };
+    }
+    return node.kind === "term" && node.role === "word" && !options.verbatim
+      ? expandWord(node, options, stemmer)
+      : node;
+  };
+  return visit(root, 1);
+}
+
+/** Intersects a query with its `FILTER`, `GEOFILTER` and `INKEYS` options. */
+export function withFilters(root: Syntax, options: QueryOptions): Syntax {
+  const { schema, filters = [], geoFilters = [], inKeys } = options;
+  const children = [
+    ...filters.map((words) => numericFilter(schema, words)),
+    ...geoFilters.map((words) => geoFilter(schema, words)),
+  ];
+  if (inKeys) children.push({ kind: "keys", keys: inKeys });
+  if (children.length === 0) return root;
+  return { kind: "and", children: [...children, root] };
+}

@@ -1,0 +1,69 @@
+/** Translates a syntax tree to the engine's query, applying the command's options. */
+
+import { strict as assert } from "node:assert";
+import type { QueryNode, TermPattern } from "../model/query.ts";
+import type { TextField } from "../model/schema.ts";
+import { AFFIX_BYTES_MIN } from "./limits.ts";
+import type { GroupSyntax, QueryOptions, Syntax } from "./syntax.ts";
+import { toVectorRange } from "./vectors.ts";
+
+const NOTHING: QueryNode = { kind: "none", weight: 1 };
+
+export function lower(root: Syntax, options: QueryOptions): QueryNode {
+  const { schema, inFields, affixBytesMin = AFFIX_BYTES_MIN } = options;
+  const allowed = inFields?.length
+    ? schema.fields.filter((field): field is TextField =>
+      field.type === "TEXT" && inFields.includes(field.name)
+    )
+    : undefined;
+  const isUsable = ({ kind, text }: TermPattern): boolean =>
+    text.length >= affixBytesMin ||
+    (kind !== "prefix" && kind !== "suffix" && kind !== "infix");
+
+  const intersection = (node: GroupSyntax, weight: number): QueryNode => {
+    const children = node.children.map(visit);
+    if (children.length === 1) {
+      return { ...children[0], weight: weight * children[0].weight };
+    }
+    const isPhrase = node.kind === "phrase";
+    const slop = isPhrase
+      ? 0
+      : [node.slop, options.slop].find((slop = -1) => slop >= 0);
+    const isInOrder = isPhrase || !!node.isInOrder || !!options.inOrder;
+    return { kind: "and", weight, children, slop, isInOrder };
+  };
+
+  const visit = (node: Syntax): QueryNode => {
+    const { weight = 1 } = node;
+    switch (node.kind) {
+      case "term": {
+        const { pattern } = node;
+        const fields = allowed && node.fields
+          ? node.fields.filter((field) => allowed.includes(field))
+          : allowed ?? node.fields;
+        if (fields?.length === 0 || !isUsable(pattern)) return NOTHING;
+        return { kind: "term", weight, pattern, fields };
+      }
+      case "and":
+      case "phrase":
+        return intersection(node, weight);
+      case "or":
+        return { kind: "or", weight, children: node.children.map(visit) };
+      case "not":
+      case "optional":
+        return { kind: node.kind, weight, child: visit(node.children[0]) };
+      case "tag": {
+        const patterns = node.patterns.filter(isUsable);
+        if (patterns.length === 0) return NOTHING;
+        return { kind: "tag", weight, field: node.field, patterns };
+      }
+      case "knn":
+      case "vector range":
+        assert(node.kind === "vector range", "KNN is not part of the tree");
+        return toVectorRange(node);
+      default:
+        return { ...node, weight };
+    }
+  };
+  return visit(root);
+}

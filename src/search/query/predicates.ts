@@ -1,0 +1,148 @@
+/** Parses the conditions on tag, numeric and geo fields. */
+
+import { lowerCase } from "../../base/byte_string.ts";
+import { SearchError } from "../model/errors.ts";
+import type { GeoNode, TermPattern } from "../model/query.ts";
+import type { GeoField, NumericField, Schema } from "../model/schema.ts";
+import { parseNumber } from "../text/numbers.ts";
+import { foldCase } from "../text/words.ts";
+import { errorAt, type Token, unescaped } from "./lexer.ts";
+import { EMPTY_NOT_INDEXED, type Operands } from "./operands.ts";
+import type { Syntax } from "./syntax.ts";
+
+const UNITS: readonly GeoNode["unit"][] = ["m", "km", "mi", "ft"];
+
+type Bound = readonly [value: number, isExcluded: boolean];
+
+/** `{a | b c | d*}`. The words of one tag are joined by single spaces. */
+export function parseTags(operands: Operands, name: Token): Syntax {
+  const { tokens } = operands;
+  tokens.expect("{");
+  const field = operands.field(name, "TAG");
+  const fold = field?.isCaseSensitive ? (text: string) => text : foldCase;
+  const patterns: TermPattern[] = [];
+  do {
+    const pattern = operands.pattern(fold);
+    if (pattern) {
+      patterns.push(pattern);
+      continue;
+    }
+    const words = [operands.word()];
+    while (operands.isAtWord()) words.push(operands.word());
+    const text = fold(words.map(unescaped).join(" "));
+    if (text === "" && field?.indexesEmpty === false) {
+      throw new SearchError(EMPTY_NOT_INDEXED);
+    }
+    patterns.push({ kind: "exact", text });
+  } while (tokens.takeIf("|"));
+  tokens.expect("}");
+  return field ? { kind: "tag", field, patterns } : { kind: "none" };
+}
+
+function range(
+  field: NumericField | undefined,
+  [min, excludesMin]: Bound,
+  [max, excludesMax]: Bound,
+): Syntax {
+  if (!field) return { kind: "none" };
+  return { kind: "range", field, min, max, excludesMin, excludesMax };
+}
+
+function circle(
+  field: GeoField | undefined,
+  [longitude, latitude, radius]: readonly number[],
+  unitName: string,
+): Syntax {
+  const unit = UNITS.find((unit) => unit === lowerCase(unitName));
+  if (!unit) throw new SearchError("Invalid GeoFilter unit");
+  if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) {
+    throw new SearchError("Invalid GeoFilter lat/lon");
+  }
+  if (radius <= 0) throw new SearchError("Invalid GeoFilter radius");
+  if (!field) return { kind: "none" };
+  return { kind: "geo", field, longitude, latitude, radius, unit };
+}
+
+function parseBound(text: string, side: "lower" | "upper"): Bound {
+  const isExcluded = text.startsWith("(");
+  const value = parseNumber(isExcluded ? text.slice(1) : text);
+  if (value !== undefined) return [value, isExcluded];
+  throw new SearchError(`Bad ${side} range: ${text.slice(0, 256)}`);
+}
+
+function bound(operands: Operands, side: "lower" | "upper"): Bound {
+  const { tokens } = operands;
+  const isExcluded = tokens.takeIf("(") !== undefined;
+  if (!tokens.is("parameter")) return [operands.number(), isExcluded];
+  const [value, hasMark] = parseBound(operands.valueOf(tokens.take()), side);
+  return [value, isExcluded || hasMark];
+}
+
+/** `value]`, `min max]` or `longitude latitude radius unit]`. */
+export function parseRange(operands: Operands, name: Token): Syntax {
+  const { tokens, isLegacy } = operands;
+  const first = bound(operands, "lower");
+  const isSingle = tokens.is("]") && !first[1] && !isLegacy;
+  const second = isSingle ? first : bound(operands, "upper");
+  if (tokens.takeIf("]")) {
+    return range(operands.field(name, "NUMERIC"), first, second);
+  }
+  if (first[1] || second[1]) throw errorAt(tokens.next);
+  const numbers = [first[0], second[0], operands.number()];
+  const unit = operands.word();
+  tokens.expect("]");
+  return circle(operands.field(name, "GEO"), numbers, unit);
+}
+
+/** `>= 1` and the other comparisons with a number. */
+export function parseComparison(operands: Operands, name: Token): Syntax {
+  const operator = operands.tokens.expect("comparison").text;
+  const limit: Bound = [operands.number(), operator.length === 1];
+  const node = range(
+    operands.field(name, "NUMERIC"),
+    operator[0] === "<" ? [-Infinity, false] : limit,
+    operator[0] === ">" ? [Infinity, false] : limit,
+  );
+  return operator === "!=" ? { kind: "not", children: [node] } : node;
+}
+
+/** `(@field)`, after `ismissing`. */
+export function parseMissing(operands: Operands): Syntax {
+  const { tokens } = operands;
+  tokens.expect("(");
+  const field = operands.field(tokens.expect("field"))!;
+  tokens.expect(")");
+  if (field.indexesMissing) return { kind: "missing", field };
+  throw new SearchError(
+    `'ismissing' requires field '${field.name}' to be defined with 'INDEXMISSING'`,
+  );
+}
+
+/** The condition of a `FILTER` option. */
+export function numericFilter(
+  { fields }: Schema,
+  [name, min, max]: readonly string[],
+): Syntax {
+  const field = fields.find((each) => each.name === name);
+  return range(
+    field?.type === "NUMERIC" ? field : undefined,
+    parseBound(min, "lower"),
+    parseBound(max, "upper"),
+  );
+}
+
+/** The condition of a `GEOFILTER` option. */
+export function geoFilter(
+  { fields }: Schema,
+  [name, ...rest]: readonly string[],
+): Syntax {
+  const field = fields.find((each) => each.name === name);
+  const numbers = ["lon", "lat", "radius"].map((part, index) => {
+    const number = parseNumber(rest[index]);
+    if (number !== undefined) return number;
+    throw new SearchError(
+      `Bad arguments for <${part}>: Could not convert argument to expected type`,
+    );
+  });
+  return circle(field?.type === "GEO" ? field : undefined, numbers, rest[3]);
+}
