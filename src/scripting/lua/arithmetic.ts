@@ -1,6 +1,6 @@
 /** Arithmetic where JavaScript's differs from Lua's or C's. */
 
-import { isNegativeNan, nanFrom, POSITIVE_NAN } from "./nan.ts";
+import { isNegativeNan, nanFrom, POSITIVE_NAN } from "../../base/nan.ts";
 
 /** `left - floor(left / right) * right`, as Lua 5.1 calculates it. */
 export function modulo(left: number, right: number): number {

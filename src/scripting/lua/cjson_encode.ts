@@ -7,7 +7,7 @@ import type { LuaState } from "./fengari.ts";
 import { countValue } from "./interrupt.ts";
 import { announceText } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
-import { formatG } from "./printf.ts";
+import { formatG } from "../../base/printf.ts";
 import type { Order } from "./shapes.ts";
 import { entry, Table } from "./table.ts";
 import { typeOf } from "./tags.ts";

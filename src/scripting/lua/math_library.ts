@@ -10,7 +10,7 @@ import {
 import { argumentError, libraryError } from "./errors.ts";
 import { power } from "./arithmetic.ts";
 import type { LuaState } from "./fengari.ts";
-import { nanFrom, POSITIVE_NAN } from "./nan.ts";
+import { nanFrom, POSITIVE_NAN } from "../../base/nan.ts";
 import { nextRandom, RANDOM_MAX, seedRandom } from "./random.ts";
 import { globalsOf } from "./state.ts";
 import { Table } from "./table.ts";

@@ -19,7 +19,7 @@ import {
   type TValue,
 } from "./fengari.ts";
 import { announceText, isSameText } from "./meter.ts";
-import { nanFrom, negated } from "./nan.ts";
+import { nanFrom, negated } from "../../base/nan.ts";
 import { textToNumber } from "./number_text.ts";
 import type { OperandName } from "./proto.ts";
 import { type Table } from "./table.ts";

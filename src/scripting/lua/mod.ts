@@ -83,7 +83,7 @@ export { callFunction } from "./frames.ts";
 export { SyntaxProblem } from "./lexer.ts";
 export { LuaClosure } from "./proto.ts";
 export { type ChunkTrees, parseTrees } from "./parser.ts";
-export { formatG } from "./printf.ts";
+export { formatG } from "../../base/printf.ts";
 export { packPlain, unpackPlain } from "./struct_plain.ts";
 export { interned, writeLatin1 } from "./latin1.ts";
 export { numberToText, textToNumber } from "./number_text.ts";

@@ -1,9 +1,9 @@
 /** Numbers to text and back, as Lua 5.1 does it with glibc. */
 
 import { cString } from "./latin1.ts";
-import { NEGATIVE_NAN, POSITIVE_NAN } from "./nan.ts";
+import { NEGATIVE_NAN, POSITIVE_NAN } from "../../base/nan.ts";
 import { announceText } from "./meter.ts";
-import { formatG } from "./printf.ts";
+import { formatG } from "../../base/printf.ts";
 
 const SPACES = " \\t\\n\\v\\f\\r";
 const DECIMAL = new RegExp(

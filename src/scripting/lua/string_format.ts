@@ -17,7 +17,7 @@ import {
   formatDouble,
   formatInteger,
   formatText,
-} from "./printf.ts";
+} from "../../base/printf.ts";
 
 const FLAGS = "-+ #0";
 /** Bytes that joining one more piece to a string takes, about. */

@@ -37,7 +37,7 @@ import {
   setTable,
 } from "./metamethods.ts";
 import { isSameText, meter } from "./meter.ts";
-import { nanFrom, negated } from "./nan.ts";
+import { nanFrom, negated } from "../../base/nan.ts";
 import { LuaClosure } from "./proto.ts";
 import { Table } from "./table.ts";
 import { put, untagged } from "./tags.ts";

@@ -1,0 +1,109 @@
+/** `SORTBY` and `LIMIT`. */
+
+import { compare } from "../expression/value.ts";
+import type { Budget } from "./memory.ts";
+import { type Row, type Rows, ROWS_PER_PAUSE } from "./rows.ts";
+import type { ArrangeStep, SortKey } from "./steps.ts";
+
+/** A row with its position in the input, which breaks ties. */
+interface Entry {
+  readonly row: Row;
+  readonly position: number;
+}
+
+type Order = (a: Entry, b: Entry) => number;
+
+export function arranged(input: Rows, step: ArrangeStep, budget: Budget): Rows {
+  const isSorted = step.keys.length > 0 && step.count > 0;
+  return sliced(isSorted ? sorted(input, step, budget) : input, step);
+}
+
+/** Stops reading after the last row. With a count of 0 it reads all, so that they are counted. */
+function* sliced(input: Rows, { offset, count }: ArrangeStep): Rows {
+  let position = 0;
+  for (const row of input) {
+    if (row === undefined) yield;
+    else if (count > 0 && position++ >= offset) {
+      yield row;
+      if (position === offset + count) return;
+    }
+  }
+}
+
+/** The first `offset + count` rows in order, selected by a bounded max-heap. */
+function* sorted(input: Rows, step: ArrangeStep, budget: Budget): Rows {
+  const order = orderOf(step.keys);
+  const heap: Entry[] = [];
+  let position = 0;
+  for (const row of input) {
+    if (row === undefined) {
+      yield;
+      continue;
+    }
+    if (!step.isMerge) {
+      row.sortValues = step.keys.map(({ name }) =>
+        name === undefined ? row.score : row.get(name) ?? null
+      );
+    }
+    const entry = { row, position: position++ };
+    if (heap.length < step.offset + step.count) {
+      budget.hold(row.bytes);
+      siftUp(heap, entry, order);
+    } else if (order(entry, heap[0]) < 0) {
+      budget.hold(row.bytes - heap[0].row.bytes);
+      siftDown(heap, entry, order);
+    }
+  }
+  const descending: Row[] = [];
+  while (heap.length > 0) {
+    descending.push(heap[0].row);
+    const last = heap.pop()!;
+    if (heap.length > 0) siftDown(heap, last, order);
+    if (heap.length % ROWS_PER_PAUSE === 1) yield;
+  }
+  while (descending.length > 0) {
+    const row = descending.pop()!;
+    budget.release(row.bytes);
+    yield row;
+    if (descending.length % ROWS_PER_PAUSE === 1) yield;
+  }
+}
+
+/** Missing values come last in either direction. Ties keep their order. */
+function orderOf(keys: readonly SortKey[]): Order {
+  return (a, b) => {
+    for (let i = 0; i < keys.length; i++) {
+      const left = a.row.sortValues[i];
+      const right = b.row.sortValues[i];
+      const order = left === null || right === null
+        ? Number(left === null) - Number(right === null)
+        : compare(left, right) * (keys[i].isAscending ? 1 : -1);
+      if (order !== 0) return order;
+    }
+    return a.position - b.position;
+  };
+}
+
+/** Adds an entry. */
+function siftUp(heap: Entry[], entry: Entry, order: Order): void {
+  let at = heap.length;
+  while (at > 0 && order(heap[(at - 1) >> 1], entry) < 0) {
+    heap[at] = heap[(at - 1) >> 1];
+    at = (at - 1) >> 1;
+  }
+  heap[at] = entry;
+}
+
+/** Replaces the greatest entry. */
+function siftDown(heap: Entry[], entry: Entry, order: Order): void {
+  let at = 0;
+  for (let child = 1; child < heap.length; child = 2 * at + 1) {
+    if (child + 1 < heap.length && order(heap[child], heap[child + 1]) < 0) {
+      child++;
+    }
+    if (order(entry, heap[child]) >= 0) break;
+    heap[at] = heap[child];
+    at = child;
+  }
+  heap[at] = entry;
+}

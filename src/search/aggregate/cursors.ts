@@ -1,0 +1,78 @@
+/** The cursors of a server: pipelines that wait for `FT.CURSOR READ`. */
+
+import { SearchError } from "../model/errors.ts";
+
+/** The most open cursors of one index. */
+const INDEX_CURSORS_MAX = 128;
+
+/** A query that has more rows. */
+export interface Cursor<Call> {
+  readonly index: { readonly isDropped: boolean };
+  readonly idleMsMax: number;
+  /** The user who opened it, and who alone may read it. */
+  readonly userName: string;
+  /** Replies with the next rows: `count`, or as many as last time. */
+  read(call: Call, count: number | undefined): void;
+  /** Frees its pipeline. */
+  close(): void;
+}
+
+interface Entry<Call> {
+  readonly cursor: Cursor<Call>;
+  /** Undefined while the cursor is being read. */
+  expiryMs: number | undefined;
+}
+
+/** A cursor is either idle or taken. Only an idle one can be found, or expire. */
+export class Cursors<Call> {
+  readonly #entries = new Map<number, Entry<Call>>();
+
+  /** The open cursors of an index, or of all. */
+  count(index?: object): number {
+    if (index === undefined) return this.#entries.size;
+    return [...this.#entries.values()]
+      .filter(({ cursor }) => cursor.index === index).length;
+  }
+
+  /** Adds a cursor as taken, and returns its id. Throws `SearchError` at the limit. */
+  add(cursor: Cursor<Call>, random: () => number): number {
+    if (this.count(cursor.index) >= INDEX_CURSORS_MAX) {
+      throw new SearchError(
+        `INDEX_CURSOR_LIMIT of ${INDEX_CURSORS_MAX} has been reached for an index`,
+      );
+    }
+    let id = 1 + Math.floor(random() * 2 ** 30);
+    while (this.#entries.has(id)) id++;
+    this.#entries.set(id, { cursor, expiryMs: undefined });
+    return id;
+  }
+
+  /** The idle cursor with this id. */
+  find(id: number): Cursor<Call> | undefined {
+    const entry = this.#entries.get(id);
+    return entry?.expiryMs === undefined ? undefined : entry.cursor;
+  }
+
+  take(id: number): void {
+    this.#entries.get(id)!.expiryMs = undefined;
+  }
+
+  /** Makes a taken cursor idle. */
+  putBack(id: number, nowMs: number): void {
+    const entry = this.#entries.get(id)!;
+    entry.expiryMs = nowMs + entry.cursor.idleMsMax;
+  }
+
+  delete(id: number): void {
+    this.#entries.get(id)?.cursor.close();
+    this.#entries.delete(id);
+  }
+
+  /** Deletes the cursors that have been idle too long, or whose index is gone. */
+  expire(nowMs: number): void {
+    for (const [id, { cursor, expiryMs }] of this.#entries) {
+      if (expiryMs === undefined) continue;
+      if (expiryMs <= nowMs || cursor.index.isDropped) this.delete(id);
+    }
+  }
+}

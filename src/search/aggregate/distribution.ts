@@ -1,0 +1,69 @@
+/** Divides a pipeline between the shards of a cluster and the node that merges their rows. */
+
+import type { Value } from "../expression/value.ts";
+import { Row } from "./rows.ts";
+import type { Step } from "./steps.ts";
+
+export interface Division {
+  readonly shard: readonly Step[];
+  readonly merge: readonly Step[];
+}
+
+/**
+ * Shards run the steps up to the first that needs all rows, and as much of that one as
+ * they can: their own top rows, or partial groups. They also run all later loads, because
+ * only they have the keys.
+ */
+export function divide(steps: readonly Step[]): Division {
+  const at = steps.findIndex(({ kind }) => /arrange|group/.test(kind));
+  if (at < 0) return { shard: steps, merge: [] };
+  const [step, ...rest] = steps.slice(at);
+  const shard = steps.slice(0, at);
+  const merge: Step[] = [];
+  if (step.kind === "group") {
+    shard.push({ ...step, phase: "partial" });
+    merge.push({ ...step, phase: "merge" });
+  } else if (step.kind === "arrange") {
+    shard.push({
+      ...step,
+      offset: 0,
+      count: step.count && step.offset + step.count,
+    });
+    merge.push({ ...step, isMerge: true });
+  }
+  for (const later of rest) (later.kind === "load" ? shard : merge).push(later);
+  return { shard, merge };
+}
+
+/** A row as one line of JSON. Byte strings stay byte strings. */
+export function encodeRow({ key, score, sortValues, properties }: Row): string {
+  return JSON.stringify(
+    [key, score, sortValues, ...properties].map((part) => boxed(part)),
+  );
+}
+
+export function decodeRow(line: string): Row {
+  const [key, score, sortValues, ...properties] = unboxed(JSON.parse(line)) as [
+    string,
+    number,
+    Value[],
+    ...[string, Value][],
+  ];
+  const row = new Row(key, score);
+  row.sortValues = sortValues;
+  for (const [name, value] of properties) row.set(name, value);
+  return row;
+}
+
+/** JSON has no infinities and no NaN, so they become objects, which no value is. */
+function boxed(value: Value): unknown {
+  if (Array.isArray(value)) return value.map(boxed);
+  const isFinite = typeof value !== "number" || Number.isFinite(value);
+  return isFinite ? value : { number: String(value) };
+}
+
+function unboxed(json: unknown): Value {
+  if (Array.isArray(json)) return json.map(unboxed);
+  if (typeof json !== "object" || json === null) return json as Value;
+  return Number((json as { number: string }).number);
+}

@@ -1,0 +1,63 @@
+/** The rows that flow through a pipeline. */
+
+import { type Value, valueBytes } from "../expression/value.ts";
+import { QUERY_BYTES_MAX, queryTooLarge } from "./memory.ts";
+
+const ROW_BYTES = 280;
+const PROPERTY_BYTES = 32;
+
+/** A matching document or a group, with its properties. */
+export class Row {
+  /** The document's key; empty for a group. */
+  readonly key: string;
+  score: number;
+  /** The values by which it was last sorted; null for those that it lacks. */
+  sortValues: readonly Value[] = [];
+  /** An estimate of its heap, which never decreases. */
+  bytes: number;
+  readonly #properties = new Map<string, Value>();
+
+  constructor(key = "", score = 0) {
+    this.key = key;
+    this.score = score;
+    this.bytes = ROW_BYTES + key.length;
+  }
+
+  /** In the order in which they were first set. */
+  get properties(): ReadonlyMap<string, Value> {
+    return this.#properties;
+  }
+
+  get(name: string): Value | undefined {
+    return this.#properties.get(name);
+  }
+
+  /** Throws `SearchError` if the row alone exceeds the limit of a query. */
+  set(name: string, value: Value): void {
+    this.bytes += PROPERTY_BYTES + name.length + valueBytes(value);
+    if (this.bytes > QUERY_BYTES_MAX) throw queryTooLarge();
+    this.#properties.set(name, value);
+  }
+
+  delete(name: string): void {
+    this.#properties.delete(name);
+  }
+}
+
+/**
+ * A lazy sequence of rows. Undefined in place of a row is a pause, at which other clients
+ * may be served, so every step passes it on. `return` frees the sequence's source.
+ */
+export type Rows = Generator<Row | undefined, void, void>;
+
+/** Cheap operations on rows between two pauses. */
+export const ROWS_PER_PAUSE = 32;
+
+/** The rows of a list or other collection, with pauses. */
+export function* paced(rows: Iterable<Row>): Rows {
+  let count = 0;
+  for (const row of rows) {
+    yield row;
+    if (++count % ROWS_PER_PAUSE === 0) yield;
+  }
+}

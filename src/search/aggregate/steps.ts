@@ -1,0 +1,63 @@
+/** The steps of a pipeline, with their properties resolved. */
+
+import type { Expression } from "../expression/mod.ts";
+import type { Field } from "../model/schema.ts";
+import type { Reducer } from "./reducers.ts";
+
+/** One property to read for a document. */
+export interface Load {
+  readonly name: string;
+  /** A hash field, a JSONPath or `__key`. */
+  readonly selector: string;
+  /** The field of the schema, if it is one. */
+  readonly field: Field | undefined;
+  /**
+   * A `sort value` is read from the index, as normalized for sorting. `all matches` of a
+   * JSONPath are the text of one array; otherwise the first match counts.
+   */
+  readonly form: "value" | "sort value" | "all matches";
+}
+
+export interface LoadStep {
+  readonly kind: "load";
+  readonly loads: readonly Load[];
+  /** Present for `LOAD *`: the properties that the key's fields do not replace. */
+  readonly allExcept?: ReadonlySet<string>;
+}
+
+export interface ApplyStep {
+  readonly kind: "apply";
+  readonly expression: Expression;
+  readonly name: string;
+}
+
+export interface FilterStep {
+  readonly kind: "filter";
+  readonly expression: Expression;
+}
+
+export interface SortKey {
+  /** Undefined for the score. */
+  readonly name: string | undefined;
+  readonly isAscending: boolean;
+}
+
+/** `SORTBY` and `LIMIT`. Without keys, rows keep their order. */
+export interface ArrangeStep {
+  readonly kind: "arrange";
+  readonly keys: readonly SortKey[];
+  readonly offset: number;
+  readonly count: number;
+  /** The rows come from shards, and have their sort values already. */
+  readonly isMerge?: true;
+}
+
+export interface GroupStep {
+  readonly kind: "group";
+  readonly properties: readonly string[];
+  readonly reducers: readonly (Reducer & { readonly alias: string })[];
+  /** In a cluster, shards emit the states of their reducers, which one node merges. */
+  readonly phase?: "partial" | "merge";
+}
+
+export type Step = LoadStep | ApplyStep | FilterStep | ArrangeStep | GroupStep;

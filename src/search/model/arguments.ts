@@ -1,0 +1,82 @@
+/** Reads the arguments of a search command in order, with RediSearch's errors. */
+
+import { lowerCase } from "../../base/byte_string.ts";
+import { SearchError } from "./errors.ts";
+
+const MISSING = "Expected an argument, but none provided";
+const MALFORMED = "Could not convert argument to expected type";
+const OUT_OF_RANGE = "Value is outside acceptable bounds";
+const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
+
+/** The methods that read take the name of their option, and throw `SearchError`. */
+export class Arguments {
+  readonly #words: readonly string[];
+  #position = 0;
+
+  constructor(words: readonly string[]) {
+    this.#words = words;
+  }
+
+  get remaining(): number {
+    return this.#words.length - this.#position;
+  }
+
+  get isAtEnd(): boolean {
+    return this.remaining === 0;
+  }
+
+  /** The next argument, which stays unread. */
+  peek(): string | undefined {
+    return this.#words[this.#position];
+  }
+
+  /** Reads the next argument if it is this keyword, which is given in lower case. */
+  accept(keyword: string): boolean {
+    const word = this.peek();
+    if (word?.length !== keyword.length || lowerCase(word) !== keyword) {
+      return false;
+    }
+    this.#position++;
+    return true;
+  }
+
+  text(option: string): string {
+    if (this.isAtEnd) throw badArguments(option, MISSING);
+    return this.#words[this.#position++];
+  }
+
+  integer(option: string, min = 0): number {
+    const text = this.text(option);
+    if (!/^[+-]?\d{1,20}$/.test(text)) throw badArguments(option, MALFORMED);
+    if (Number(text) < min) throw badArguments(option, OUT_OF_RANGE);
+    return Number(text);
+  }
+
+  /** A decimal number. */
+  number(option: string): number {
+    const text = this.text(option);
+    if (!NUMBER.test(text)) throw badArguments(option, MALFORMED);
+    return Number(text);
+  }
+
+  /** A count, and then that many arguments. */
+  counted(option: string): string[] {
+    const count = this.integer(option);
+    if (count > this.remaining) throw badArguments(option, MISSING);
+    return this.#words.slice(this.#position, this.#position += count);
+  }
+
+  /** The error for the next argument, which is no option of `owner`. */
+  unknown(owner: string): SearchError {
+    const word = this.peek()!.slice(0, 128);
+    return new SearchError(
+      `Unknown argument \`${word}\` at position ${this.#position} for ${owner}`,
+    );
+  }
+}
+
+function badArguments(option: string, reason: string): SearchError {
+  return new SearchError(
+    `Bad arguments for ${option.slice(0, 128)}: ${reason}`,
+  );
+}
