@@ -7,7 +7,7 @@ import type { Synonyms } from "./synonyms.ts";
 import { Words } from "./words.ts";
 
 /** Shorter words are indexed without a stem. */
-export const STEMMED_BYTES_MIN = 4;
+const STEMMED_BYTES_MIN = 4;
 /** The distance between the values of one field, which keeps phrases from spanning them. */
 const VALUE_GAP = 100;
 
@@ -28,31 +28,35 @@ export class TextTerms {
     this.#synonyms = synonyms;
   }
 
+  /** Appends a word, its stem and its synonym groups to a list. */
+  addTermsOf(word: string, field: TextField, terms: string[]): void {
+    terms.push(word);
+    if (field.isStemmed && word.length >= STEMMED_BYTES_MIN) {
+      const stem = this.#stemmer.termOf(word);
+      if (stem !== "") terms.push(stem);
+    }
+    if (this.#synonyms.size === 0) return;
+    for (const id of this.#synonyms.get(word) ?? []) {
+      terms.push(SYNONYM_MARK + id);
+    }
+  }
+
   /** Analyzes the document's next text field. */
   next(field: TextField, texts: readonly string[]): TextValue {
     const terms: string[] = [];
     const positions: number[] = [];
-    const add = (term: string): void => {
-      terms.push(term);
-      positions.push(this.#position);
-    };
     for (let i = 0; i < texts.length; i++) {
       if (i > 0) this.#position += VALUE_GAP - 1;
-      if (texts[i] === "") {
-        this.#position++;
-        if (field.indexesEmpty) add("");
+      if (texts[i] === "" && field.indexesEmpty) {
+        terms.push("");
+        positions.push(++this.#position);
       }
       const words = new Words(texts[i]);
       for (let word; (word = words.next()) !== undefined;) {
         if (this.#stopWords.has(word)) continue;
+        this.addTermsOf(word, field, terms);
         this.#position++;
-        add(word);
-        if (field.isStemmed && word.length >= STEMMED_BYTES_MIN) {
-          const stem = this.#stemmer.termOf(word);
-          if (stem !== "") add(stem);
-        }
-        if (this.#synonyms.size === 0) continue;
-        for (const id of this.#synonyms.get(word) ?? []) add(SYNONYM_MARK + id);
+        while (positions.length < terms.length) positions.push(this.#position);
       }
     }
     return { field, terms, positions };

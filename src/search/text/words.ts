@@ -21,6 +21,10 @@ const NON_ASCII = /[\x80-\xff]/;
 // deno-lint-ignore no-control-regex
 const CONTROLS = /[\x00-\x1f\x7f]/g;
 
+export function isSeparator(text: string, at: number): boolean {
+  return CLASSES[text.charCodeAt(at)] === SEPARATOR;
+}
+
 /** Unicode lower case. In bytes that are not UTF-8, only ASCII letters change. */
 export function foldCase(bytes: string): string {
   if (!NON_ASCII.test(bytes)) return bytes.toLowerCase();
