@@ -11,7 +11,7 @@
  */
 import { Graph } from "../../structures/hnsw/layout";
 import { COSINE, dotProduct, IP, normalize, padded, sumOfLanes } from "./exact";
-import { Field } from "./layout";
+import { codeOf, Field } from "./layout";
 
 @unmanaged
 class Code {
@@ -99,13 +99,6 @@ export function encode(field: Field, vector: u32, to: u32): void {
 
 // ------------------------------------------------------------------ distances
 
-/** The sums of the products of eight pairs of signed bytes, two by two. */
-// @ts-ignore: decorator
-@inline
-function products(a: v128, b: v128): v128 {
-  return i32x4.dot_i16x8_s(a, b);
-}
-
 // @ts-ignore: decorator
 @inline
 function quantizedProduct(dimension: u32, one: Code, other: Code): f64 {
@@ -114,8 +107,8 @@ function quantizedProduct(dimension: u32, one: Code, other: Code): f64 {
   let x = i32x4.splat(0);
   let y = i32x4.splat(0);
   for (const end = a + dimension; a < end; a += 16, b += 16) {
-    x = i32x4.add(x, products(v128.load8x8_s(a), v128.load8x8_s(b)));
-    y = i32x4.add(y, products(v128.load8x8_s(a, 8), v128.load8x8_s(b, 8)));
+    x = i32x4.add(x, i32x4.dot_i16x8_s(v128.load8x8_s(a), v128.load8x8_s(b)));
+    y = i32x4.add(y, i32x4.dot_i16x8_s(v128.load8x8_s(a, 8), v128.load8x8_s(b, 8)));
   }
   x = i32x4.add(x, y);
   const sum = i32x4.extract_lane(x, 0) + i32x4.extract_lane(x, 1) +
@@ -155,6 +148,32 @@ export function ownDistance(graph: Graph, a: u32, b: u32): f32 {
   const measured = measure(field, a, b);
   const distance = <f32>(field.metric == IP ? -measured : measured);
   return distance < f32.MAX_VALUE ? distance : f32.MAX_VALUE;
+}
+
+const CACHE_LINE_BYTES: u32 = 64;
+/** The processor's own prefetcher takes over in a longer code. */
+const PREFETCH_BYTES_MAX: u32 = 2048;
+/** Receives the bytes that `ownPrefetch` has loaded, so that no compiler drops the loads. */
+const SINK = memory.data(4, 4);
+
+/**
+ * Brings the codes of some nodes into the cache. WASM has no prefetch instruction, so this
+ * loads a byte of each cache line, and the misses overlap. Each 8 bytes of the batch hold
+ * the u32 number of a node, and a u32 that is overwritten.
+ */
+// @ts-ignore: decorator
+@global
+export function ownPrefetch(graph: Graph, batch: u32, end: u32): void {
+  for (let at = batch; at < end; at += 8) {
+    store<u32>(at, codeOf(changetype<Field>(graph), load<u32>(at)), 4);
+  }
+  const last = min(graph.vectorBytes, PREFETCH_BYTES_MAX) - 1;
+  let sum: u32 = 0;
+  for (let line: u32 = 0; line < last + CACHE_LINE_BYTES; line += CACHE_LINE_BYTES) {
+    const offset = min(line, last);
+    for (let at = batch; at < end; at += 8) sum += load<u8>(load<u32>(at, 4) + offset);
+  }
+  store<u32>(SINK, sum);
 }
 
 /**

@@ -21,7 +21,7 @@ import {
   searchRun,
   SEARCH_DONE,
 } from "../../structures/hnsw/search";
-import { encode, likelyShare, lowerBound } from "./code";
+import { encode, likelyShare, lowerBound, ownPrefetch } from "./code";
 import { exactDistance, padded, widen } from "./exact";
 import {
   CODE,
@@ -66,6 +66,20 @@ function sortCandidates(heap: u32, count: u32): void {
   }
 }
 
+const BATCH_IDS: u32 = 16;
+const BATCH = <u32>memory.data(BATCH_IDS << 3, 8);
+
+/** Prefetches the first code of each of at most BATCH_IDS documents. */
+function prefetch(field: Field, ids: u32, count: u32): void {
+  let end = BATCH;
+  for (let i: u32 = 0; i < count; i++) {
+    const number = firstNode(field, load<u32>(ids + (i << 2)));
+    store<u32>(end, number);
+    if (number != NO_NODE) end += 8;
+  }
+  ownPrefetch(field, BATCH, end);
+}
+
 /**
  * Writes a candidate for each of `count` documents that may be within `limit` of the
  * query, up to the `foundMax` lowest, and returns their number. The IDs are the u32 at
@@ -86,6 +100,9 @@ export function vectorsScan(
   const share = isCertain ? 1 : likelyShare(field.components);
   let foundCount: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
+    if (ids != 0 && i % BATCH_IDS == 0) {
+      prefetch(field, ids + (i << 2), min(BATCH_IDS, count - i));
+    }
     const id = ids == 0 ? firstId + i : load<u32>(ids + (i << 2));
     let number = firstNode(field, id);
     if (number == NO_NODE) continue;

@@ -327,6 +327,7 @@ function followAll(search: Search): void {
       end += <u32>(<u32>load<u8>(marks + number, 4) != mark) << 3;
       store<u8>(marks + number, <u8>mark, 4);
     }
+    if (isDefined(ownPrefetch)) ownPrefetch(search.graph, BATCH, end);
     for (let at = BATCH; at < end; at += 8) {
       const number = load<u32>(at);
       store<u64>(at, nearOf(distanceTo(search, number), number));
