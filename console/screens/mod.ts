@@ -10,6 +10,7 @@ import { Keys } from "./keys.tsx";
 import { LiveCommands } from "./live_commands.tsx";
 import { Messages } from "./messages.tsx";
 import { Overview } from "./overview.tsx";
+import { Search } from "./search.tsx";
 import { Storage } from "./storage.tsx";
 import { SlowLog } from "./slow_log.tsx";
 import { Users } from "./users.tsx";
@@ -25,6 +26,7 @@ export interface ScreenEntry {
 export const SCREENS: readonly ScreenEntry[] = [
   { path: "overview", title: "Overview", Screen: Overview },
   { path: "keys", title: "Keys", Screen: Keys },
+  { path: "search", title: "Search", Screen: Search },
   { path: "command-line", title: "Command line", Screen: CommandLine },
   { path: "slow-log", title: "Slow log", Screen: SlowLog },
   { path: "clients", title: "Clients", Screen: Clients },

@@ -4,7 +4,7 @@ import { browserTest, newPage } from "../_support/browser.ts";
 import { startConsole } from "../_support/console.ts";
 
 const SCREENS = [
-  ...["Storage", "Replication & cluster"],
+  ...["Search", "Storage", "Replication & cluster"],
   ...["Overview", "Keys", "Command line", "Slow log", "Clients"],
   ...["Live commands", "Pub/Sub", "Users", "Configuration"],
 ];
