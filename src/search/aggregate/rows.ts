@@ -48,7 +48,7 @@ export class Row {
  * A lazy sequence of rows. Undefined in place of a row is a pause, at which other clients
  * may be served, so every step passes it on. `return` frees the sequence's source.
  */
-export type Rows = Generator<Row | undefined, void, void>;
+export type Rows = Generator<Row | void, void, void>;
 
 /** Cheap operations on rows between two pauses. */
 export const ROWS_PER_PAUSE = 32;

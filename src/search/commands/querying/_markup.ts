@@ -1,0 +1,86 @@
+/** The `HIGHLIGHT` and `SUMMARIZE` options of `FT.SEARCH`. */
+
+import type { Row } from "../../aggregate/rows.ts";
+import type { Load } from "../../aggregate/steps.ts";
+import { excerpt } from "../../expression/value.ts";
+import type { Arguments } from "../../model/arguments.ts";
+import { SearchError } from "../../model/errors.ts";
+import type { Query } from "../../model/query.ts";
+import type { QueryOptions } from "../../query/mod.ts";
+import { Highlighter } from "../../text/mod.ts";
+
+type Style = Parameters<Highlighter["render"]>[2];
+
+/** One of the two options. */
+export interface Markup {
+  /** Empty for all text fields. */
+  readonly fields: readonly string[];
+  readonly style: Style;
+}
+
+/** Parses one of the options if the arguments are at one, and returns whether they were. */
+export function parseMarkup(args: Arguments, markups: Markup[]): boolean {
+  const isHighlight = args.accept("highlight");
+  if (!isHighlight && !args.accept("summarize")) return false;
+  const fields = args.accept("fields") ? args.counted("FIELDS") : [];
+  const style: Style = !isHighlight
+    ? { summary: parseSummary(args) }
+    : args.accept("tags")
+    ? { tags: [args.text("TAGS"), args.text("TAGS")] }
+    : { tags: ["<b>", "</b>"] };
+  markups.push({ fields, style });
+  return true;
+}
+
+function parseSummary(args: Arguments): NonNullable<Style["summary"]> {
+  const summary = { fragments: 3, words: 20, separator: "... " };
+  for (;;) {
+    if (args.accept("frags")) summary.fragments = args.integer("FRAGS");
+    else if (args.accept("len")) summary.words = args.integer("LEN");
+    else if (args.accept("separator")) {
+      summary.separator = args.text("SEPARATOR");
+    } else return summary;
+  }
+}
+
+/** The function that marks up a row's text fields, if any. `loads` are those of `RETURN`. */
+export function markupOf(
+  markups: readonly Markup[],
+  query: Query,
+  { schema, synonyms, language }: QueryOptions,
+  loads: readonly Load[] | undefined,
+): ((row: Row) => void) | undefined {
+  if (markups.length === 0) return undefined;
+  for (const name of markups.flatMap(({ fields }) => fields)) {
+    if (![...schema.fields, ...loads ?? []].some((it) => it.name === name)) {
+      throw new SearchError(`Property \`${excerpt(name)}\` is not in schema`);
+    }
+  }
+  if (schema.on === "JSON" && loads === undefined) {
+    throw new SearchError(
+      "HIGHLIGHT and SUMMARIZE need RETURN on a JSON index",
+    );
+  }
+  const shown = loads ??
+    schema.fields.map((field) => ({ name: field.selector, field }));
+  const targets = shown.flatMap(({ name, field }) => {
+    if (field?.type !== "TEXT") return [];
+    const styles = markups
+      .filter(({ fields }) =>
+        fields.length === 0 || fields.includes(name) ||
+        fields.includes(field.name)
+      )
+      .map(({ style }) => style);
+    if (styles.length === 0) return [];
+    return [{ name, field, style: styles.reduce((a, b) => ({ ...a, ...b })) }];
+  });
+  const highlighter = new Highlighter(schema, synonyms, query, language);
+  return (row) => {
+    for (const { name, field, style } of targets) {
+      const value = row.get(name);
+      if (typeof value === "string") {
+        row.set(name, highlighter.render(value, field, style));
+      }
+    }
+  };
+}

@@ -1,0 +1,152 @@
+/** The options that the querying commands share. */
+
+import { lowerCase, upperCase } from "../../../base/byte_string.ts";
+import type { Call } from "../../../commands/call.ts";
+import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { SearchOptions } from "../../catalog/options.ts";
+import { type Scorer, SCORERS } from "../../engine/mod.ts";
+import { excerpt } from "../../expression/value.ts";
+import type { Arguments } from "../../model/arguments.ts";
+import { SearchError } from "../../model/errors.ts";
+import type { QueryOptions } from "../../query/mod.ts";
+
+const DIALECT_MAX = 4;
+/** The most arguments of a querying command. */
+const ARGUMENTS_MAX = 1_000_000;
+
+/** The options for the query's parser, and for running it. */
+export type CommonOptions =
+  & { -readonly [Name in keyof QueryOptions]: QueryOptions[Name] }
+  & { scorer: Scorer; timeoutMs: number };
+
+/** The arguments of a call from a position on. */
+export function wordsOf(call: Call, first: number): string[] {
+  if (call.argc > ARGUMENTS_MAX) {
+    throw new SearchError(
+      `A query may have at most ${ARGUMENTS_MAX} arguments`,
+    );
+  }
+  const words: string[] = [];
+  for (let i = first; i < call.argc; i++) words.push(call.argText(i));
+  return words;
+}
+
+export function defaultOptions(
+  { schema, synonyms }: SearchIndex,
+  settings: SearchOptions,
+): CommonOptions {
+  return {
+    schema,
+    synonyms,
+    dialect: Number(settings.searchDefaultDialect),
+    affixBytesMin: Number(settings.searchMinPrefix),
+    scorer: SCORERS[0],
+    timeoutMs: Number(settings.searchTimeout),
+  };
+}
+
+/** Parses one option of `FT.SEARCH` and `FT.AGGREGATE`, and returns whether it was one. */
+export function parseCommonOption(
+  args: Arguments,
+  options: CommonOptions,
+): boolean {
+  if (parseRunOption(args, options)) return true;
+  if (args.accept("dialect")) options.dialect = parseDialect(args);
+  else if (args.accept("scorer")) options.scorer = parseScorer(args);
+  else if (args.accept("verbatim")) options.verbatim = true;
+  else if (args.accept("nostopwords")) options.noStopWords = true;
+  else if (args.accept("inorder")) options.inOrder = true;
+  else if (args.accept("language")) options.language = args.text("LANGUAGE");
+  else if (args.accept("infields")) options.inFields = args.counted("INFIELDS");
+  else if (args.accept("inkeys")) options.inKeys = args.counted("INKEYS");
+  else if (args.accept("slop")) {
+    const slop = args.integer("SLOP", -Infinity);
+    if (slop >= 0) options.slop = slop;
+  } else return false;
+  return true;
+}
+
+/** The same for the options that `FT.HYBRID` has too. */
+export function parseRunOption(
+  args: Arguments,
+  options: CommonOptions,
+): boolean {
+  if (args.accept("params")) parseParams(args, options);
+  else if (args.accept("timeout")) {
+    if (!/^\d+$/.test(args.peek() ?? "")) {
+      throw new SearchError("TIMEOUT requires a non negative integer");
+    }
+    options.timeoutMs = args.integer("TIMEOUT");
+  } else if (args.accept("format")) {
+    const format = args.text("FORMAT");
+    if (lowerCase(format) !== "string") {
+      throw new SearchError(`FORMAT ${excerpt(format)} is not supported`);
+    }
+  } else return false;
+  return true;
+}
+
+export function parseScorer(args: Arguments): Scorer {
+  const name = args.text("SCORER");
+  const scorer = SCORERS.find((known) => known === upperCase(name));
+  if (scorer !== undefined) return scorer;
+  throw new SearchError(`No such scorer ${excerpt(name)}`);
+}
+
+function parseDialect(args: Arguments): number {
+  if (args.isAtEnd) throw new SearchError("Need an argument for DIALECT");
+  const dialect = Number(args.text("DIALECT"));
+  if (Number.isInteger(dialect) && dialect >= 1 && dialect <= DIALECT_MAX) {
+    return dialect;
+  }
+  throw new SearchError(
+    `DIALECT requires a non negative integer >=1 and <= ${DIALECT_MAX}`,
+  );
+}
+
+function parseParams(args: Arguments, options: CommonOptions): void {
+  const words = args.counted("PARAMS");
+  if (options.params !== undefined) {
+    throw new SearchError(
+      "Multiple PARAMS are not allowed. Parameters can be defined only once",
+    );
+  }
+  if (words.length === 0 || words.length % 2 !== 0) {
+    throw new SearchError("Parameters must be specified in PARAM VALUE pairs");
+  }
+  const params = new Map<string, string>();
+  for (let i = 0; i < words.length; i += 2) {
+    if (params.has(words[i])) {
+      throw new SearchError(`Duplicate parameter \`${excerpt(words[i])}\``);
+    }
+    params.set(words[i], words[i + 1]);
+  }
+  options.params = params;
+}
+
+/** Refuses a `LIMIT` that reaches further than an option allows. */
+export function checkLimit(
+  offset: number,
+  count: number,
+  max: number | bigint,
+): void {
+  if (offset > max) throw new SearchError(`OFFSET exceeds maximum of ${max}`);
+  if (offset + count > max) {
+    throw new SearchError(`LIMIT exceeds maximum of ${max}`);
+  }
+}
+
+/** The error for the next argument, which the command does not take. */
+export function refusalOf(args: Arguments, command: string): SearchError {
+  const word = upperCase(args.peek()!);
+  return KNOWN_OPTIONS.includes(word)
+    ? new SearchError(`${word} is not supported on ${command}`)
+    : args.unknown("<main>");
+}
+
+/** Options of RediSearch that some or all of the commands lack. */
+const KNOWN_OPTIONS = [
+  ...["ADDSCORES", "APPLY", "DIALECT", "EXPANDER", "EXPLAINSCORE", "GROUPBY"],
+  ...["HIGHLIGHT", "LOAD", "NOCONTENT", "PAYLOAD", "RETURN", "SUMMARIZE"],
+  ...["WITHCURSOR", "WITHPAYLOADS", "WITHSCORES", "WITHSORTKEYS"],
+];

@@ -1,0 +1,156 @@
+/** Replies with a query's rows: all at once, or page by page as a cursor. */
+
+import type { Call } from "../../../commands/call.ts";
+import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Cursor } from "../../aggregate/cursors.ts";
+import { readInto } from "../../aggregate/pipeline.ts";
+import type { Row, Rows } from "../../aggregate/rows.ts";
+import { SearchError } from "../../model/errors.ts";
+import type { Work } from "../../model/work.ts";
+import type { Execution } from "./_execution.ts";
+import { isResp3, replyReport } from "./_replies.ts";
+import type { Page, Request } from "./_request.ts";
+
+export function warningsOf(execution: Execution): string[] {
+  return execution.hasTimedOut ? ["Timeout limit was reached"] : [];
+}
+
+/** Runs work that collects rows, and calls `reply` at its end, or at its time limit if so configured. */
+export function runToReply(
+  call: Call,
+  execution: Execution,
+  work: Work<void>,
+  limits: { readonly timeoutMs: number; readonly scope?: string },
+  reply: (call: Call) => void,
+): void {
+  const { search } = call.services;
+  const onTimeout = (call: Call): void => {
+    execution.hasTimedOut = true;
+    reply(call);
+  };
+  search.run(call, execution.index, work, {
+    ...limits,
+    onDone: reply,
+    ...returnsOnTimeout(call) ? { onTimeout } : {},
+  });
+}
+
+function returnsOnTimeout(call: Call): boolean {
+  return call.services.search.options.searchOnTimeout === "return";
+}
+
+/** Owns the rows of a query, and closes them after the last page or an error. */
+export class Pages implements Cursor<Call> {
+  readonly index: SearchIndex;
+  readonly idleMsMax: number;
+  readonly userName: string;
+  readonly #request: Request;
+  readonly #execution: Execution;
+  readonly #rows: Rows;
+  #count: number;
+  /** The id among the server's cursors; 0 before the first page and after the last. */
+  #id = 0;
+  #isClosed = false;
+
+  constructor(call: Call, request: Request, execution: Execution, rows: Rows) {
+    this.index = execution.index;
+    this.idleMsMax = request.cursor?.idleMsMax ?? 0;
+    this.userName = call.client.user.name;
+    this.#request = request;
+    this.#execution = execution;
+    this.#rows = rows;
+    this.#count = request.cursor?.count ?? Infinity;
+  }
+
+  read(call: Call, count: number | undefined): void {
+    const { clock } = call.services;
+    const execution = this.#execution;
+    const startMs = clock.monotonicMs();
+    const rows: Row[] = [];
+    this.#count = count ?? this.#count;
+    const work = this.#request.cursor === undefined
+      ? this.#readAll(rows)
+      : this.#readPage(rows, call.services, returnsOnTimeout(call));
+    runToReply(
+      call,
+      execution,
+      work,
+      { timeoutMs: this.#request.timeoutMs },
+      (call) => {
+        const { total } = execution;
+        const elapsedMs = clock.monotonicMs() - startMs;
+        this.#reply(call, {
+          rows,
+          total,
+          warnings: warningsOf(execution),
+          elapsedMs,
+        });
+        execution.hasTimedOut = false;
+      },
+    );
+  }
+
+  close(): void {
+    this.#id = 0;
+    this.#isClosed = true;
+    this.#rows.return();
+    this.#execution.budget.close();
+  }
+
+  *#readAll(page: Row[]): Work<void> {
+    try {
+      yield* readInto(page, this.#rows, Infinity, this.#execution);
+    } finally {
+      this.close();
+    }
+  }
+
+  /** With `outlivesTimeout`, a page that is cut short leaves the cursor open. */
+  *#readPage(
+    page: Row[],
+    { search, clock }: Call["services"],
+    outlivesTimeout: boolean,
+  ): Work<void> {
+    const { cursors } = search;
+    const execution = this.#execution;
+    if (this.#id === 0 && !this.#isClosed) {
+      this.#id = cursors.add(this, execution.random);
+    } else if (cursors.find(this.#id) === this) cursors.take(this.#id);
+    else throw new SearchError("Cursor not found");
+    let hasMore = outlivesTimeout;
+    try {
+      hasMore = !(yield* readInto(page, this.#rows, this.#count, execution));
+    } catch (error) {
+      hasMore = false;
+      throw error;
+    } finally {
+      execution.budget.release(page.reduce((sum, row) => sum + row.bytes, 0));
+      if (hasMore) cursors.putBack(this.#id, clock.monotonicMs());
+      else cursors.delete(this.#id);
+    }
+  }
+
+  #reply(call: Call, page: Page): void {
+    const { reply } = call;
+    const { profiler } = this.#execution;
+    if (this.#request.cursor !== undefined) {
+      reply.array(2);
+      this.#request.reply(call, page);
+      return reply.integer(this.#id);
+    }
+    if (profiler === undefined) return this.#request.reply(call, page);
+    const label = (name: string) => isResp3(call) && reply.simple(name);
+    if (isResp3(call)) reply.map(2);
+    else reply.array(2);
+    label("Results");
+    this.#request.reply(call, page);
+    label("Profile");
+    const own = profiler.report(page.warnings);
+    replyReport(
+      reply,
+      profiler.shards.length === 0
+        ? { Shards: [own], Coordinator: {} }
+        : { Shards: profiler.shards, Coordinator: own },
+    );
+  }
+}

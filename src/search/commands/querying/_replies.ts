@@ -1,0 +1,94 @@
+/** The parts that the replies of queries share. */
+
+import type { Call } from "../../../commands/call.ts";
+import type { Reply } from "../../../core/mod.ts";
+import type { Row } from "../../aggregate/rows.ts";
+import { textOf, type Value } from "../../expression/value.ts";
+import type { Report } from "./_profile.ts";
+import type { Page } from "./_request.ts";
+
+export function isResp3(call: Call): boolean {
+  return call.x.replyProtocol() === 3;
+}
+
+/** Numbers are strings in both protocols. */
+function replyValue(reply: Reply, value: Value): void {
+  if (value === null) reply.null();
+  else if (typeof value !== "object") reply.text(textOf(value));
+  else {
+    reply.array(value.length);
+    for (const element of value) replyValue(reply, element);
+  }
+}
+
+/** A row's properties as a map. */
+export function replyProperties(reply: Reply, { properties }: Row): void {
+  reply.map(properties.size);
+  properties.forEach((value, name) => {
+    reply.text(name);
+    replyValue(reply, value);
+  });
+}
+
+/** One part of each row: its name in RESP3, and its writer. */
+export type Column = readonly [
+  name: string,
+  write: (reply: Reply, row: Row) => void,
+];
+
+export const PROPERTIES_COLUMN: Column = ["extra_attributes", replyProperties];
+
+/** The reply of `FT.SEARCH` and `FT.AGGREGATE`: in RESP2 the total and all columns in one array. */
+export function replyRows(
+  call: Call,
+  page: Page,
+  columns: readonly Column[],
+): void {
+  const { reply } = call;
+  if (!isResp3(call)) {
+    reply.array(1 + page.rows.length * columns.length);
+    reply.integer(page.total);
+    for (const row of page.rows) {
+      for (const [, write] of columns) write(reply, row);
+    }
+    return;
+  }
+  reply.map(5);
+  reply.simple("attributes");
+  reply.array(0);
+  reply.simple("format");
+  reply.simple("STRING");
+  reply.simple("results");
+  reply.array(page.rows.length);
+  for (const row of page.rows) {
+    reply.map(columns.length + 1);
+    for (const [name, write] of columns) {
+      reply.simple(name);
+      write(reply, row);
+    }
+    reply.simple("values");
+    reply.array(0);
+  }
+  reply.simple("total_results");
+  reply.integer(page.total);
+  reply.simple("warning");
+  reply.help(page.warnings);
+}
+
+/** Numbers are integers, except under a name that ends in "time". */
+export function replyReport(reply: Reply, report: Report, name = ""): void {
+  if (typeof report === "string") reply.text(report);
+  else if (typeof report === "number") {
+    if (/time$/i.test(name)) reply.double(report);
+    else reply.integer(report);
+  } else if (Array.isArray(report)) {
+    reply.array(report.length);
+    for (const element of report) replyReport(reply, element);
+  } else {
+    reply.map(Object.keys(report).length);
+    for (const [name, value] of Object.entries(report)) {
+      reply.simple(name);
+      replyReport(reply, value, name);
+    }
+  }
+}

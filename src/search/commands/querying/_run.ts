@@ -1,0 +1,143 @@
+/**
+ * Executes a query on this node, or on all shards of a cluster. A shard parses the same
+ * arguments again, and replies with lines of JSON: a `Summary`, and then its rows.
+ */
+
+import type { Call } from "../../../commands/call.ts";
+import { decodeRow, encodeRow } from "../../aggregate/distribution.ts";
+import type { Budget } from "../../aggregate/memory.ts";
+import { paced, type Row, type Rows } from "../../aggregate/rows.ts";
+import { excerpt, valueBytes } from "../../expression/value.ts";
+import { Arguments } from "../../model/arguments.ts";
+import { SearchError } from "../../model/errors.ts";
+import type { Work } from "../../model/work.ts";
+import { parseAggregate } from "./_aggregate_request.ts";
+import { Execution } from "./_execution.ts";
+import { parseHybrid } from "./_hybrid_request.ts";
+import { Pages, runToReply, warningsOf } from "./_pages.ts";
+import { Profiler, type Report } from "./_profile.ts";
+import type { Request, RequestParser } from "./_request.ts";
+import { parseSearch } from "./_search_request.ts";
+
+export const SHARD_COMMAND = "ft._shard";
+
+const PARSERS = new Map<string, RequestParser>([
+  ["search", parseSearch],
+  ["aggregate", parseAggregate],
+  ["hybrid", parseHybrid],
+]);
+
+export function isQueryKind(word: string): boolean {
+  return PARSERS.has(word);
+}
+
+/** A query as every node takes it. `profile` is `off`, `full` or `limited`. */
+export type QueryWords = readonly [
+  kind: string,
+  profile: string,
+  indexName: string,
+  ...rest: string[],
+];
+
+interface Summary {
+  readonly total: number;
+  readonly hasTimedOut: boolean;
+  readonly profile: Report | undefined;
+}
+
+function prepare(call: Call, words: QueryWords): [Request, Execution] {
+  const [kind, profile, indexName] = words;
+  const { search, clock } = call.services;
+  const index = search.open(call, indexName);
+  if (index === undefined) {
+    throw new SearchError(`${excerpt(indexName)}: no such index`);
+  }
+  const profiler = profile === "off"
+    ? undefined
+    : new Profiler(clock, profile === "limited");
+  const parse = () =>
+    PARSERS.get(kind)!(new Arguments(words.slice(3)), index, search.options);
+  const request = profiler?.time("Parsing time", parse) ?? parse();
+  if (profiler !== undefined && request.cursor !== undefined) {
+    throw new SearchError("FT.PROFILE does not support cursor");
+  }
+  return [request, new Execution(call, index, profiler)];
+}
+
+function build({ profiler }: Execution, make: () => Rows): Rows {
+  return profiler?.time("Pipeline creation time", make) ?? make();
+}
+
+/** Executes a client's query, and replies. */
+export function runQuery(call: Call, words: QueryWords): void {
+  const [request, execution] = prepare(call, words);
+  const { plan } = request;
+  const { search } = call.services;
+  const reply = (call: Call, make: () => Rows): void =>
+    new Pages(call, request, execution, build(execution, make)).read(
+      call,
+      undefined,
+    );
+  if (!search.spansShards) return reply(call, () => plan.rows(execution));
+  search.askShards(call, SHARD_COMMAND, words, (call, parts) => {
+    for (const part of parts) {
+      const summary: Summary = JSON.parse(part.slice(0, part.indexOf("\n")));
+      execution.total += summary.total;
+      execution.hasTimedOut ||= summary.hasTimedOut;
+      if (summary.profile) execution.profiler?.shards.push(summary.profile);
+    }
+    reply(
+      call,
+      () => plan.mergedRows(execution, paced(rowsOf(parts, execution.budget))),
+    );
+  });
+}
+
+function* rowsOf(parts: readonly string[], budget: Budget): Generator<Row> {
+  budget.hold(parts.reduce((sum, { length }) => sum + length, 0));
+  for (const part of parts) {
+    for (let start = part.indexOf("\n") + 1; start < part.length;) {
+      const end = part.indexOf("\n", start);
+      yield decodeRow(part.slice(start, end));
+      start = end + 1;
+    }
+  }
+}
+
+/** Executes one shard's part of a query over the slots that `scope` names, and replies. */
+export function runShardPart(
+  call: Call,
+  scope: string,
+  words: QueryWords,
+): void {
+  const [{ plan, timeoutMs }, execution] = prepare(call, words);
+  const rows = build(execution, () => plan.shardRows(execution));
+  const lines: string[] = [];
+  const work = encodeInto(lines, rows, execution.budget);
+  runToReply(call, execution, work, { timeoutMs, scope }, (call) => {
+    const { total, hasTimedOut, profiler } = execution;
+    const profile = profiler?.report(warningsOf(execution));
+    const summary: Summary = { total, hasTimedOut, profile };
+    call.reply.text([JSON.stringify(summary), ...lines, ""].join("\n"));
+  });
+}
+
+/** JSON spells a control byte with six. */
+const ESCAPED_BYTES_MAX = 6;
+
+function* encodeInto(lines: string[], rows: Rows, budget: Budget): Work<void> {
+  try {
+    for (const row of rows) {
+      if (row === undefined) {
+        yield;
+        continue;
+      }
+      budget.hold(ESCAPED_BYTES_MAX * row.bytes);
+      const line = encodeRow(row);
+      budget.release(ESCAPED_BYTES_MAX * row.bytes - valueBytes(line));
+      lines.push(line);
+    }
+  } finally {
+    budget.close();
+  }
+}

@@ -1,0 +1,163 @@
+/** The `VSIM` clause of `FT.HYBRID`, which becomes a KNN or range query. */
+
+import { excerpt } from "../../expression/value.ts";
+import { Arguments } from "../../model/arguments.ts";
+import { SearchError } from "../../model/errors.ts";
+import type { Query, QueryNode } from "../../model/query.ts";
+import type { VectorField } from "../../model/schema.ts";
+import { parseQuery, type QueryOptions } from "../../query/mod.ts";
+
+/** The property in which the query's matches have their distance. */
+export const DISTANCE = "__hybrid_distance";
+const K_DEFAULT = 10;
+
+export interface Vsim {
+  readonly fieldName: string;
+  /** The name of a parameter after `$`, or the vector itself. */
+  readonly vector: string;
+  k: number;
+  /** Present for a range query. */
+  radius?: number;
+  filter?: string;
+  /** In the syntax of a query's attributes. */
+  readonly attributes: string[];
+  scoreName?: string | undefined;
+}
+
+/** The name of a `YIELD_SCORE_AS` that follows. */
+export function parseScoreName(args: Arguments): string | undefined {
+  return args.accept("yield_score_as")
+    ? args.text("YIELD_SCORE_AS")
+    : undefined;
+}
+
+export function parseVsim(args: Arguments): Vsim {
+  if (!args.accept("vsim")) {
+    throw args.isAtEnd
+      ? new SearchError("VSIM argument is required")
+      : args.unknown("SEARCH");
+  }
+  const name = args.text("VSIM");
+  if (name[0] !== "@") {
+    throw new SearchError("Missing @ prefix for vector field name");
+  }
+  const vsim: Vsim = {
+    fieldName: name.slice(1),
+    vector: args.text("VSIM"),
+    k: K_DEFAULT,
+    attributes: [`$YIELD_DISTANCE_AS: ${DISTANCE}`],
+  };
+  if (args.accept("knn")) parseMethod(args, "KNN", vsim);
+  else if (args.accept("range")) parseMethod(args, "RANGE", vsim);
+  if (args.accept("filter")) parseFilter(args, vsim);
+  vsim.scoreName ??= parseScoreName(args);
+  return vsim;
+}
+
+function parseMethod(
+  outer: Arguments,
+  method: "KNN" | "RANGE",
+  vsim: Vsim,
+): void {
+  const args = new Arguments(outer.counted(method));
+  const isKnn = method === "KNN";
+  let size: number | undefined;
+  while (!args.isAtEnd) {
+    if (isKnn && args.accept("k")) size = vsim.k = args.integer("K", 1);
+    else if (isKnn && args.accept("ef_runtime")) {
+      vsim.attributes.push(`$EF_RUNTIME: ${args.integer("EF_RUNTIME", 1)}`);
+    } else if (!isKnn && args.accept("radius")) {
+      size = vsim.radius = args.number("RADIUS");
+    } else if (!isKnn && args.accept("epsilon")) {
+      vsim.attributes.push(`$EPSILON: ${args.number("EPSILON")}`);
+    } else if (args.accept("yield_score_as")) {
+      vsim.scoreName = args.text("YIELD_SCORE_AS");
+    } else throw args.unknown(method);
+  }
+  if (size === undefined) {
+    throw new SearchError(
+      `Missing required argument ${isKnn ? "K" : "RADIUS"}`,
+    );
+  }
+}
+
+/** A query alone, or a count with the query and its policy. */
+function parseFilter(outer: Arguments, vsim: Vsim): void {
+  const isCounted = /^\d+$/.test(outer.peek() ?? "");
+  const args = new Arguments(
+    isCounted ? outer.counted("FILTER") : [outer.text("FILTER")],
+  );
+  vsim.filter = args.text("FILTER");
+  while (!args.isAtEnd) {
+    if (args.accept("batch_size")) {
+      vsim.attributes.push(`$BATCH_SIZE: ${args.integer("BATCH_SIZE", 1)}`);
+    } else if (!args.accept("policy")) throw args.unknown("FILTER");
+    else if (args.accept("adhoc")) {
+      vsim.attributes.push("$HYBRID_POLICY: ADHOC_BF");
+    } else if (args.accept("batches")) {
+      vsim.attributes.push("$HYBRID_POLICY: BATCHES");
+    } else throw new SearchError("POLICY must be ADHOC or BATCHES");
+  }
+}
+
+/** The query of the clause, for at most `window` neighbors. */
+export function vectorQueryOf(
+  vsim: Vsim,
+  window: number,
+  options: QueryOptions,
+): { query: Query; field: VectorField } {
+  const field = options.schema.fields.find(({ name }) =>
+    name === vsim.fieldName
+  );
+  if (field?.type !== "VECTOR") {
+    throw new SearchError(
+      `Expected a VECTOR field \`${excerpt(vsim.fieldName)}\``,
+    );
+  }
+  const filter = vsim.filter === undefined
+    ? undefined
+    : parseQuery(vsim.filter, options);
+  if (filter?.knn !== undefined) {
+    throw new SearchError(
+      "Vector expressions are not allowed in FT.HYBRID VSIM FILTER",
+    );
+  }
+  const isParameter = /^\$[!-~]+$/.test(vsim.vector);
+  const vector = isParameter
+    ? options.params?.get(vsim.vector.slice(1))
+    : vsim.vector;
+  if (vector === undefined) {
+    throw new SearchError(
+      `No such parameter \`${excerpt(vsim.vector.slice(1))}\``,
+    );
+  }
+  // The query's parser checks the vector and the attributes, under a name that needs no escapes.
+  const own = {
+    ...options,
+    schema: { ...options.schema, fields: [{ ...field, name: "v" }] },
+    params: new Map([["v", vector], ["r", String(vsim.radius)]]),
+  };
+  const attributes = `=>{${vsim.attributes.join("; ")}}`;
+  if (vsim.radius === undefined) {
+    const k = Math.min(vsim.k, window);
+    const text = `${
+      filter === undefined ? "*" : "(x)"
+    }=>[KNN ${k} @v $v]${attributes}`;
+    const { root, knn } = parseQuery(text, own);
+    return {
+      query: { root: filter?.root ?? root, knn: { ...knn!, field } },
+      field,
+    };
+  }
+  const { root } = parseQuery(`@v:[VECTOR_RANGE $r $v]${attributes}`, own);
+  const range = { ...root, field } as QueryNode;
+  const children = filter === undefined ? [range] : [range, filter.root];
+  const all = {
+    kind: "and",
+    children,
+    weight: 1,
+    slop: undefined,
+    isInOrder: false,
+  } as const;
+  return { query: { root: all, knn: undefined }, field };
+}

@@ -1,0 +1,78 @@
+/** `FT.CURSOR`: further pages of an aggregation. */
+
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  integer,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+import type { Cursor } from "../../aggregate/cursors.ts";
+import { withSearchErrors } from "../../catalog/errors.ts";
+import { Arguments } from "../../model/arguments.ts";
+import { SearchError } from "../../model/errors.ts";
+import { wordsOf } from "./_options.ts";
+
+const TRAITS = {
+  group: "search",
+  since: "1.1.0",
+  flags: ["readonly"],
+} as const;
+const ARGUMENTS = [string("index"), integer("cursor_id")];
+
+const read: CommandSpec = {
+  ...TRAITS,
+  name: "read",
+  summary: "Returns the next rows of a cursor.",
+  complexity: "O(N)",
+  arity: -4,
+  arguments: [...ARGUMENTS, integer("count", { ...OPTIONAL, token: "COUNT" })],
+  handler: withSearchErrors((call: Call) => {
+    const args = new Arguments(wordsOf(call, 4));
+    const count = args.accept("count") ? args.integer("COUNT") : 0;
+    if (!args.isAtEnd) throw args.unknown("FT.CURSOR READ");
+    const [id, cursor] = findCursor(call);
+    if (cursor === undefined) {
+      throw new SearchError(`Cursor not found, id: ${id}`);
+    }
+    cursor.read(call, count || undefined);
+  }),
+};
+
+const del: CommandSpec = {
+  ...TRAITS,
+  name: "del",
+  summary: "Deletes a cursor.",
+  complexity: "O(1)",
+  arity: 4,
+  arguments: ARGUMENTS,
+  handler: withSearchErrors((call: Call) => {
+    const [id, cursor] = findCursor(call);
+    if (cursor === undefined) throw new SearchError("Cursor does not exist");
+    call.services.search.cursors.delete(id);
+    call.reply.ok();
+  }),
+};
+
+export const cursor: CommandSpec = {
+  ...TRAITS,
+  name: "ft.cursor",
+  summary: "A container for the commands on the cursors of FT.AGGREGATE.",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [read, del],
+};
+
+/** The id in the arguments, and its cursor if that is idle and of this index and user. */
+function findCursor(call: Call): [number, Cursor<Call> | undefined] {
+  const { search, clock } = call.services;
+  const id = Number(call.argInteger(3));
+  if (Number.isNaN(id)) throw new SearchError("Bad cursor ID");
+  const index = search.open(call, call.argText(2));
+  search.cursors.expire(clock.monotonicMs());
+  const cursor = search.cursors.find(id);
+  const isOwn = cursor?.index === index &&
+    cursor?.userName === call.client.user.name;
+  return [id, isOwn ? cursor : undefined];
+}
