@@ -6,10 +6,29 @@
 export {
   alloc,
   free,
+  memoryCap,
   memoryInit,
   memoryLimitPages,
   memoryUsed,
 } from "../base/memory";
 export { memoryCheck } from "../base/_memory_check";
+export { memoryFailAfter } from "../base/memory_faults";
 export { setHashSeed } from "../base/siphash";
 export * from "./vector/exports";
+export { crc32c } from "../base/crc32c";
+export { geoEncode } from "../types/zset/geo/hash";
+export { indexFree, indexInput, indexNew } from "./search_index";
+export { indexCollect } from "./collector";
+export { documentRemove, putAbort, putBegin, putBox, putEnd, putNumber, putToken } from "./indexer";
+export * from "./inspect";
+export { indexLoad, indexSave } from "./state";
+export {
+  planAddChild,
+  planCircle,
+  planNode,
+  planProximity,
+  planRange,
+  planSet,
+  planTerm,
+} from "./query/plan";
+export * from "./query/run";

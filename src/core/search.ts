@@ -17,6 +17,8 @@ export class SearchCore {
   f64!: Float64Array<ArrayBuffer>;
   /** Answers the module's question whether the running query may return a document. */
   accepts: (id: number) => boolean = () => true;
+  /** Receives a view of the next bytes of the index that is being saved. */
+  write: (bytes: Uint8Array) => void = () => {};
 
   readonly #memory = new WebAssembly.Memory({
     initial: INITIAL_PAGES,
@@ -35,6 +37,8 @@ export class SearchCore {
       host: {
         grown: () => this.#refreshViews(),
         accepts: (id: number) => this.accepts(id),
+        write: (ptr: number, length: number) =>
+          this.write(this.view(ptr, length)),
       },
     });
     this.x = instance.exports as unknown as Exports;

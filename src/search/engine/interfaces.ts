@@ -1,7 +1,6 @@
-/** The options and results of an index, and its seam with the vector indexes. */
+/** The options and results of an index. */
 
-import type { Knn, VectorRangeNode } from "../model/query.ts";
-import type { Field } from "../model/schema.ts";
+import type { Field, VectorField } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
 
 /** The names that `SCORER` accepts; the first is the default. */
@@ -23,6 +22,8 @@ export interface MatchOptions {
    * it out when all keys are visible. It must not change any index.
    */
   readonly accepts?: ((key: string) => boolean) | undefined;
+  /** The most terms that one pattern matches, in byte order; 200 by default. */
+  readonly expansionsMax?: number | undefined;
 }
 
 /** An order by a field for which `canSortBy` holds, or by the distance of this name. */
@@ -49,6 +50,8 @@ export interface SearchResult {
   /** The number of all matches. */
   readonly total: number;
   readonly hits: readonly Hit[];
+  /** Whether a pattern had more terms than `expansionsMax`. */
+  readonly isTruncated: boolean;
 }
 
 /**
@@ -89,35 +92,8 @@ export interface IndexStatistics {
   readonly vectorBytes: number;
 }
 
-/** A set of ids in the module's memory: id `i` is bit `i & 7` of the byte at `ptr + (i >> 3)`. */
-export interface IdSet {
-  readonly ptr: number;
-  /** Ids from here on are not in the set, and their bits must not be read. */
-  readonly limit: number;
-  readonly count: number;
-}
-
-export interface Neighbor {
-  readonly id: number;
-  readonly distance: number;
-}
-
-/**
- * The index of one vector field. A key keeps its id while it is indexed, also when it is
- * updated. Ids are small, dense integers from 1, and are reused after `remove`.
- */
-export interface VectorIndex {
-  readonly bytes: number;
-  /** Adds or replaces the vectors of a document. After `OutOfMemory`, `remove` follows. */
-  set(id: number, values: readonly Uint8Array[]): void;
-  /** Never fails, and ignores an id that has no vectors. */
-  remove(id: number): void;
-  /** At most `knn.k` distinct documents, the nearest first. */
-  nearest(knn: Knn, filter: IdSet | undefined): Work<readonly Neighbor[]>;
-  /** The distinct documents within the radius, in any order. */
-  within(range: VectorRangeNode): Work<readonly Neighbor[]>;
-  save(): Uint8Array;
-  /** Fills an empty index; false if the bytes are corrupt or name an id that fails `isId`. */
-  load(bytes: Uint8Array, isId: (id: number) => boolean): boolean;
-  free(): void;
-}
+/** Reads the vectors of a field from a key; undefined if the key is gone. */
+export type KeyVectorReader = (
+  key: string,
+  field: VectorField,
+) => readonly Uint8Array[] | undefined;

@@ -1,0 +1,73 @@
+/** Arrays that are bare blocks of the allocator, which knows their capacity. */
+import { allocTable, resize, usableSize } from "../base/memory";
+
+const ARRAY_BYTES_MAX: u64 = 0xc0000000;
+
+export function capacityOf(array: u32): u32 {
+  return array == 0 ? 0 : usableSize(array);
+}
+
+/** The array with room for `bytes`, grown by at least an eighth; 0 if out of memory. */
+export function grown(array: u32, bytes: u64): u32 {
+  if (array != 0 && <u64>usableSize(array) >= bytes) return array;
+  return bytes > ARRAY_BYTES_MAX ? 0 : resize(array, <u32>(bytes + (bytes >> 3)));
+}
+
+/** The array cut down to `bytes`, or as it was if out of memory. */
+export function trimmed(array: u32, bytes: u32): u32 {
+  const smaller = capacityOf(array) > bytes ? resize(array, bytes) : 0;
+  return smaller == 0 ? array : smaller;
+}
+
+/** A block of zeroes; 0 if out of memory. */
+export function allocZeroed(bytes: u32): u32 {
+  const block = allocTable(bytes);
+  if (block != 0) memory.fill(block, 0, bytes);
+  return block;
+}
+
+// @ts-ignore: decorator
+@inline
+export function wordAt(array: u32, index: u32): u32 {
+  return load<u32>(array + (index << 2));
+}
+
+// @ts-ignore: decorator
+@inline
+export function setWord(array: u32, index: u32, value: u32): void {
+  store<u32>(array + (index << 2), value);
+}
+
+/** Inserts into an array of `count` words that has room for one more. */
+export function insertWord(array: u32, count: u32, index: u32, value: u32): void {
+  const at = array + (index << 2);
+  memory.copy(at + 4, at, count - index << 2);
+  store<u32>(at, value);
+}
+
+export function removeWord(array: u32, count: u32, index: u32): void {
+  const at = array + (index << 2);
+  memory.copy(at, at + 4, count - index - 1 << 2);
+}
+
+/** Heapsort of `count` unsigned words. */
+export function sortWords(array: u32, count: u32): void {
+  for (let parent = count >> 1; parent > 0; parent--) {
+    siftDown(array, count, parent - 1, wordAt(array, parent - 1));
+  }
+  for (; count > 1; count--) {
+    const last = wordAt(array, count - 1);
+    setWord(array, count - 1, wordAt(array, 0));
+    siftDown(array, count - 1, 0, last);
+  }
+}
+
+function siftDown(array: u32, count: u32, at: u32, value: u32): void {
+  for (let child: u32 = 2 * at + 1; child < count; child = 2 * at + 1) {
+    if (child + 1 < count && wordAt(array, child + 1) > wordAt(array, child)) child++;
+    if (wordAt(array, child) <= value) break;
+    setWord(array, at, wordAt(array, child));
+    at = child;
+  }
+  setWord(array, at, value);
+}

@@ -1,0 +1,235 @@
+/**
+ * Reads a posting list (`postings.ts`) one block at a time. The tail counts as the last
+ * block. A cursor is valid until its index changes.
+ */
+import { varintRead, varintValue } from "../lsm/varint";
+import { setWord, wordAt } from "./arrays";
+import { Renumbering } from "./numbering";
+import { Block, BLOCK_POSTINGS, COUNT_SHIFT, HAS_MASK, HAS_SURPLUS, Term, unpack } from "./postings";
+
+/** The size of a cursor with its two arrays. */
+export const CURSOR_BYTES: u32 = offsetof<Cursor>() + (2 * BLOCK_POSTINGS + 1 << 2);
+
+const NO_BLOCK: u32 = u32.MAX_VALUE;
+
+/** Postings and positions read since the caller last reset it, which is a measure of time. */
+export let effort: u32 = 0;
+
+// @ts-ignore: decorator
+@inline
+export function addEffort(amount: u32): void {
+  effort += amount;
+}
+
+export function resetEffort(): void {
+  effort = 0;
+}
+
+/** Reads a varint of a valid tail. */
+// @ts-ignore: decorator
+@inline
+function nextVarint(at: u32): u32 {
+  return varintRead(at, u32.MAX_VALUE);
+}
+
+@unmanaged
+export class Cursor {
+  term: Term;
+  /** Null unless the list stores new numbers. */
+  renumbering: Renumbering;
+  /** The index of the loaded block, and the block itself, which is null for the tail. */
+  index: u32;
+  block: Block;
+  /** The number of loaded postings. */
+  count: u32;
+  /** The posting at which `seek` has stopped. */
+  at: u32;
+  hasStarts: bool;
+  /** The fields of the tail's posting that `parse` has read. */
+  surplus: u32;
+  mask: u32;
+  positionCount: u32;
+
+  /** The document numbers of the loaded postings. */
+  @inline get docs(): u32 {
+    return changetype<u32>(this) + offsetof<Cursor>();
+  }
+
+  /** In a block, the index of each posting's first position. In the tail, the address behind its gap. */
+  @inline get starts(): u32 {
+    return this.docs + (BLOCK_POSTINGS << 2);
+  }
+
+  @inline doc(posting: u32): u32 {
+    return wordAt(this.docs, posting);
+  }
+
+  open(term: Term, renumbering: Renumbering): void {
+    this.term = term;
+    this.renumbering = renumbering;
+    this.index = NO_BLOCK;
+    this.count = 0;
+    this.at = 0;
+  }
+
+  /** The last document of a block, or for the tail that of the list. */
+  @inline lastOf(index: u32): u32 {
+    const term = this.term;
+    const last = index < term.blockCount ? term.skip(index).last : term.last;
+    return this.renumbering ? this.renumbering.toOld(last) : last;
+  }
+
+  /** The first block that ends at `doc` or later, or else the tail. */
+  blockOf(doc: u32): u32 {
+    let low: u32 = 0;
+    let high = this.term.blockCount;
+    const near = this.index;
+    if (near < high) {
+      if (this.lastOf(near) < doc) {
+        low = near + 1;
+        if (this.lastOf(low) >= doc) return low;
+      } else {
+        high = near;
+      }
+    }
+    while (low < high) {
+      const middle = low + high >> 1;
+      if (this.lastOf(middle) < doc) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Decodes the document numbers of a block. */
+  load(index: u32): void {
+    this.at = 0;
+    if (index == this.index) return;
+    this.index = index;
+    const previous = index == 0 ? 0 : this.term.skip(index - 1).last;
+    if (index < this.term.blockCount) this.loadBlock(this.term.skip(index).block, previous);
+    else this.loadTail(previous);
+    effort += this.count;
+    const renumbering = this.renumbering;
+    if (!renumbering) return;
+    for (let i: u32 = 0; i < this.count; i++) setWord(this.docs, i, renumbering.toOld(this.doc(i)));
+  }
+
+  private loadBlock(block: Block, doc: u32): void {
+    this.block = block;
+    this.count = BLOCK_POSTINGS;
+    this.hasStarts = false;
+    const docs = this.docs;
+    const gaps = block.gaps;
+    const width = <u32>block.gapWidth;
+    if (width > 14) {
+      for (let i: u32 = 0; i < BLOCK_POSTINGS; i++) setWord(docs, i, doc += unpack(gaps, width, i) + 1);
+      return;
+    }
+    // Four narrow gaps come with one load.
+    const mask = (<u32>1 << width) - 1;
+    for (let i: u32 = 0, bit: u32 = 0; i < BLOCK_POSTINGS << 2; i += 16, bit += width << 2) {
+      let word = load<u64>(gaps + (bit >> 3)) >> <u64>(bit & 7);
+      store<u32>(docs + i, doc += (<u32>word & mask) + 1);
+      store<u32>(docs + i, doc += (<u32>(word >>= width) & mask) + 1, 4);
+      store<u32>(docs + i, doc += (<u32>(word >>= width) & mask) + 1, 8);
+      store<u32>(docs + i, doc += (<u32>(word >> width) & mask) + 1, 12);
+    }
+  }
+
+  private loadTail(doc: u32): void {
+    this.block = changetype<Block>(0);
+    const end = this.term.tail + this.term.tailBytes;
+    let count: u32 = 0;
+    for (let at = this.term.tail; at < end; count++) {
+      at = nextVarint(at);
+      setWord(this.docs, count, doc += varintValue + 1);
+      setWord(this.starts, count, at);
+      at = this.parse(count);
+      for (let left = this.positionCount; left != 0; at++) left -= <u32>(load<u8>(at) < 128);
+    }
+    this.count = count;
+  }
+
+  /** Reads a posting of the tail, and returns the address of its positions. */
+  parse(posting: u32): u32 {
+    let at = nextVarint(wordAt(this.starts, posting));
+    const head = varintValue;
+    this.positionCount = head >> COUNT_SHIFT;
+    this.surplus = 0;
+    this.mask = 1;
+    if (head & HAS_SURPLUS) {
+      at = nextVarint(at);
+      this.surplus = varintValue;
+    }
+    if (head & HAS_MASK) {
+      at = nextVarint(at);
+      this.mask = varintValue;
+    }
+    return at;
+  }
+
+  /** Moves `at` to the first posting from `doc` on, in either direction; false if there is none. */
+  seek(doc: u32): bool {
+    if (this.count == 0 || doc < this.doc(0) || doc > this.doc(this.count - 1)) {
+      if (doc > this.lastOf(this.term.blockCount)) return false;
+      this.load(this.blockOf(doc));
+    }
+    let at: u32 = this.doc(this.at) > doc ? 0 : this.at;
+    while (at + 8 < this.count && this.doc(at + 8) <= doc) at += 8;
+    while (this.doc(at) < doc) at++;
+    this.at = at;
+    return true;
+  }
+
+  @inline maskAt(posting: u32): u32 {
+    const block = this.block;
+    if (block) return block.maskBase + unpack(block.masks, block.maskWidth, posting);
+    this.parse(posting);
+    return this.mask;
+  }
+
+  @inline positionCountAt(posting: u32): u32 {
+    const block = this.block;
+    if (block) return block.countBase + unpack(block.counts, block.countWidth, posting);
+    this.parse(posting);
+    return this.positionCount;
+  }
+
+  @inline frequencyAt(posting: u32): u32 {
+    const count = max<u32>(this.positionCountAt(posting), 1);
+    const block = this.block;
+    return count + (block ? unpack(block.surpluses, block.surplusWidth, posting) : this.surplus);
+  }
+
+  /** Writes the positions of a posting as words. */
+  readPositions(posting: u32, target: u32): void {
+    const block = this.block;
+    let position: u32 = 0;
+    if (!block) {
+      let at = this.parse(posting);
+      for (let i: u32 = 0; i < this.positionCount; i++) {
+        at = nextVarint(at);
+        setWord(target, i, position += varintValue);
+      }
+      return;
+    }
+    if (!this.hasStarts) this.findStarts(block);
+    const first = wordAt(this.starts, posting);
+    const count = wordAt(this.starts, posting + 1) - first;
+    const positions = block.positions;
+    for (let i: u32 = 0; i < count; i++) {
+      setWord(target, i, position += unpack(positions, block.positionWidth, first + i));
+    }
+  }
+
+  private findStarts(block: Block): void {
+    const starts = this.starts;
+    const counts = block.counts;
+    const width = <u32>block.countWidth;
+    const base = block.countBase;
+    let start: u32 = 0;
+    setWord(starts, 0, 0);
+    for (let i: u32 = 0; i < BLOCK_POSTINGS; i++) setWord(starts, i + 1, start += base + unpack(counts, width, i));
+    this.hasStarts = true;
+  }
+}

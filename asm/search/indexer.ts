@@ -1,0 +1,174 @@
+/**
+ * Adds and removes documents. The host calls `putBegin`, then `putToken`, `putNumber` and
+ * `putBox` in any order, then `putEnd`. It calls `putAbort` instead when one of them
+ * reports that memory has run out. The document becomes live only in `putEnd`, so the
+ * parts of a failed one are ordinary garbage.
+ *
+ *   scratch: | groups by term (hash table) | Group ... | Token ... | positions of one group |
+ */
+import { usedBytes } from "../base/memory";
+import { setWord, wordAt } from "./arrays";
+import { indexCollect } from "./collector";
+import { Term } from "./postings";
+import { Posting, postingsAppend } from "./postings_writer";
+import { SearchIndex } from "./search_index";
+
+/** Postings that the collector rewrites for each that is added or removed. */
+const COLLECTION_PACE: u32 = 16;
+
+/** An occurrence of a term. */
+@unmanaged
+class Token {
+  position: u32;
+  previous: Token;
+}
+
+/** The occurrences of one term in the document. */
+@unmanaged
+class Group {
+  term: Term;
+  frequency: u32;
+  mask: u32;
+  tokenCount: u32;
+  lastToken: Token;
+}
+
+/** The document being added. */
+@unmanaged
+class Draft {
+  index: SearchIndex;
+  doc: u32;
+  slotBits: u32;
+  groups: u32;
+  groupCount: u32;
+  nextToken: u32;
+  positions: u32;
+
+  @inline group(index: u32): Group {
+    return changetype<Group>(this.groups + index * offsetof<Group>());
+  }
+}
+
+const draft = changetype<Draft>(memory.data(offsetof<Draft>(), 4));
+const posting = changetype<Posting>(memory.data(offsetof<Posting>(), 4));
+
+/** Begins a document with at most so many tokens; false if out of memory, with nothing to abort. */
+export function putBegin(handle: u32, tokenCount: u32): bool {
+  const index = changetype<SearchIndex>(handle);
+  const slotBits = 33 - clz(tokenCount | 1);
+  const slotBytes = <u64>4 << slotBits;
+  const tokenBytes = <u64>tokenCount * (offsetof<Group>() + offsetof<Token>() + 4);
+  if (!index.reserveScratch(slotBytes + tokenBytes) || !index.documents.addNumber()) return false;
+  index.version++;
+  memory.fill(index.scratch, 0, <u32>slotBytes);
+  draft.index = index;
+  draft.doc = index.documents.limit - 1;
+  draft.slotBits = slotBits;
+  draft.groups = index.scratch + <u32>slotBytes;
+  draft.groupCount = 0;
+  draft.nextToken = draft.groups + tokenCount * offsetof<Group>();
+  draft.positions = draft.nextToken + tokenCount * offsetof<Token>();
+  return true;
+}
+
+function groupOf(term: Term): Group {
+  const slots = draft.index.scratch;
+  let slot = changetype<u32>(term) * 0x9e3779b1 >> 32 - draft.slotBits;
+  while (wordAt(slots, slot) != 0) {
+    const group = changetype<Group>(wordAt(slots, slot));
+    if (group.term == term) return group;
+    slot = slot + 1 & (1 << draft.slotBits) - 1;
+  }
+  const group = draft.group(draft.groupCount++);
+  setWord(slots, slot, changetype<u32>(group));
+  group.term = term;
+  group.frequency = 0;
+  group.mask = 0;
+  group.tokenCount = 0;
+  return group;
+}
+
+/**
+ * Adds an occurrence of the term in the input. A term's positions must ascend. A tag has
+ * a frequency of 0 and no position.
+ */
+export function putToken(length: u32, position: u32, frequency: u32, mask: u32): bool {
+  const index = draft.index;
+  const usedBefore = usedBytes();
+  const term = index.dictionary.intern(index.input, length);
+  index.postingBytes += usedBytes() - usedBefore;
+  if (!term) return false;
+  const group = groupOf(term);
+  group.mask |= mask;
+  if (frequency == 0) return true;
+  const token = changetype<Token>(draft.nextToken);
+  draft.nextToken += offsetof<Token>();
+  token.position = group.tokenCount == 0 ? position : max(position, group.lastToken.position);
+  token.previous = group.lastToken;
+  group.lastToken = token;
+  group.tokenCount++;
+  group.frequency = <u32>min<u64>(<u64>group.frequency + frequency, u32.MAX_VALUE);
+  return true;
+}
+
+/** Sets the document's cell in a column, once at most, to a number other than NaN. */
+export function putNumber(column: u32, value: f64): bool {
+  return draft.index.documents.column(column).append(draft.doc, reinterpret<u64>(value));
+}
+
+/** Sets the document's cell in a column, once at most, to the bytes in the input. */
+export function putBox(column: u32, length: u32): bool {
+  return draft.index.documents.column(column).appendBox(draft.doc, draft.index.input, length);
+}
+
+/** Makes the document the value of the key in the input. Returns its id, or 0 if out of memory. */
+export function putEnd(keyLength: u32, documentLength: u32): u32 {
+  const index = draft.index;
+  const usedBefore = usedBytes();
+  let frequencyMax: u32 = 0;
+  let appended: u32 = 0;
+  posting.documentLength = documentLength;
+  for (; appended < draft.groupCount && append(draft.group(appended)); appended++) {
+    frequencyMax = max(frequencyMax, draft.group(appended).frequency);
+  }
+  index.postingCount += appended;
+  index.postingBytes += usedBytes() - usedBefore;
+  if (appended < draft.groupCount) return 0;
+  const key = index.documents.intern(index.input, keyLength);
+  if (!key) return 0;
+  const sizeBefore = <u32>key.size;
+  index.documents.retire(key);
+  index.documents.publish(key, draft.doc, documentLength, appended + 1, frequencyMax);
+  index.releaseScratch();
+  indexCollect(changetype<u32>(index), max<u32>(sizeBefore, key.size) * COLLECTION_PACE);
+  return key.id;
+}
+
+function append(group: Group): bool {
+  let token = group.lastToken;
+  for (let i = group.tokenCount; i != 0; token = token.previous) setWord(draft.positions, --i, token.position);
+  const renumbering = draft.index.renumberingOf(group.term);
+  posting.doc = renumbering ? renumbering.toNew(draft.doc) : draft.doc;
+  posting.frequency = max<u32>(group.frequency, 1);
+  posting.mask = group.mask;
+  posting.positionCount = group.tokenCount;
+  posting.positions = draft.positions;
+  return postingsAppend(group.term, posting);
+}
+
+export function putAbort(): void {
+  const size = draft.groupCount + 1;
+  draft.index.documents.discard(draft.doc, size);
+  draft.index.releaseScratch();
+  indexCollect(changetype<u32>(draft.index), size * COLLECTION_PACE);
+}
+
+/** Removes the document with an id that is in use. It never fails. */
+export function documentRemove(handle: u32, id: u32): void {
+  const index = changetype<SearchIndex>(handle);
+  const key = index.documents.key(id);
+  const size = <u32>key.size;
+  index.version++;
+  index.documents.remove(key);
+  indexCollect(handle, size * COLLECTION_PACE);
+}

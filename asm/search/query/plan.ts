@@ -1,0 +1,249 @@
+/**
+ * A query and the tree of its nodes, which the host builds from the leaves up.
+ *
+ *   node: | Node or a subclass | of a term: its Cursor, then its text | of a set: its ids |
+ *
+ * The query owns its nodes. They refer to the index only through cursors and bitmaps of
+ * numbers, which `bindNodes` renews when the index has changed.
+ */
+import { free } from "../../base/memory";
+import { allocZeroed, grown, wordAt } from "../arrays";
+import { Column } from "../column";
+import { PLAN_AND, PLAN_EXPANSION, PLAN_OR } from "../constants";
+import { Cursor, CURSOR_BYTES } from "../cursor";
+import { Scan, SearchIndex } from "../search_index";
+import { bitmapBytes, hasBit, setBit, WINDOW_BYTES } from "../window";
+import { latitudeBound } from "./geo";
+import { TopK } from "./top_k";
+
+/** The kinds of leaves, which continue those in `constants.ts`. */
+export const PLAN_TERM: u32 = 6;
+export const PLAN_RANGE: u32 = 7;
+export const PLAN_CIRCLE: u32 = 8;
+export const PLAN_SET: u32 = 9;
+
+@unmanaged
+export class Node {
+  /** Multiplies the score. That of a leaf includes the inverse document frequency. */
+  weight: f64;
+  /** An upper bound of the node's share of the scores in the current window. */
+  bound: f64;
+  kind: u32;
+  /** The matches in the current window. They are undefined unless `hasMatches`. */
+  bits: u32;
+  hasMatches: bool;
+  isInOrder: bool;
+  /** The most other words between the children's; negative for any number. */
+  slop: i32;
+  /** The expected number of matches. */
+  estimate: u32;
+  childCount: u32;
+  /** The children in the order of the query, and for an intersection by `estimate`. */
+  firstChild: Node;
+  lastChild: Node;
+  nextSibling: Node;
+  rarestChild: Node;
+  nextRarest: Node;
+  nextInQuery: Node;
+
+  /** Whether the document at this offset in the window matches. */
+  @inline has(offset: u32): bool {
+    return this.hasMatches && hasBit(this.bits, offset);
+  }
+}
+
+@unmanaged
+export class TermNode extends Node {
+  fieldMask: u32;
+  textLength: u32;
+  /** The term has no posting between the current window and this number. */
+  nextDoc: u32;
+
+  @inline get cursor(): Cursor {
+    return changetype<Cursor>(changetype<u32>(this) + offsetof<TermNode>());
+  }
+
+  @inline get text(): u32 {
+    return changetype<u32>(this.cursor) + CURSOR_BYTES;
+  }
+}
+
+/** The values between two bounds, inclusive. */
+@unmanaged
+export class RangeNode extends Node {
+  least: f64;
+  greatest: f64;
+  column: Column;
+}
+
+/** The points within a radius. The range is that of the latitude bits of their geohashes. */
+@unmanaged
+export class CircleNode extends RangeNode {
+  longitude: f64;
+  latitude: f64;
+  radiusMetres: f64;
+}
+
+@unmanaged
+export class SetNode extends Node {
+  idCount: u32;
+  /** A bitmap of the documents' numbers, which the node owns. */
+  docs: u32;
+
+  @inline get ids(): u32 {
+    return changetype<u32>(this) + offsetof<SetNode>();
+  }
+}
+
+@unmanaged
+export class Query extends Scan {
+  index: SearchIndex;
+  root: Node;
+  nodes: Node;
+  /** The version of the index to which the nodes are bound. */
+  version: u64;
+  averageLength: f64;
+  /** The weight of a document's length in the denominator of BM25STD. */
+  lengthFactor: f64;
+  scorer: u32;
+  /** The first document number of the current window. */
+  base: u32;
+  matchCount: u32;
+  /** Whether the host is asked about every match, or only about those from `startLimit` on. */
+  asksHost: bool;
+  isOutOfMemory: bool;
+  hits: TopK;
+}
+
+/** A node of `bytes` bytes; 0 if out of memory. */
+function newNode(handle: u32, kind: u32, weight: f64, bytes: u32): u32 {
+  const query = changetype<Query>(handle);
+  const bitsOffset = bytes + 15 & ~15;
+  const address = allocZeroed(bitsOffset + WINDOW_BYTES);
+  if (address == 0) return 0;
+  const node = changetype<Node>(address);
+  node.kind = kind;
+  node.weight = weight;
+  node.bits = address + bitsOffset;
+  node.slop = -1;
+  node.estimate = kind == PLAN_OR || kind == PLAN_EXPANSION ? 0 : query.index.documents.keys.count;
+  node.nextInQuery = query.nodes;
+  query.nodes = node;
+  return address;
+}
+
+/** A node of one of the kinds in `constants.ts`. Like the following, it is 0 if out of memory. */
+export function planNode(query: u32, kind: u32, weight: f64): u32 {
+  return newNode(query, kind, weight, offsetof<Node>());
+}
+
+/** Makes an intersection match only where its children's words are near each other. */
+export function planProximity(node: u32, slop: i32, isInOrder: bool): void {
+  changetype<Node>(node).slop = slop;
+  changetype<Node>(node).isInOrder = isInOrder;
+}
+
+/** Adds a complete node as the last child of another. */
+export function planAddChild(parentAddress: u32, childAddress: u32): void {
+  const parent = changetype<Node>(parentAddress);
+  const child = changetype<Node>(childAddress);
+  if (parent.lastChild) parent.lastChild.nextSibling = child;
+  else parent.firstChild = child;
+  parent.lastChild = child;
+  parent.childCount++;
+  if (parent.kind == PLAN_OR || parent.kind == PLAN_EXPANSION) {
+    parent.estimate = <u32>min<u64>(<u64>parent.estimate + child.estimate, i32.MAX_VALUE);
+  } else if (parent.kind == PLAN_AND) {
+    parent.estimate = min(parent.estimate, child.estimate);
+    let link = parentAddress + offsetof<Node>("rarestChild");
+    while (load<u32>(link) != 0 && load<Node>(link).estimate <= child.estimate) {
+      link = load<u32>(link) + offsetof<Node>("nextRarest");
+    }
+    child.nextRarest = load<Node>(link);
+    store<Node>(link, child);
+  }
+}
+
+/** The documents that have the term in the input in one of the fields of a mask. */
+export function planTerm(query: u32, weight: f64, length: u32, fieldMask: u32, estimate: u32): u32 {
+  const address = newNode(query, PLAN_TERM, weight, offsetof<TermNode>() + CURSOR_BYTES + length);
+  if (address == 0) return 0;
+  const node = changetype<TermNode>(address);
+  node.fieldMask = fieldMask;
+  node.textLength = length;
+  node.estimate = estimate;
+  memory.copy(node.text, changetype<Query>(query).index.input, length);
+  return address;
+}
+
+export function planRange(query: u32, weight: f64, column: u32, least: f64, greatest: f64): u32 {
+  const address = newNode(query, PLAN_RANGE, weight, offsetof<CircleNode>());
+  if (address == 0) return 0;
+  const node = changetype<RangeNode>(address);
+  node.column = changetype<Query>(query).index.documents.column(column);
+  node.least = least;
+  node.greatest = greatest;
+  return address;
+}
+
+export function planCircle(query: u32, weight: f64, column: u32, longitude: f64, latitude: f64, metres: f64): u32 {
+  const address = planRange(query, weight, column, latitudeBound(latitude, -metres), latitudeBound(latitude, metres));
+  if (address == 0) return 0;
+  const node = changetype<CircleNode>(address);
+  node.kind = PLAN_CIRCLE;
+  node.longitude = longitude;
+  node.latitude = latitude;
+  node.radiusMetres = metres;
+  return address;
+}
+
+/** The documents whose ids are the words in the input. They add nothing to the score. */
+export function planSet(query: u32, idCount: u32): u32 {
+  const address = newNode(query, PLAN_SET, 0, offsetof<SetNode>() + (idCount << 2));
+  if (address == 0) return 0;
+  const node = changetype<SetNode>(address);
+  node.idCount = idCount;
+  node.estimate = idCount;
+  memory.copy(node.ids, changetype<Query>(query).index.input, idCount << 2);
+  return address;
+}
+
+/** Points the nodes at the index as it is now; false if out of memory. */
+export function bindNodes(query: Query): bool {
+  const index = query.index;
+  for (let node = query.nodes; node; node = node.nextInQuery) {
+    if (node.kind == PLAN_TERM) bindTerm(index, changetype<TermNode>(node));
+    else if (node.kind == PLAN_SET && !bindSet(index, changetype<SetNode>(node))) return false;
+  }
+  query.version = index.version;
+  return true;
+}
+
+function bindTerm(index: SearchIndex, node: TermNode): void {
+  const term = index.dictionary.find(node.text, node.textLength);
+  node.nextDoc = term ? 0 : u32.MAX_VALUE;
+  if (term) node.cursor.open(term, index.renumberingOf(term));
+}
+
+function bindSet(index: SearchIndex, node: SetNode): bool {
+  const documents = index.documents;
+  const bytes = bitmapBytes(documents.limit);
+  const docs = grown(node.docs, bytes);
+  if (docs == 0) return false;
+  node.docs = docs;
+  memory.fill(docs, 0, bytes);
+  for (let i: u32 = 0; i < node.idCount; i++) {
+    const id = wordAt(node.ids, i);
+    if (documents.key(id)) setBit(docs, wordAt(documents.numbers, id));
+  }
+  return true;
+}
+
+export function freeNodes(query: Query): void {
+  while (query.nodes) {
+    const node = query.nodes;
+    query.nodes = node.nextInQuery;
+    if (node.kind == PLAN_SET) free(changetype<SetNode>(node).docs);
+    free(changetype<u32>(node));
+  }
+}

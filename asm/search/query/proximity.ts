@@ -1,0 +1,151 @@
+/**
+ * Compares the positions of words in one document, for phrases, `SLOP` and `INORDER`, and
+ * for the scorers that favor near words. A compound node has the positions of all its
+ * children that match. Children without positions, such as tags, are ignored.
+ *
+ *   scratch: | Run, one per child with positions | the positions of the runs |
+ */
+import { capacityOf, sortWords } from "../arrays";
+import { PLAN_AND, PLAN_NOT, PLAN_OR } from "../constants";
+import { addEffort } from "../cursor";
+import { Node, PLAN_TERM, Query, TermNode } from "./plan";
+
+/** The ascending positions of a child that have not been passed, as offsets into the scratch area. */
+@unmanaged
+class Run {
+  at: u32;
+  end: u32;
+}
+
+// @ts-ignore: decorator
+@inline
+function runAt(scratch: u32, index: u32): Run {
+  return changetype<Run>(scratch + index * offsetof<Run>());
+}
+
+/** Writes the positions of a node at the offset `end` of the scratch area, and returns their end. */
+function gather(query: Query, node: Node, offset: u32, end: u32): u32 {
+  if (node.kind == PLAN_TERM) {
+    const cursor = changetype<TermNode>(node).cursor;
+    cursor.seek(query.base + offset);
+    const count = cursor.positionCountAt(cursor.at);
+    if (!reserve(query, <u64>end + (<u64>count << 2))) return end;
+    cursor.readPositions(cursor.at, query.index.scratch + end);
+    addEffort(8 + count);
+    return end + (count << 2);
+  }
+  if (node.kind == PLAN_NOT) return end;
+  const start = end;
+  let isSorted = true;
+  for (let child = node.firstChild; child; child = child.nextSibling) {
+    addEffort(1);
+    if (!child.has(offset)) continue;
+    const previousEnd = end;
+    end = gather(query, child, offset, end);
+    if (previousEnd != start && end != previousEnd) isSorted = false;
+  }
+  if (!isSorted) sortWords(query.index.scratch + start, end - start >> 2);
+  return end;
+}
+
+// @ts-ignore: decorator
+@inline
+function reserve(query: Query, bytes: u64): bool {
+  if (bytes <= <u64>capacityOf(query.index.scratch) || query.index.reserveScratch(bytes)) return true;
+  query.isOutOfMemory = true;
+  return false;
+}
+
+/** Fills in the runs of a node's children, and returns their number. */
+function gatherRuns(query: Query, node: Node, offset: u32): u32 {
+  let end = node.childCount * <u32>offsetof<Run>();
+  if (!reserve(query, end)) return 0;
+  let count: u32 = 0;
+  for (let child = node.firstChild; child; child = child.nextSibling) {
+    if (!child.has(offset)) continue;
+    const start = end;
+    end = gather(query, child, offset, end);
+    if (end == start) continue;
+    const run = runAt(query.index.scratch, count++);
+    run.at = start;
+    run.end = end;
+  }
+  return count;
+}
+
+/** Whether the children of an intersection are near enough in the document at this offset. */
+export function isWithinSlop(query: Query, node: Node, offset: u32): bool {
+  const count = gatherRuns(query, node, offset);
+  if (count < 2) return true;
+  const spanMax = <u64>node.slop + count - 1;
+  const scratch = query.index.scratch;
+  return node.isInOrder ? hasOrderedSpan(scratch, count, spanMax) : hasSpan(scratch, count, spanMax);
+}
+
+/** Whether one position of each run, none before that of the previous run, fits in a span. */
+function hasOrderedSpan(scratch: u32, count: u32, spanMax: u64): bool {
+  const head = runAt(scratch, 0);
+  for (; head.at < head.end; head.at += 4) {
+    const first = load<u32>(scratch + head.at);
+    let last = first;
+    let i: u32 = 1;
+    for (; i < count; i++) {
+      const run = runAt(scratch, i);
+      while (load<u32>(scratch + run.at) < last) if ((run.at += 4) == run.end) return false;
+      last = load<u32>(scratch + run.at);
+      if (<u64>(last - first) + (count - 1 - i) > spanMax) break;
+    }
+    if (i == count) return true;
+  }
+  return false;
+}
+
+/** Whether one position of each run, not all of them the same, fits in a span. */
+function hasSpan(scratch: u32, count: u32, spanMax: u64): bool {
+  while (true) {
+    let lowest = runAt(scratch, 0);
+    let greatest: u32 = 0;
+    for (let i: u32 = 0; i < count; i++) {
+      const run = runAt(scratch, i);
+      const position = load<u32>(scratch + run.at);
+      if (position < load<u32>(scratch + lowest.at)) lowest = run;
+      greatest = max(greatest, position);
+    }
+    const span = greatest - load<u32>(scratch + lowest.at);
+    if (span != 0 && <u64>span <= spanMax) return true;
+    if ((lowest.at += 4) == lowest.end) return false;
+  }
+}
+
+/**
+ * The divisor of TFIDF and BM25 scores: the Euclidean norm of the least distances between
+ * neighboring children of the root, rounded down.
+ */
+export function distancePenalty(query: Query, offset: u32): f64 {
+  const root = query.root;
+  if (root.kind != PLAN_AND && root.kind != PLAN_OR) return 1;
+  let matchCount: u32 = 0;
+  for (let child = root.firstChild; child; child = child.nextSibling) matchCount += <u32>child.has(offset);
+  if (matchCount < 2) return 1;
+  const count = gatherRuns(query, root, offset);
+  const scratch = query.index.scratch;
+  let sum: f64 = 0;
+  for (let i: u32 = 1; i < count; i++) {
+    const distance = <f64>leastDistance(scratch, runAt(scratch, i - 1), runAt(scratch, i));
+    sum += distance * distance;
+  }
+  return sum == 0 ? matchCount - 1 : floor(sqrt(sum));
+}
+
+/** The least distance between the positions of two runs, or the first that is at most 1. */
+function leastDistance(scratch: u32, left: Run, right: Run): u32 {
+  let least = u32.MAX_VALUE;
+  for (let a = left.at, b = right.at; least > 1 && a < left.end && b < right.end;) {
+    const first = load<u32>(scratch + a);
+    const second = load<u32>(scratch + b);
+    least = min(least, max(first, second) - min(first, second));
+    if (first < second) a += 4;
+    else b += 4;
+  }
+  return least;
+}

@@ -1,0 +1,201 @@
+/**
+ * Scores the matches of a window term at a time, with the formulas of RediSearch.
+ *
+ * For BM25STD, the bounds in the skip entries let a top-k query leave out the windows and
+ * blocks in which no document can beat the worst hit so far (block-max pruning, Ding and
+ * Suel, 2011). A document in a skipped block gets too low a score, but loses either way.
+ */
+import { wordAt } from "../arrays";
+import {
+  PLAN_EXPANSION,
+  PLAN_NOT,
+  PLAN_OR,
+  SCORER_BM25,
+  SCORER_BM25STD,
+  SCORER_DISMAX,
+  SCORER_DOCSCORE,
+  SCORER_NONE,
+  SCORER_TFIDF,
+} from "../constants";
+import { addEffort } from "../cursor";
+import { SPARSITY_SCALE, Term } from "../postings";
+import { hasBit, nextBit, WINDOW, windowAnd, windowAndNot, windowOr } from "../window";
+import { Node, PLAN_TERM, Query, TermNode } from "./plan";
+import { distancePenalty } from "./proximity";
+
+/** The parameters of BM25, rounded to 32 bits as in RediSearch. */
+const K1: f64 = <f32>1.2;
+const K1_PLUS_1: f64 = <f32>2.2;
+const B: f64 = 0.75;
+const LEGACY_B: f64 = 0.5;
+
+/** Covers the rounding errors of a bound. */
+const BOUND_MARGIN: f64 = 1 + 1e-9;
+
+/** The sums of the leaves' scores by offset in the window. All are 0 between windows. */
+const SUMS = <u32>memory.data(WINDOW << 3, 8);
+
+/** The score of a leaf of weight 1. */
+// @ts-ignore: decorator
+@inline
+function leafScore(query: Query, frequency: f64, doc: u32): f64 {
+  if (query.scorer == SCORER_BM25STD) {
+    const length = <f64>wordAt(query.index.documents.lengths, doc);
+    return frequency * K1_PLUS_1 / (frequency + K1 * (1 - B) + query.lengthFactor * length);
+  }
+  if (query.scorer != SCORER_BM25) return frequency;
+  return frequency / (frequency + K1 * (1 - LEGACY_B + LEGACY_B * query.averageLength));
+}
+
+export function setAverageLength(query: Query, length: f64): void {
+  query.averageLength = length;
+  query.lengthFactor = length == 0 ? 0 : K1 * B / length;
+}
+
+/** An upper bound of BM25STD's `leafScore` in a block or the tail. */
+function blockBound(query: Query, term: Term, block: u32): f64 {
+  const isTail = block == term.blockCount;
+  const frequency = isTail ? term.frequencyMax : term.skip(block).frequencyMax;
+  const sparsity = <f64>(isTail ? term.sparsityMin : term.skip(block).sparsityMin) / SPARSITY_SCALE;
+  const saturation = frequency == u16.MAX_VALUE ? 0 : K1 * (1 - B) / frequency;
+  return K1_PLUS_1 / (1 + saturation + query.lengthFactor * sparsity);
+}
+
+/** Sets and returns the bound of a node that has matches. */
+function boundNode(query: Query, node: Node, factor: f64): f64 {
+  factor *= node.weight;
+  let bound: f64 = 0;
+  if (node.kind == PLAN_TERM) {
+    const cursor = changetype<TermNode>(node).cursor;
+    const last = cursor.blockOf(query.base + WINDOW - 1);
+    for (let block = cursor.blockOf(query.base); block <= last; block++) {
+      bound = max(bound, factor * blockBound(query, cursor.term, block));
+    }
+  } else if (!node.firstChild) {
+    bound = factor * K1_PLUS_1 / (1 + K1 * (1 - B));
+  } else if (node.kind != PLAN_NOT) {
+    for (let child = node.firstChild; child; child = child.nextSibling) {
+      if (child.hasMatches) bound += boundNode(query, child, factor);
+    }
+  }
+  return node.bound = bound;
+}
+
+/**
+ * Prepares `takeScore` for the root's matches, which must then be called for each of them.
+ * Returns false instead if none can score above the threshold.
+ */
+export function scoreWindow(query: Query, threshold: f64): bool {
+  const scorer = query.scorer;
+  if (scorer == SCORER_NONE || scorer == SCORER_DISMAX || scorer == SCORER_DOCSCORE) return true;
+  let excess: f64 = Infinity;
+  if (scorer == SCORER_BM25STD && threshold >= 0) {
+    const bound = boundNode(query, query.root, 1) * BOUND_MARGIN;
+    const scoreMax = query.index.documents.scoreMax;
+    if (bound * scoreMax <= threshold) return false;
+    excess = bound - threshold / scoreMax;
+  }
+  addScores(query, query.root, 1, excess);
+  return true;
+}
+
+/** Adds a node's scores to the sums. Blocks whose bound is `excess` below the node's are skipped. */
+function addScores(query: Query, node: Node, factor: f64, excess: f64): void {
+  factor *= node.weight;
+  if (factor == 0 || node.kind == PLAN_NOT) return;
+  const bits = node.bits;
+  if (node.kind == PLAN_TERM) {
+    addTermScores(query, changetype<TermNode>(node), factor, node.bound - excess);
+  } else if (!node.firstChild) {
+    for (let offset = nextBit(bits, 0); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
+      addToSum(offset, factor * leafScore(query, 1, query.base + offset));
+    }
+  }
+  for (let child = node.firstChild; child; child = child.nextSibling) {
+    if (!child.hasMatches) continue;
+    child.hasMatches = windowAnd(child.bits, child.bits, bits);
+    if (!child.hasMatches) continue;
+    if (node.kind == PLAN_EXPANSION) windowAndNot(bits, bits, child.bits);
+    addScores(query, child, factor, excess);
+  }
+  // The bits of an expansion have served as the list of matches that are not scored yet.
+  if (node.kind != PLAN_EXPANSION) return;
+  for (let child = node.firstChild; child; child = child.nextSibling) {
+    if (child.hasMatches) windowOr(bits, child.bits);
+  }
+}
+
+// @ts-ignore: decorator
+@inline
+function addToSum(offset: u32, score: f64): void {
+  store<f64>(SUMS + (offset << 3), load<f64>(SUMS + (offset << 3)) + score);
+}
+
+function addTermScores(query: Query, node: TermNode, factor: f64, boundMin: f64): void {
+  const cursor = node.cursor;
+  const base = query.base;
+  const bits = node.bits;
+  let offset = nextBit(bits, 0);
+  while (offset < WINDOW) {
+    const block = cursor.blockOf(base + offset);
+    const last = cursor.lastOf(block) - base;
+    if (boundMin < 0 || factor * blockBound(query, cursor.term, block) > boundMin) {
+      cursor.seek(base + offset);
+      for (let at = cursor.at; at < cursor.count; at++) {
+        const doc = cursor.doc(at);
+        if (doc - base >= WINDOW) break;
+        if (hasBit(bits, doc - base)) addToSum(doc - base, factor * leafScore(query, cursor.frequencyAt(at), doc));
+      }
+      addEffort(2 * (cursor.count - cursor.at));
+    }
+    offset = nextBit(bits, last + 1);
+  }
+}
+
+/** The score of the match at an offset. It may be inexact if it is not above the threshold. */
+// @ts-ignore: decorator
+@inline
+export function takeScore(query: Query, offset: u32, threshold: f64): f64 {
+  const sum = load<f64>(SUMS + (offset << 3));
+  store<f64>(SUMS + (offset << 3), 0);
+  return query.scorer == SCORER_BM25STD
+    ? sum * query.index.documents.score(query.base + offset)
+    : otherScore(query, offset, sum, threshold);
+}
+
+function otherScore(query: Query, offset: u32, sum: f64, threshold: f64): f64 {
+  const scorer = query.scorer;
+  if (scorer == SCORER_NONE) return 0;
+  if (scorer == SCORER_DISMAX) return dismax(query, query.root, offset);
+  const documents = query.index.documents;
+  const doc = query.base + offset;
+  if (scorer == SCORER_DOCSCORE) return documents.score(doc);
+  let score = sum * documents.score(doc);
+  if (scorer != SCORER_BM25) {
+    const norm = scorer == SCORER_TFIDF
+      ? <u32>documents.key(wordAt(documents.ids, doc)).frequencyMax
+      : wordAt(documents.lengths, doc);
+    score = norm == 0 ? 0 : score / norm;
+  }
+  return score > threshold ? score / distancePenalty(query, offset) : score;
+}
+
+/** The sum of the frequencies in an intersection, and their maximum in a union. */
+function dismax(query: Query, node: Node, offset: u32): f64 {
+  addEffort(8);
+  if (node.kind == PLAN_NOT) return 0;
+  if (node.kind == PLAN_TERM) {
+    const cursor = changetype<TermNode>(node).cursor;
+    cursor.seek(query.base + offset);
+    return node.weight * cursor.frequencyAt(cursor.at);
+  }
+  if (!node.firstChild) return node.weight;
+  let score: f64 = 0;
+  for (let child = node.firstChild; child; child = child.nextSibling) {
+    if (!child.has(offset)) continue;
+    const childScore = dismax(query, child, offset);
+    score = node.kind == PLAN_OR ? max(score, childScore) : score + childScore;
+    if (node.kind == PLAN_EXPANSION) break;
+  }
+  return node.weight * score;
+}

@@ -1,0 +1,97 @@
+/**
+ * Where the fields of a schema are in the module, which knows only terms and columns.
+ * A term starts with two bytes for its namespace:
+ *
+ *   00 GG  words of the text fields in group GG, whose 32 fields share a mask
+ *   01 GG  their stems and synonyms, which no pattern may match
+ *   02 00  the positions of missing fields, in decimal
+ *   03 00 + position  the tags of a field
+ */
+
+import { STEM_MARK, SYNONYM_MARK } from "../model/document.ts";
+import type { Field, Schema, TextField } from "../model/schema.ts";
+
+export const NAMESPACE_BYTES = 2;
+/** The start of all terms of text fields, and that of their stems and synonyms. */
+export const WORDS = "\x00";
+export const MARKED_WORDS = "\x01";
+const MISSING = "\x02\x00";
+const FIRST_TAG_NAMESPACE = 0x300;
+
+export const SCORE_COLUMN = 0;
+const GROUP_FIELDS = 32;
+/** A mask with which no posting's fields need to be checked. */
+export const ALL_FIELDS = -1;
+
+/** Up to 32 text fields of one group. */
+export interface TextScope {
+  readonly words: string;
+  readonly markedWords: string;
+  readonly mask: number;
+}
+
+/** Whether `SearchOptions.sort` may name the field. */
+export function canSortBy(field: Field): boolean {
+  return field.isSortable || field.type === "NUMERIC" && field.isIndexed;
+}
+
+export function isMarked(term: string): boolean {
+  return term[0] === STEM_MARK || term[0] === SYNONYM_MARK;
+}
+
+export function tagNamespace(field: Field): string {
+  const number = FIRST_TAG_NAMESPACE + field.position;
+  return String.fromCharCode(number >> 8, number & 0xff);
+}
+
+export function missingTerm(field: Field): string {
+  return MISSING + field.position;
+}
+
+export class Layout {
+  readonly columnCount: number;
+  /** By the position of a field, the column of its numbers or points. */
+  readonly valueColumns: number[] = [];
+  /** By the position of a field, the column by which it sorts. */
+  readonly sortColumns: number[] = [];
+  /** By the position of a text field, the scope of just that field. */
+  readonly textScopes: TextScope[] = [];
+  /** By group, the scope of all its fields. */
+  readonly #groups: TextScope[] = [];
+
+  constructor(schema: Schema) {
+    let columnCount = SCORE_COLUMN + 1;
+    let textCount = 0;
+    for (const { type, position, isSortable, isIndexed } of schema.fields) {
+      if (type === "NUMERIC" || type === "GEO") {
+        this.valueColumns[position] = columnCount++;
+      }
+      if (type === "NUMERIC") this.sortColumns[position] = columnCount - 1;
+      else if (isSortable) this.sortColumns[position] = columnCount++;
+      if (type === "TEXT" && isIndexed) this.#addText(position, textCount++);
+    }
+    this.columnCount = columnCount;
+  }
+
+  #addText(position: number, ordinal: number): void {
+    const group = Math.floor(ordinal / GROUP_FIELDS);
+    const words = WORDS + String.fromCharCode(group);
+    const markedWords = MARKED_WORDS + String.fromCharCode(group);
+    const mask = 1 << ordinal % GROUP_FIELDS;
+    this.textScopes[position] = { words, markedWords, mask };
+    this.#groups[group] = { words, markedWords, mask: mask | mask - 1 };
+  }
+
+  /** The scopes that cover some text fields, or all. */
+  scopesOf(fields: readonly TextField[] | undefined): TextScope[] {
+    return this.#groups.flatMap((group) => {
+      let mask = fields === undefined ? group.mask : 0;
+      for (const { position } of fields ?? []) {
+        const scope = this.textScopes[position];
+        if (scope?.words === group.words) mask |= scope.mask;
+      }
+      if (mask === 0) return [];
+      return { ...group, mask: mask === group.mask ? ALL_FIELDS : mask };
+    });
+  }
+}

@@ -1,0 +1,271 @@
+/** Builds the module's tree of nodes (`asm/search/query/plan.ts`) for a query. */
+
+import {
+  PLAN_ALL,
+  PLAN_AND,
+  PLAN_EXPANSION,
+  PLAN_NOT,
+  PLAN_OPTIONAL,
+  PLAN_OR,
+} from "../../core/mod.ts";
+import { SearchError } from "../model/errors.ts";
+import type {
+  AndNode,
+  GeoNode,
+  QueryNode,
+  RangeNode,
+  TermPattern,
+  VectorRangeNode,
+} from "../model/query.ts";
+import type { Work } from "../model/work.ts";
+import type { Scorer } from "./interfaces.ts";
+import { ALL_FIELDS, isMarked, missingTerm, tagNamespace } from "./layout.ts";
+import { allocated, type Store } from "./store.ts";
+import { documentCountOf, matchingTerms } from "./terms.ts";
+
+/** The most nodes of a query once its patterns are expanded. Each takes up to 2 KiB. */
+export const PLAN_NODES_MAX = 65536;
+/** Nodes that are built between two yields. */
+const STEP_NODES = 256;
+const SLOP_MAX = 0x7fff_ffff;
+
+const METRES = { m: 1, km: 1000, mi: 1609.34, ft: 0.3048 } as const;
+
+/** A query's node, or one that the engine has added to restrict it to some ids. */
+export type PlanNode = QueryNode | {
+  readonly kind: "among";
+  readonly ids: ArrayLike<number>;
+  readonly child: QueryNode;
+};
+
+/** The parts of planning that all passes of one query share. */
+export interface PlanContext {
+  readonly store: Store;
+  readonly expansionsMax: number;
+  /** Set when a pattern has more terms than that. */
+  isTruncated: boolean;
+  idsWithin(range: VectorRangeNode): Work<readonly number[]>;
+}
+
+/** The terms of one namespace that a pattern selects, in the fields of a mask. */
+interface Selection {
+  readonly namespace: string;
+  readonly pattern: TermPattern;
+  readonly mask: number;
+}
+
+/** The next double above a number. Above infinity it is NaN, with which no comparison holds. */
+function nextUp(value: number): number {
+  if (value === 0) return Number.MIN_VALUE;
+  const number = Float64Array.of(value);
+  new BigInt64Array(number.buffer)[0] += value > 0 ? 1n : -1n;
+  return number[0];
+}
+
+function inverseFrequency(
+  scorer: Scorer,
+  total: number,
+  count: number,
+): number {
+  if (scorer === "BM25STD") {
+    return Math.log(1 + (total - Math.min(count, total) + 0.5) / (count + 0.5));
+  }
+  if (scorer === "DISMAX") return 1;
+  return Math.floor(Math.log2(1 + (total + 1) / Math.max(count, 1)));
+}
+
+export class Planner {
+  readonly #context: PlanContext;
+  readonly #store: Store;
+  readonly #x: Store["x"];
+  readonly #query: number;
+  readonly #scorer: Scorer | undefined;
+  #nodeCount = 0;
+  #nextYield = STEP_NODES;
+
+  constructor(context: PlanContext, query: number, scorer: Scorer | undefined) {
+    this.#context = context;
+    this.#store = context.store;
+    this.#x = context.store.x;
+    this.#query = query;
+    this.#scorer = scorer;
+  }
+
+  /** Returns the module's node. */
+  *plan(node: PlanNode): Work<number> {
+    if (this.#isYieldDue()) yield;
+    switch (node.kind) {
+      case "term": {
+        const { pattern } = node;
+        const isWord = pattern.kind !== "exact" || !isMarked(pattern.text);
+        const selections = this.#store.layout.scopesOf(node.fields)
+          .map(({ words, markedWords, mask }) => {
+            return { namespace: isWord ? words : markedWords, pattern, mask };
+          });
+        return yield* this.#select(selections, node.weight);
+      }
+      case "tag": {
+        const namespace = tagNamespace(node.field);
+        const selections = node.patterns
+          .map((pattern) => ({ namespace, pattern, mask: ALL_FIELDS }));
+        return yield* this.#select(selections, node.weight);
+      }
+      case "and":
+        return yield* this.#intersection(node);
+      case "or":
+        return yield* this.#parent(PLAN_OR, node.weight, node.children);
+      case "not":
+        return yield* this.#parent(PLAN_NOT, node.weight, [node.child]);
+      case "optional":
+        return yield* this.#parent(PLAN_OPTIONAL, node.weight, [node.child]);
+      case "range":
+        return this.#range(node);
+      case "geo":
+        return this.#circle(node);
+      case "missing":
+        return this.#term(
+          missingTerm(node.field),
+          "",
+          ALL_FIELDS,
+          node.weight,
+          false,
+        );
+      case "keys":
+        return this.#set(node.keys.map((key) => this.#store.idOf(key)));
+      case "vector range":
+        return this.#set(yield* this.#context.idsWithin(node));
+      case "among": {
+        const set = this.#set(node.ids);
+        const parent = yield* this.#parent(PLAN_AND, 1, [node.child]);
+        this.#x.planAddChild(parent, set);
+        return parent;
+      }
+      case "all":
+        return this.#node(PLAN_ALL, node.weight);
+      case "none":
+        return this.#node(PLAN_OR, 0);
+    }
+  }
+
+  #isYieldDue(): boolean {
+    if (this.#nodeCount < this.#nextYield) return false;
+    this.#nextYield = this.#nodeCount + STEP_NODES;
+    return true;
+  }
+
+  #counted(node: number): number {
+    if (++this.#nodeCount <= PLAN_NODES_MAX) return allocated(node);
+    throw new SearchError(
+      `Query is too large: it expands to more than ${PLAN_NODES_MAX} terms and operators`,
+    );
+  }
+
+  #node(kind: number, weight: number): number {
+    return this.#counted(this.#x.planNode(this.#query, kind, weight));
+  }
+
+  *#parent(
+    kind: number,
+    weight: number,
+    children: readonly QueryNode[],
+  ): Work<number> {
+    const parent = this.#node(children.length === 0 ? PLAN_OR : kind, weight);
+    for (const child of children) {
+      this.#x.planAddChild(parent, yield* this.plan(child));
+    }
+    return parent;
+  }
+
+  *#intersection({ children, weight, slop, isInOrder }: AndNode): Work<number> {
+    const node = yield* this.#parent(PLAN_AND, weight, children);
+    if (slop !== undefined || isInOrder) {
+      const most = Math.min(slop ?? SLOP_MAX, SLOP_MAX);
+      this.#x.planProximity(node, most, isInOrder);
+    }
+    return node;
+  }
+
+  *#select(selections: readonly Selection[], weight: number): Work<number> {
+    if (selections.length === 1) {
+      return yield* this.#expand(selections[0], weight);
+    }
+    const union = this.#node(PLAN_OR, weight);
+    for (const selection of selections) {
+      this.#x.planAddChild(union, yield* this.#expand(selection, 1));
+      if (this.#isYieldDue()) yield;
+    }
+    return union;
+  }
+
+  *#expand(
+    { namespace, pattern, mask }: Selection,
+    weight: number,
+  ): Work<number> {
+    if (pattern.kind === "exact") {
+      return this.#term(namespace, pattern.text, mask, weight, true);
+    }
+    const { store, expansionsMax } = this.#context;
+    // One more term shows that there are too many, and one may be the empty term.
+    const countMax = Math.min(expansionsMax, PLAN_NODES_MAX) + 2;
+    const terms = (yield* matchingTerms(store, namespace, pattern, countMax))
+      .filter((term) => term !== "");
+    if (terms.length > expansionsMax) this.#context.isTruncated = true;
+    const union = this.#node(PLAN_EXPANSION, weight);
+    for (const term of terms.slice(0, expansionsMax)) {
+      this.#x.planAddChild(union, this.#term(namespace, term, mask, 1, true));
+      if (this.#isYieldDue()) yield;
+    }
+    return union;
+  }
+
+  #term(
+    namespace: string,
+    text: string,
+    mask: number,
+    weight: number,
+    favorsRare: boolean,
+  ): number {
+    const store = this.#store;
+    const count = documentCountOf(store, namespace, text);
+    if (favorsRare && this.#scorer !== undefined) {
+      weight *= inverseFrequency(this.#scorer, store.documentCount, count);
+    }
+    const bytes = store.write(namespace, text);
+    return this.#counted(
+      this.#x.planTerm(this.#query, weight, bytes, mask, count),
+    );
+  }
+
+  /** BM25STD gives numbers and points no score. */
+  #filterWeight(weight: number): number {
+    return this.#scorer === "BM25STD" ? 0 : weight;
+  }
+
+  #range(node: RangeNode): number {
+    const least = node.excludesMin ? nextUp(node.min) : node.min;
+    const greatest = node.excludesMax ? -nextUp(-node.max) : node.max;
+    if (!node.field.isIndexed) return this.#node(PLAN_OR, 0);
+    const column = this.#store.layout.valueColumns[node.field.position];
+    const weight = this.#filterWeight(node.weight);
+    return this.#counted(
+      this.#x.planRange(this.#query, weight, column, least, greatest),
+    );
+  }
+
+  #circle(node: GeoNode): number {
+    return this.#counted(this.#x.planCircle(
+      this.#query,
+      this.#filterWeight(node.weight),
+      this.#store.layout.valueColumns[node.field.position],
+      node.longitude,
+      node.latitude,
+      node.radius * METRES[node.unit],
+    ));
+  }
+
+  #set(ids: ArrayLike<number>): number {
+    const input = this.#store.input(ids.length * 4);
+    this.#store.core.u32.set(ids, input / 4);
+    return this.#counted(this.#x.planSet(this.#query, ids.length));
+  }
+}

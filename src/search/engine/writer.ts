@@ -1,0 +1,135 @@
+/** Passes an analyzed document to the module (`asm/search/indexer.ts`) and the vector indexes. */
+
+import {
+  type AnalyzedDocument,
+  STEM_MARK,
+  type TextValue,
+} from "../model/document.ts";
+import type { Field } from "../model/schema.ts";
+import { isMarked, missingTerm, SCORE_COLUMN, tagNamespace } from "./layout.ts";
+import { allocated, type Store } from "./store.ts";
+
+/** A word counts as often as its field's weight, rounded down, between 1 and this. */
+const WORD_WEIGHT_MAX = 0xffff;
+const DOCUMENT_LENGTH_MAX = 0xffff_ffff;
+/** The share of a field's weight that a stem has. */
+const STEM_WEIGHT = 0.2;
+
+/**
+ * Makes a document the value of a key, and returns the key's id. After `OutOfMemory`, the
+ * key has its old value, or the new one with only some of its vectors.
+ */
+export function putDocument(
+  store: Store,
+  key: string,
+  document: AnalyzedDocument,
+): number {
+  const { x } = store;
+  let tokenCount = store.schema.fields.length;
+  for (const { terms } of document.texts) tokenCount += terms.length;
+  for (const { values } of document.tags) tokenCount += values.length;
+  allocated(x.putBegin(store.handle, tokenCount));
+  let id: number;
+  try {
+    let length = 0;
+    for (const text of document.texts) length += putText(store, text);
+    putTags(store, document);
+    putColumns(store, document);
+    length = Math.min(length, DOCUMENT_LENGTH_MAX);
+    id = allocated(x.putEnd(store.write("", key), length));
+  } catch (error) {
+    x.putAbort();
+    throw error;
+  }
+  for (const [position, index] of store.vectors) {
+    const item = document.vectors.find(({ field }) =>
+      field.position === position
+    );
+    index.put(id, item?.values ?? []);
+  }
+  return id;
+}
+
+function frequencyOf(weight: number): number {
+  return Math.max(1, Math.min(Math.floor(weight), WORD_WEIGHT_MAX));
+}
+
+/** Returns the field's share of the document's length. */
+function putText(store: Store, { field, terms, positions }: TextValue): number {
+  const { words, markedWords, mask } = store.layout.textScopes[field.position];
+  const wordFrequency = frequencyOf(field.weight);
+  const stemFrequency = frequencyOf(field.weight * STEM_WEIGHT);
+  let length = 0;
+  for (let i = 0; i < terms.length; i++) {
+    const term = terms[i];
+    const isWord = !isMarked(term);
+    const frequency = term[0] === STEM_MARK ? stemFrequency : wordFrequency;
+    const bytes = store.write(isWord ? words : markedWords, term);
+    allocated(store.x.putToken(bytes, positions[i], frequency, mask));
+    if (isWord) length += frequency;
+  }
+  return length;
+}
+
+/** Adds the tags, and a term for each missing field. */
+function putTags(store: Store, document: AnalyzedDocument): void {
+  const put = (namespace: string, tag: string) =>
+    allocated(store.x.putToken(store.write(namespace, tag), 0, 0, 1));
+  for (const { field, values } of document.tags) {
+    const namespace = tagNamespace(field);
+    for (const value of values) put(namespace, value);
+  }
+  for (const field of store.schema.fields) {
+    if (field.indexesMissing && !hasField(document, field)) {
+      put(missingTerm(field), "");
+    }
+  }
+}
+
+function hasField(document: AnalyzedDocument, field: Field): boolean {
+  const { texts, tags, numbers, points, vectors, sortValues } = document;
+  return sortValues[field.position] !== undefined ||
+    [texts, tags, numbers, points, vectors].some((items) =>
+      items.some((item) => item.field.position === field.position)
+    );
+}
+
+function putColumns(store: Store, document: AnalyzedDocument): void {
+  const { x, layout } = store;
+  if (document.score !== 1) {
+    allocated(x.putNumber(SCORE_COLUMN, Math.fround(document.score)));
+  }
+  for (const { field, values } of document.numbers) {
+    putNumbers(store, layout.valueColumns[field.position], values);
+  }
+  for (const { field, values } of document.points) {
+    const hashes = Array.from(
+      { length: values.length / 2 },
+      (_, i) => x.geoEncode(values[2 * i], values[2 * i + 1]),
+    );
+    putNumbers(store, layout.valueColumns[field.position], hashes);
+  }
+  for (const { position, isIndexed } of store.schema.fields) {
+    const value = document.sortValues[position];
+    const column = layout.sortColumns[position];
+    if (typeof value === "string") {
+      allocated(x.putBox(column, store.write("", value)));
+    } else if (value !== undefined && !isIndexed) {
+      putNumbers(store, column, [value]);
+    }
+  }
+}
+
+function putNumbers(
+  store: Store,
+  column: number,
+  values: readonly number[],
+): void {
+  if (values.length > 1) {
+    const input = store.input(values.length * 8);
+    store.core.f64.set(values, input / 8);
+    allocated(store.x.putBox(column, values.length * 8));
+  } else if (values.length === 1 && !Number.isNaN(values[0])) {
+    allocated(store.x.putNumber(column, values[0]));
+  }
+}
