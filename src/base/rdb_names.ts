@@ -19,6 +19,15 @@ const VALKEY_NAMES: Readonly<Record<number, string>> = {
   242: "a command within the snapshot of a forkless sync",
 };
 
+/** The auxiliary data that a module has written into an RDB. Strings are byte strings. */
+export interface ModuleData {
+  /** The name of the module's type. */
+  readonly type: string;
+  /** The version of its encoding. */
+  readonly version: number;
+  readonly values: readonly (number | string)[];
+}
+
 /** Bytes from here on are taken for opcodes, behind which there is no key. */
 export const OPCODE_MIN = 192;
 

@@ -466,6 +466,8 @@ export async function serve(
       haveThreadsReactors(runtime, config, log),
     afterWaitingEvents: reactor?.afterWaitingEvents ??
       await platform.makeYield(),
+    searchModule: () =>
+      new WebAssembly.Module(platform.readProgramFile("wasm/aikv_search.wasm")),
   });
   noteServer(server);
   const problems = server.access.loadAtStart(users);

@@ -109,8 +109,9 @@ export class Keyspace {
   isQuiet = false;
   /** Set by `lazyfree-lazy-expire`: how removals of expired keys propagate. */
   lazyExpire = false;
-  /** Memory that counts for `maxmemory` although it is not the core's. */
-  outsideBytes = 0;
+  /** Memory of the replication backlog, and of search indexes. */
+  backlogBytes = 0;
+  indexBytes = 0;
   /** Where data are that are not in memory; undefined where all are. */
   engine: StorageEngine | undefined = undefined;
   /** Told before and after a key, or a field of a hash, is removed on the server's own account. */
@@ -137,6 +138,11 @@ export class Keyspace {
       has: isFetchFailure,
     };
     this.slots = core.hasSlots ? new SlotKeys(this) : undefined;
+  }
+
+  /** Memory that counts for `maxmemory` although it is not the core's. */
+  get outsideBytes(): number {
+    return this.backlogBytes + this.indexBytes;
   }
 
   /** Keys of a database, in memory or not. */

@@ -66,6 +66,7 @@ export interface CronParts extends DefragmenterParts, OrphanedRecordsParts {
   readonly pause: Pause;
   readonly tracking: Tracking;
   readonly observers: { work(isTimeUp: () => boolean): boolean };
+  readonly search: { work(isTimeUp: () => boolean): boolean };
   readonly scripting: Scripting;
   readonly effects: Effects;
   readonly keyspace: Keyspace;
@@ -238,6 +239,7 @@ export class Cron {
     }
     isBehind = parts.core.x.epochsRenew(RESIZE_BATCH) !== 0 || isBehind;
     isBehind = parts.observers.work(isTimeUp) || isBehind;
+    isBehind = parts.search.work(isTimeUp) || isBehind;
     isBehind = parts.memoryRelease.work(startMs, isTimeUp) || isBehind;
     parts.effects.close();
     parts.settleTouched(undefined);

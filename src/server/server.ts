@@ -102,6 +102,8 @@ export interface ServerParts {
   readonly lifecycle: Lifecycle;
   /** Calls back after the events that are waiting now have had their turn. */
   afterWaitingEvents(callback: () => void): void;
+  /** Compiles `wasm/aikv_search.wasm`, when the first index needs it. */
+  searchModule(): WebAssembly.Module;
 }
 
 /**
@@ -121,6 +123,7 @@ export class Server implements Services, ServerFigures {
   readonly lifecycle: Lifecycle;
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
+  readonly searchModule: () => WebAssembly.Module;
 
   // The data, and the record of what happens to them.
   readonly effects: Effects;
@@ -227,6 +230,7 @@ export class Server implements Services, ServerFigures {
     this.process = parts.process;
     this.lifecycle = parts.lifecycle;
     this.afterWaitingEvents = parts.afterWaitingEvents;
+    this.searchModule = parts.searchModule;
     this.#wallClock = new WallClock(clock);
     this.trace = new Trace(clock);
     this.turns = new Turns(this);

@@ -53,7 +53,7 @@ const SERVER_PARTS: Record<string, readonly string[]> = {
     ...["server/execution", "server/clients", "cluster/transactions/node"],
   ],
   "cluster/node": [
-    "cluster/events/node",
+    ...["cluster/events/node", "search/node"],
     ...["server/clients", "server/execution", "cluster/bus/node"],
     ...["cluster/forwarding/node", "cluster/slot_migration/node"],
     "cluster/transactions/node",

@@ -67,6 +67,7 @@ import {
   Transactions,
   type TransactionsServer,
 } from "../transactions/node/transactions.ts";
+import type { Search } from "../../search/node/search.ts";
 import { StrayKeys } from "./stray_keys.ts";
 import { ViewKeeper } from "./view_keeper.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
@@ -83,6 +84,7 @@ interface OwnParts extends UnfinishedParts {
   readonly refusals: RoutingParts["refusals"] & NodeShardParts["refusals"];
   readonly scripting: NodeShardParts["scripting"];
   readonly ledger: NodeShardParts["ledger"];
+  readonly search: Search;
   readonly access: ForwardingParts["access"] & StandInParts["access"];
   readonly clients: StandInParts["clients"];
   readonly executor: UnfinishedParts["executor"] & ForwardingParts["executor"];
@@ -176,6 +178,7 @@ export class ClusterNode implements ClusterControl {
   readonly #strayKeys: StrayKeys;
   readonly #voluntaryMoves: VoluntaryMoves;
   readonly #deleted: DeletedSlots;
+  readonly #followCatalog: () => void;
   #departure: Departure | undefined = undefined;
   #replies: ReadyReplies;
   #hasData = false;
@@ -365,6 +368,14 @@ export class ClusterNode implements ClusterControl {
       ...own,
       isMigrating: () => !this.moves.tasks.every(hasEnded),
     });
+    this.#followCatalog = parts.search.joinCluster({
+      mirror,
+      membership,
+      links: this.links,
+      view: () => this.view,
+      leads: () => shard.leadingEpoch !== undefined,
+      errands: (...args) => this.forwarding.errandsOf(...args),
+    });
   }
 
   /** In an outage of the shard: the error for commands that would be held up. */
@@ -469,6 +480,7 @@ export class ClusterNode implements ClusterControl {
     this.moves.follow(view);
     this.#reach(view);
     this.transactions.follow();
+    this.#followCatalog();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);
     this.#strayKeys.follow(view, before);

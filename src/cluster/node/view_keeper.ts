@@ -19,6 +19,7 @@ import {
   clusterKey,
   importsPrefix,
   nodeKey,
+  searchKey,
   SHARD_PREFIX,
   shardKey,
 } from "../topology/store_keys.ts";
@@ -184,6 +185,7 @@ export class ViewKeeper {
         return shards.has(shard) && this.#noteLeader(shard);
       }
       if (key.startsWith(importsPrefix(myShard.id))) return true;
+      if (key === searchKey(cluster)) return true;
       const id = key.slice(key.indexOf("/") + 1);
       return id === node || shardsByNode.has(id);
     };

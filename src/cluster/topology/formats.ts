@@ -21,6 +21,8 @@ export const FORMATS = {
   journal: 1,
   /** A shard's record. */
   record: 1,
+  /** The search catalog in the store, and the commands that query a shard (decision 0081). */
+  search: 1,
   /** The store's keys, and the log of a `file:` store. */
   store: 1,
   /** The messages and records of cross-shard transactions (T1 to T10). */
@@ -39,6 +41,7 @@ const TITLES: Readonly<Record<FormatName, string>> = {
   events: "event feed",
   journal: "slot journal",
   record: "shard record",
+  search: "search catalog",
   store: "cluster store",
   transactions: "transaction protocol",
 };

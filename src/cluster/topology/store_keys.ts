@@ -8,6 +8,8 @@ export const shardKey = (shard: string) => `${SHARD_PREFIX}${shard}`;
 export const leftOversKey = (shard: string) => `left-overs/${shard}`;
 /** Imports that a shard was asked for, by their ids (src/cluster/slot_migration/node/stored_orders.ts). */
 export const importsPrefix = (shard: string) => `imports/${shard}/`;
+/** The definitions of a cluster's search indexes (src/search/node/cluster_catalog.ts). */
+export const searchKey = (cluster: string) => `search/${cluster}`;
 /** Facts that a node publishes of itself. */
 export const nodeKey = (node: string) => `${NODE_PREFIX}${node}`;
 /** Present as long as the node keeps a lease alive; holds the formats that it reads. */

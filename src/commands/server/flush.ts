@@ -103,6 +103,7 @@ function flush(call: Call, first: number, last: number): boolean {
   services.hotKeys.flushed();
   const retiredBefore = x.retiredCount();
   for (let db = first; db <= last; db++) call.addDirty(keyspace.flush(db));
+  if (first === 0) services.search.flushed(call);
   // As in Redis 7.4, a client's own flush counts as one in the background.
   const isCounted = call.canBlock && !call.isReplay;
   if (!isAsync) {

@@ -63,7 +63,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const { core, keyspace, figures, clients, process, replication } = services;
   const { x } = core;
   const { stream, backlog, replicas, uncounted } = streamMemory(replication);
-  const used = x.memoryUsed() + stream;
+  const used = x.memoryUsed() + stream + keyspace.indexBytes;
   const peak = Math.max(x.memoryPeak(), used);
   const startup = figures.startupBytes;
   let clientBytes = 0;
@@ -96,7 +96,7 @@ export function memoryOverhead(services: Services): MemoryOverhead {
   const net = Math.max(1, used - startup);
   const dataset = Math.max(0, used - overhead);
   const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +
-    stream;
+    stream + keyspace.indexBytes;
   return {
     used,
     peak,

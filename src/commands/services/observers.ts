@@ -10,6 +10,8 @@ export interface KeySelection {
   readonly prefixes: readonly string[];
   /** Types as the core numbers them. */
   readonly types: readonly number[];
+  /** The keys that exist are left out until they change. It has no effect during a load. */
+  readonly skipsBackfill?: boolean;
 }
 
 /** The owner of data that is derived from keys. Its methods must not change any key. */
@@ -60,6 +62,10 @@ export interface KeySubscription {
    * observer is complete. It overwrites the scratch area and the emitted entries.
    */
   finishBackfill(): boolean;
+  /** The same until the time is up; false if the backfill has ended, or must wait after a failure. */
+  advance(isTimeUp: () => boolean): boolean;
+  /** Starts a backfill without emptying the observer. */
+  rescan(): void;
   /** Ends the subscription. The observer is not called again. */
   close(): void;
 }

@@ -1,47 +1,86 @@
 /** Search indexes, as the `FT.*` commands use them. All strings are byte strings. */
 
+import type { Cursors } from "../../search/aggregate/cursors.ts";
+import type { MemoryPool } from "../../search/aggregate/memory.ts";
+import type { Catalog } from "../../search/catalog/catalog.ts";
 import type { StoredDocument } from "../../search/catalog/documents.ts";
+import type { Failures } from "../../search/catalog/index_state.ts";
 import type { SearchOptions } from "../../search/catalog/options.ts";
+import type { Index } from "../../search/engine/mod.ts";
 import type { Schema } from "../../search/model/schema.ts";
 import type { Work } from "../../search/model/work.ts";
+import type { Synonyms } from "../../search/text/mod.ts";
+import type { BackfillProgress } from "./observers.ts";
 
-/** An index. `FT.ALTER` and `FT.SYNUPDATE` drop it and put another in its place. */
+/** An index. `FT.ALTER` drops it and puts another in its place. */
 export interface SearchIndex {
   readonly schema: Schema;
-  /** The synonym groups of each term. */
-  readonly synonyms: ReadonlyMap<string, readonly string[]>;
+  readonly synonyms: Synonyms;
+  readonly engine: Index;
   /** Its engine has been freed, and must not be used. */
   readonly isDropped: boolean;
+  readonly progress: BackfillProgress;
+  /** Those of each field by its position, and then those of the whole index. */
+  readonly failures: readonly Failures[];
+  readonly useCount: number;
+  readonly indexingMs: number;
+  /** Queries add their dialect, for `FT.INFO`. */
+  readonly usedDialects: Set<number>;
   /**
    * The value of a key; undefined if it is gone, expired or of another type. It is valid
    * until the next `read` or yield. Throws `OutOfMemory` and `StoreUnreadable`.
    */
   read(key: string): StoredDocument | undefined;
+  /** Runs the backfill until it has ended, cannot go on, or the monotonic clock is at `endMs`. */
+  backfill(endMs: number): Work<void>;
+  /** Takes the keys and fields out that have expired, but are not removed yet. */
+  expire(): Work<void>;
 }
 
 /** What follows a computation. `Call` is not the one that began it, if it has yielded. */
 export interface WorkOptions<Call, Result> {
   /** 0 for no limit. */
   readonly timeoutMs: number;
+  /** For a shard's part of a query: the first argument that `askShards` has sent. */
+  readonly scope?: string | undefined;
   /** Replies. */
   onDone(call: Call, result: Result): void;
   /** Replies in place of the timeout error, after the work has been ended with `return`. */
   onTimeout?(call: Call): void;
 }
 
+/** A change of the catalog. */
+export interface CatalogChange<Call> {
+  /** Returns the new catalog, or throws `SearchError`. In a cluster it may run several times. */
+  edit(catalog: Catalog): Catalog;
+  /** Documents that are indexed keep the synonyms that they have. */
+  readonly skipsScan?: boolean;
+  /** The name of an index whose keys are deleted first. */
+  readonly deletesKeysOf?: string | undefined;
+  /** Replies; `OK` if absent. */
+  onDone?(call: Call, before: Catalog, after: Catalog): void;
+}
+
 /** The indexes and dictionaries of a server. */
 export interface SearchControl<Call> {
   readonly options: SearchOptions;
-  /** The index with this name or alias, with all writes so far. */
+  readonly catalog: Catalog;
+  readonly cursors: Cursors<Call>;
+  /** The memory of running queries and of cursors. */
+  readonly memory: MemoryPool;
+  /** Whether queries must go through `askShards`. */
+  readonly spansShards: boolean;
+  /** The index with this name or alias, with all writes so far. Throws `SearchError` outside database 0. */
   open(call: Call, name: string): SearchIndex | undefined;
   dictionary(name: string): ReadonlySet<string> | undefined;
   /** Tests whether the client may see a key, by ACL and slot; undefined if it may see all. */
   keyFilter(call: Call): ((key: string) => boolean) | undefined;
   /**
-   * Takes expired keys and fields out of the index, runs `work`, and replies. If the
-   * client can be blocked, other clients are served between slices. The reply is an error
-   * if the index is dropped meanwhile, or if `work` or `onDone` throws `SearchError`,
-   * `FieldError`, `OutOfMemory` or `StoreUnreadable`. `work` must not use the call.
+   * Waits for the index's backfill, takes expired keys and fields out of it, runs `work`,
+   * and replies. If the client can be blocked, other clients are served between slices.
+   * The reply is an error if the index is dropped meanwhile, or if `work` or `onDone`
+   * throws `SearchError`, `FieldError`, `OutOfMemory` or `StoreUnreadable`. `work` must
+   * not use the call.
    */
   run<Result>(
     call: Call,
@@ -49,4 +88,19 @@ export interface SearchControl<Call> {
     work: Work<Result>,
     options: WorkOptions<Call, Result>,
   ): void;
+  /**
+   * Runs `name scope ...args` at the leader of every shard, as the client's user. Each
+   * must reply with one bulk string; an error is passed on to the client. If slots move
+   * meanwhile, all are asked again. Throws `SearchError` if the client cannot be blocked.
+   */
+  askShards(
+    call: Call,
+    name: string,
+    args: readonly string[],
+    onDone: (call: Call, replies: string[]) => void,
+  ): void;
+  /** Changes the catalog, and replies. Throws `SearchError` and `OutOfMemory`. */
+  change(call: Call, change: CatalogChange<Call>): void;
+  /** Database 0 has been flushed, which empties the catalog as in RediSearch. */
+  flushed(call: Call): void;
 }

@@ -41,6 +41,8 @@ export interface CommandFileOptions {
   observerState(): Uint8Array;
   /** The commands that recreate the ledger of transactions, asked at the same time. */
   ledger(): Uint8Array;
+  /** Those that define search indexes, likewise. */
+  catalog(): Uint8Array;
 }
 
 /** The command that makes a library. */
@@ -91,8 +93,10 @@ export class CommandFile implements SnapshotFile {
     for (const code of libraries) {
       for (const bytes of libraryCommand(code)) this.#write(bytes);
     }
-    for (const piece of piecesOf(this.#options.ledger(), WRITE_BYTES_MIN)) {
-      this.#write(piece);
+    for (const commands of [this.#options.ledger(), this.#options.catalog()]) {
+      for (const piece of piecesOf(commands, WRITE_BYTES_MIN)) {
+        this.#write(piece);
+      }
     }
   }
 

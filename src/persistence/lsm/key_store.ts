@@ -48,6 +48,7 @@ import { Victims } from "./victims.ts";
 import type { Version } from "./versions.ts";
 
 const LIBRARIES = serverKey("libraries");
+const CATALOG = serverKey("search");
 const BLESSED = serverKey("blessed");
 
 /** Reading from the page cache takes a tenth of this. */
@@ -64,6 +65,8 @@ export interface KeyStoreParts {
   readonly documents: Documents;
   /** Code of each library of functions. */
   savedLibraries(): Uint8Array[];
+  /** The commands that define search indexes. */
+  savedCatalog(): Uint8Array;
   /** The state of key observers at this moment. */
   observerState(): Uint8Array;
   /** The ledger of transactions at this moment. */
@@ -113,6 +116,8 @@ export class KeyStore implements ColdStore {
   isReplacing = false;
   readonly #due: DueKeys;
   readonly #ledgerWriter: LedgerWriter;
+  /** A store that has never had a search index has no key for them. */
+  #mayHaveCatalog = false;
   readonly #freed = new FreedBytes();
   /** Entries of the expiry index that the next checkpoint deletes. */
   readonly #staleTimes: Uint8Array[] = [];
@@ -446,6 +451,9 @@ export class KeyStore implements ColdStore {
     // These come first, so a key that is set again with the same time keeps its entry.
     for (const key of this.#staleTimes.splice(0)) batch.delete(key);
     batch.put(LIBRARIES, joinParts(this.#parts.savedLibraries()));
+    const catalog = this.#parts.savedCatalog();
+    this.#mayHaveCatalog ||= catalog.length > 0;
+    if (this.#mayHaveCatalog) batch.put(CATALOG, catalog);
     batch.put(BLESSED, blessedKeys(this.#core, "rdb"));
     this.#slotCounts?.addTo(batch, this.#databasesWithKeys());
     const isWhole = !this.isImporting && !this.isReplacing;
@@ -473,6 +481,18 @@ export class KeyStore implements ColdStore {
     try {
       const value = this.store.getNow(LIBRARIES);
       return value === null ? [] : splitParts(value);
+    } catch (error) {
+      throw this.#unreadable(error);
+    }
+  }
+
+  /** The commands that define search indexes. Throws `StoreUnreadable`. */
+  catalog(): Uint8Array {
+    this.#mayHaveCatalog = true;
+    try {
+      const value = this.store.getNow(CATALOG);
+      this.#mayHaveCatalog = value !== null;
+      return value ?? new Uint8Array(0);
     } catch (error) {
       throw this.#unreadable(error);
     }

@@ -23,6 +23,7 @@ import {
   type AofSettings,
   type BaseFile,
   type BaseOptions,
+  type CatalogKeeper,
   LedgerCorruption,
   loadAof,
   type LoadResult,
@@ -40,6 +41,7 @@ import {
 } from "../mod.ts";
 import type { LibraryKeeper } from "./library_keeper.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
+import { loadStoredCatalog } from "./stored_catalog.ts";
 
 /** Writer of all data to a file. */
 export interface BaseWriter {
@@ -73,6 +75,7 @@ export interface AppendOnlyParts {
   readonly lifecycle: Lifecycle;
   readonly watches: { touchDatabase(db: number): void };
   readonly observers: ObserverStates;
+  readonly search: CatalogKeeper;
   readonly ledger: TransactionLedger;
   readonly turns: { tick(): void };
   readonly scripting: LibraryKeeper;
@@ -413,7 +416,7 @@ export class AppendOnly implements AofControl {
     this.#beginBehindStore();
   }
 
-  /** Begins with the libraries, blessed keys and ledger of the last checkpoint, and the log that follows it. */
+  /** Begins with the libraries, blessed keys, ledger and search indexes of the last checkpoint, and the log that follows it. */
   #beginBehindStore(): void {
     const { engine, scripting } = this.#parts;
     const warn = (problem: string) =>
@@ -432,6 +435,7 @@ export class AppendOnly implements AofControl {
       warn(error.message);
     }
     this.#loadStoredLedger();
+    loadStoredCatalog(engine!, this.#parts.search, this.#log);
     this.#passOver();
   }
 
@@ -590,6 +594,7 @@ export class AppendOnly implements AofControl {
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
     scripting.libraries.clear();
     this.#parts.ledger.clear();
+    this.#parts.search.clear();
     keyspace.freeAllRetired(0);
   }
 

@@ -214,6 +214,7 @@ export class DataReplacement {
     this.#parts.hotKeys.flushed();
     this.#libraries.clear();
     this.#parts.ledger.clear();
+    this.#parts.search.clear();
     for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
     this.#parts.settleTouched(undefined);
   }
@@ -234,6 +235,7 @@ export class DataReplacement {
     scripting.libraries.become(this.#libraries);
     this.#parts.observers.beginLoad();
     this.#parts.ledger.clear();
+    this.#parts.search.clear();
     this.#loading.restoreState(load);
     this.#parts.tracking.flushed();
     core.x.sparesEnd();

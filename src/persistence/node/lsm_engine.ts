@@ -29,6 +29,7 @@ import type { Logs } from "../../monitoring/log/log.ts";
 import {
   BackgroundSave,
   type BaseFile,
+  type CatalogKeeper,
   KeyStore,
   type LsmEnvironment,
   LsmStore,
@@ -101,6 +102,7 @@ export interface LsmEngineParts extends DiskLimitServer, ListingParts {
   readonly turns: { readonly nowMs: number; tick(): void };
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
+  readonly search: CatalogKeeper;
   readonly ledger: TransactionLedger;
   readonly appendOnly: CheckpointLog;
   readonly persistence: { readonly isLoading: boolean; saveParts(): SaveParts };
@@ -226,6 +228,7 @@ export class LsmEngine implements StorageEngine {
       documents: json,
       savedLibraries: () => scripting.savedLibraries(),
       observerState: () => parts.observers.save(),
+      savedCatalog: () => parts.search.save(),
       savedLedger: () => parts.ledger.save(),
       logSequence: () => appendOnly.logSequence,
       whenLogNamed: () => appendOnly.whenLogNamed,
@@ -247,7 +250,8 @@ export class LsmEngine implements StorageEngine {
 
   /** Divides `maxmemory`, which is for everything that the process has in memory. */
   #shareMemory(): void {
-    const { config: { values }, keyspace: { capacity } } = this.#parts;
+    const { config: { values }, keyspace: { capacity, indexBytes } } =
+      this.#parts;
     const { store } = this.keys;
     store.limitCache(cacheLimits(values));
     store.secondaryCache.limitBytes = secondaryCacheBytes(
@@ -258,6 +262,7 @@ export class LsmEngine implements StorageEngine {
       values,
       store.memoryBytes,
       capacity.heapBytesMax,
+      indexBytes,
     );
     if (memoryMax === this.memoryMax) return;
     this.memoryMax = memoryMax;

@@ -87,14 +87,16 @@ export function secondaryCacheBytes(
  *
  * @param storeBytes memory that the store's reading instance uses
  * @param heapBytesMax the most that the core's heap can hold
+ * @param indexBytes memory of search indexes
  */
 export function dataBytes(
   settings: BudgetSettings,
   storeBytes: number,
   heapBytesMax: number,
+  indexBytes = 0,
 ): number {
   const { maxmemory } = settings;
-  const taken = overheadBytes(settings, storeBytes);
+  const taken = overheadBytes(settings, storeBytes) + indexBytes;
   const least = Math.min(maxmemory * DATA_SHARE_MIN, DATA_SHARE_BYTES_MAX);
   return Math.min(
     Math.max(least, (maxmemory - taken) * ALLOCATED_SHARE),

@@ -304,6 +304,7 @@ export class ServerPersistence implements Persistence, BaseWriter {
     if (options.flushes) {
       scripting.libraries.clear();
       this.#parts.ledger.clear();
+      this.#parts.search.clear();
       for (let db = 0; db < keyspace.databases; db++) keyspace.flush(db);
       keyspace.freeAllRetired(0);
     }

@@ -12,6 +12,7 @@ import type { Core } from "../../core/mod.ts";
 import type { JsonDocuments } from "../../types/json/documents/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import {
+  type CatalogKeeper,
   fileSource,
   type ObserverStates,
   RdbError,
@@ -51,6 +52,7 @@ export interface LoadingParts {
   readonly followsMaster: boolean;
   readonly touched: { unheard<T>(change: () => T): T };
   readonly observers: ObserverStates;
+  readonly search: CatalogKeeper;
   readonly ledger: TransactionLedger;
   /** Loading closes the fast lane. */
   updateLane(): void;
@@ -186,9 +188,10 @@ export class RdbLoading {
     this.#parts.updateLane();
   }
 
-  /** The databases hold what has been loaded: the ledger and the observers continue from the file's state. */
+  /** The databases hold what has been loaded: the ledger, search and the observers continue from the file's state. */
   restoreState(load: RdbLoad): void {
     this.#parts.ledger.load(load.ledger);
+    this.#parts.search.load(load.catalog);
     this.#parts.observers.restore(load.takeObserverState(), load.expiredKeys);
   }
 

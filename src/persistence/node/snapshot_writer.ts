@@ -13,6 +13,7 @@ import {
   BareStream,
   type BaseFile,
   type BaseOptions,
+  type CatalogKeeper,
   CommandFile,
   type CommandOutput,
   declareTypeForms,
@@ -49,6 +50,7 @@ export interface SnapshotWriterParts {
   readonly json: JsonDocuments;
   readonly scripting: LibraryKeeper;
   readonly observers: ObserverStates;
+  readonly search: CatalogKeeper;
   readonly ledger: TransactionLedger;
   readonly engine: LsmEngine | undefined;
   readonly lifecycle: { readonly processId: number };
@@ -119,6 +121,7 @@ export class SnapshotWriter {
       ...frame,
       observerState: isWhole ? observerState : undefined,
       ledger: isWhole ? ledger : undefined,
+      catalog: isWhole ? frame.catalog : undefined,
       header: content === "nothing" || slots !== undefined
         ? { ...header, libraries: [] }
         : header,
@@ -240,6 +243,7 @@ export class SnapshotWriter {
       libraries: scripting.savedLibraries(),
       observerState: () => this.#parts.observers.save(),
       ledger: () => this.#parts.ledger.save(),
+      catalog: () => this.#parts.search.save(),
     });
   }
 
@@ -265,6 +269,7 @@ export class SnapshotWriter {
       },
       observerState: () => this.#parts.observers.save(),
       ledger: () => this.#parts.ledger.save(),
+      catalog: () => this.#parts.search.save(),
     };
   }
 

@@ -48,6 +48,8 @@ export interface RdbHeader {
   readonly isAofBase: boolean;
   /** The ledger of transactions; absent or empty if none is written. */
   readonly ledger?: Uint8Array;
+  /** The commands that define search indexes, likewise. */
+  readonly catalog?: Uint8Array;
   /** Source texts of function libraries. */
   readonly libraries: readonly Uint8Array[];
   /** Keys by database, and those of them that expire. */
@@ -103,7 +105,9 @@ class Bytes {
 
 /** Name of the AUX fields that hold the ledger of transactions. */
 export const LEDGER_AUX = "txn-ledger";
-const LEDGER_PIECE_BYTES = 32 * 1024;
+/** Name of those that hold the definitions of search indexes. */
+export const CATALOG_AUX = "search-catalog";
+const AUX_PIECE_BYTES = 32 * 1024;
 
 /** All that stands before the keys. */
 export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
@@ -121,10 +125,13 @@ export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
   }
   bytes.aux("aof-base", header.isAofBase ? 1 : 0);
   if (header.isAofBase) bytes.aux(SIGNATURE_AUX, SIGNATURE);
-  const name = new TextEncoder().encode(LEDGER_AUX);
-  const ledger = header.ledger ?? new Uint8Array(0);
-  for (const piece of piecesOf(ledger, LEDGER_PIECE_BYTES)) {
-    bytes.add(OPCODE_AUX).string(name).string(piece);
+  const long = { [LEDGER_AUX]: header.ledger, [CATALOG_AUX]: header.catalog };
+  for (const [name, value = new Uint8Array(0)] of Object.entries(long)) {
+    for (const piece of piecesOf(value, AUX_PIECE_BYTES)) {
+      bytes.add(OPCODE_AUX).string(new TextEncoder().encode(name)).string(
+        piece,
+      );
+    }
   }
   for (const library of header.libraries) {
     bytes.add(OPCODE_FUNCTION_2).string(library);

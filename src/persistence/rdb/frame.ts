@@ -30,7 +30,7 @@ export interface FrameOptions {
   readonly hasChecksum: boolean;
   readonly header: Omit<
     RdbHeader,
-    keyof KeyCounts | "form" | "replication" | "ledger"
+    keyof KeyCounts | "form" | "replication" | "ledger" | "catalog"
   >;
   /** Asked once, at the point in time that the data are of. */
   position(): ReplicationPosition | undefined;
@@ -38,6 +38,8 @@ export interface FrameOptions {
   readonly observerState?: () => Uint8Array;
   /** The ledger of transactions, likewise. */
   readonly ledger?: () => Uint8Array;
+  /** The definitions of search indexes, likewise. */
+  readonly catalog?: () => Uint8Array;
 }
 
 /** Destination of records that come from the LSM store. */
@@ -88,6 +90,7 @@ interface FixedMoment {
   readonly blessed: Uint8Array<ArrayBuffer>;
   readonly observerState: Uint8Array;
   readonly ledger: Uint8Array | undefined;
+  readonly catalog: Uint8Array | undefined;
 }
 
 /** See the top of the file. Bytes count for the checksum in the order of the calls. */
@@ -109,6 +112,7 @@ export class RdbFrame {
       blessed: blessedKeys(this.#core, "rdb"),
       observerState: this.#options.observerState?.() ?? new Uint8Array(0),
       ledger: this.#options.ledger?.(),
+      catalog: this.#options.catalog?.(),
     };
   }
 
@@ -125,6 +129,7 @@ export class RdbFrame {
       libraries,
       replication: this.#fixed?.position,
       ledger: this.#fixed?.ledger,
+      catalog: this.#fixed?.catalog,
     }));
   }
 

@@ -5,7 +5,7 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { moduleTypeName } from "../../base/rdb_names.ts";
+import { type ModuleData, moduleTypeName } from "../../base/rdb_names.ts";
 import {
   type Core,
   LOAD_AUX,
@@ -30,11 +30,14 @@ import {
   type LedgerEntry,
 } from "../ledger/mod.ts";
 import type { Documents } from "../snapshots/snapshot.ts";
+import type { SavedCatalog } from "../snapshots/search_catalog.ts";
 import {
+  CATALOG_AUX,
   LEDGER_AUX,
   OBSERVER_STATE_AUX,
   type ReplicationPosition,
 } from "./bytes.ts";
+import { decodeModuleData } from "./module_data.ts";
 import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
 import { RecordSegments } from "./record_segments.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
@@ -55,6 +58,8 @@ const VERSION_CHECKSUM_MIN = 5;
 /** Keys of nothing that the log names. */
 const EMPTY_LOGGED_MAX = 10;
 const RECOUNTED_LOGGED_MAX = 10;
+/** The types under which RediSearch saves its index definitions and its dictionaries. */
+const SEARCH_TYPES = ["ft_index0", "scdtype00"];
 
 /** A file that is not what it should be. */
 export class RdbError extends Error {
@@ -137,6 +142,8 @@ export class RdbLoad {
   #isAofBase = false;
   readonly #observerPieces: Uint8Array[] = [];
   readonly #ledgerPieces: Uint8Array[] = [];
+  readonly #catalogPieces: Uint8Array[] = [];
+  readonly #searchData: ModuleData[] = [];
   #ledger: readonly LedgerEntry[] = [];
   readonly #replication: {
     id: string | undefined;
@@ -200,6 +207,12 @@ export class RdbLoad {
   /** After the last step: the records of the file's ledger. */
   get ledger(): readonly LedgerEntry[] {
     return this.#ledger;
+  }
+
+  /** After the last step: the definitions of search indexes. */
+  get catalog(): SavedCatalog {
+    const commands = concatenated(this.#catalogPieces);
+    return { commands, moduleData: this.#searchData };
   }
 
   /** The last step ended because the source has nothing yet: another is of use when it has. */
@@ -333,6 +346,8 @@ export class RdbLoad {
       this.#observerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX && name === LEDGER_AUX) {
       this.#ledgerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
+    } else if (result === LOAD_AUX && name === CATALOG_AUX) {
+      this.#catalogPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX) {
       this.#hearAux(name, core.text(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_FUNCTION) {
@@ -350,8 +365,24 @@ export class RdbLoad {
         "warning",
         `The length of stream ${name} in the RDB file is wrong; its entries were recounted`,
       );
-    } else if (result === LOAD_MODULE_AUX) {
-      const type = moduleTypeName(x.loadModuleType());
+    } else if (result === LOAD_MODULE_AUX) this.#hearModuleData();
+  }
+
+  #hearModuleData(): void {
+    const core = this.#core;
+    const { x } = core;
+    const id = x.loadModuleType();
+    const type = moduleTypeName(id);
+    // A record that is cut into segments is far larger than any catalog may be.
+    const data = SEARCH_TYPES.includes(type) && this.#segments.count === 0
+      ? decodeModuleData(
+        core,
+        id,
+        core.bytes(x.loadParts(), x.loadPartsLength()),
+      )
+      : undefined;
+    if (data !== undefined) this.#searchData.push(data);
+    else {
       this.#options.log(
         "warning",
         `The RDB file contains AUX module data of the type '${type}', which was skipped`,

@@ -27,6 +27,7 @@ import {
   ReplicationStream,
   ReplicaTraits,
   requestedForm,
+  SEARCH_DEFINITIONS,
   type SnapshotRequest,
   type SnapshotTask,
 } from "../protocol/mod.ts";
@@ -94,11 +95,12 @@ export interface ReplicationParts extends FollowerParts {
     /** The position has changed, and the data have not. */
     notePosition(): void;
   };
-  readonly keyspace: FollowerParts["keyspace"] & { outsideBytes: number };
+  readonly keyspace: FollowerParts["keyspace"] & { backlogBytes: number };
   readonly pause: Pause;
   /** Keys that expire because a client of a replica said so. */
   readonly localExpiries: { readonly count: number };
   /** Makes the fast lane stop at `maxmemory`, of which some may be taken. */
+  readonly search: { readonly isReplicated: boolean };
   limitLane(bytes: number): void;
   /** A replica's coming and going opens and closes the fast lane. */
   updateLane(): void;
@@ -166,10 +168,12 @@ export class Replication implements ReplicationControl {
           : undefined,
       isSnapshotBusy: () => parts.persistence.isSnapshotBusy,
       problemOf: (request) => this.#problemOf(request),
-      newerTypesInUse: () =>
-        parts.keyspace.types.all.filter((type) =>
+      newerTypesInUse: () => [
+        ...parts.keyspace.types.all.filter((type) =>
           !type.isInEveryAikv && valueCount(parts.core.x, type) > 0
         ),
+        ...parts.search.isReplicated ? [SEARCH_DEFINITIONS] : [],
+      ],
       neededForm: () => this.#neededForm(),
       hasNewStreams: () => this.#hasNewStreams(),
       selectedDb: () => this.follower.db,
@@ -530,8 +534,8 @@ export class Replication implements ReplicationControl {
     const bytes = backlog === undefined
       ? 0
       : Math.min(backlog.heldBytes, backlog.sizeBytes);
-    if (bytes === keyspace.outsideBytes) return;
-    keyspace.outsideBytes = bytes;
+    if (bytes === keyspace.backlogBytes) return;
+    keyspace.backlogBytes = bytes;
     this.#parts.limitLane(0);
   }
 

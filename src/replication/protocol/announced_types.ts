@@ -9,8 +9,19 @@ import type { TypeTraits } from "../../keyspace/mod.ts";
 
 export type TypeCapability = `type:${string}`;
 
+/** A data type, or the definitions of search, which are announced like one. */
+export type Announced = Pick<TypeTraits, "name" | "nouns">;
+
+export const SEARCH_DEFINITIONS: Announced = {
+  name: "search",
+  nouns: ["search index", "search indexes"],
+};
+
+export const REDIS_REPLICA_WARNING =
+  "A Redis or Valkey replica receives the keys, but no search indexes, synonyms or dictionaries. FT._DUMP lists the commands that create them";
+
 /** The capability of a replica that has a type. */
-export function typeCapability({ name }: TypeTraits): TypeCapability {
+export function typeCapability({ name }: Announced): TypeCapability {
   return `type:${lowerCase(name)}`;
 }
 
@@ -18,9 +29,8 @@ export function typeCapability({ name }: TypeTraits): TypeCapability {
 export function typeCapabilities(
   types: readonly TypeTraits[],
 ): TypeCapability[] {
-  return types.filter(({ isInEveryAikv }) => !isInEveryAikv).map(
-    typeCapability,
-  );
+  const newer = types.filter(({ isInEveryAikv }) => !isInEveryAikv);
+  return [...newer, SEARCH_DEFINITIONS].map(typeCapability);
 }
 
 export function isTypeCapability(name: string): name is TypeCapability {

@@ -34,4 +34,8 @@ export { ReplicationStream } from "./stream.ts";
 export type { StreamParts } from "./stream.ts";
 export { ReconnectBackoff } from "./reconnect_backoff.ts";
 export { Transfer } from "./transfer.ts";
-export { typeCapabilities } from "./announced_types.ts";
+export {
+  REDIS_REPLICA_WARNING,
+  SEARCH_DEFINITIONS,
+  typeCapabilities,
+} from "./announced_types.ts";

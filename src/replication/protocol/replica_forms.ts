@@ -6,9 +6,9 @@
  * that has only loaded another must do so before it is sent commands about such data.
  */
 
-import type { TypeTraits } from "../../keyspace/mod.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
 import {
+  type Announced,
   isTypeCapability,
   type TypeCapability,
   typeCapability,
@@ -136,8 +136,8 @@ export class ReplicaForms {
   /** The first of some types that a replica, if it is an AiKv, has not announced. */
   missingType(
     link: ReplicaLink,
-    types: readonly TypeTraits[],
-  ): TypeTraits | undefined {
+    types: readonly Announced[],
+  ): Announced | undefined {
     return types.find((type) => !this.knows(link, typeCapability(type)));
   }
 

@@ -3,8 +3,12 @@
  * and when that begins, how far each of them is.
  */
 
-import type { TypeTraits } from "../../keyspace/mod.ts";
-import { typeCapability } from "./announced_types.ts";
+import {
+  type Announced,
+  REDIS_REPLICA_WARNING,
+  SEARCH_DEFINITIONS,
+  typeCapability,
+} from "./announced_types.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { OutputLimit } from "../../base/output_limit.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
@@ -68,7 +72,7 @@ export interface ReplicasParts extends FullSyncParts {
   /** The reason why a replica of this kind cannot have the data, if there is any. */
   problemOf(request: SnapshotRequest): string | undefined;
   /** The types that not every AiKv has, and of which there are values in memory. */
-  newerTypesInUse(): readonly TypeTraits[];
+  newerTypesInUse(): readonly Announced[];
   /** The oldest form that has a place for all data. */
   neededForm(): RdbForm;
   /** Whether streams may have producers, or entries that XNACK has given back. */
@@ -233,6 +237,10 @@ export class Replicas {
       log.warning(`Rejected replica ${link.name}: ${problem}`);
       return problem;
     }
+    const hasSearch = parts.newerTypesInUse().includes(SEARCH_DEFINITIONS);
+    if (hasSearch && this.#isRedisServer(link)) {
+      log.warning(REDIS_REPLICA_WARNING);
+    }
     this.#parts.counters.full++;
     this.#add(link);
     if (stream.backlog === undefined) {
@@ -344,9 +352,12 @@ export class Replicas {
   /** The reason why a replica cannot have the data, if there is any. */
   #problemOf(
     link: ReplicaLink,
-    newerTypes: readonly TypeTraits[],
+    newerTypes: readonly Announced[],
   ): string | undefined {
     const type = this.#forms.missingType(link, newerTypes);
+    if (type === SEARCH_DEFINITIONS) {
+      return "ERR this replica's release of AiKv does not support search. Upgrade it, or delete the indexes and dictionaries that FT._DUMP lists";
+    }
     return type === undefined
       ? this.#parts.problemOf(this.#requestOf(link))
       : `ERR this replica's release of AiKv does not support ${

@@ -3,7 +3,7 @@
 import { SearchError } from "../model/errors.ts";
 
 /** The most open cursors of one index. */
-const INDEX_CURSORS_MAX = 128;
+export const INDEX_CURSORS_MAX = 128;
 
 /** A query that has more rows. */
 export interface Cursor<Call> {
@@ -32,6 +32,11 @@ export class Cursors<Call> {
     if (index === undefined) return this.#entries.size;
     return [...this.#entries.values()]
       .filter(({ cursor }) => cursor.index === index).length;
+  }
+
+  get idleCount(): number {
+    return [...this.#entries.values()]
+      .filter(({ expiryMs }) => expiryMs !== undefined).length;
   }
 
   /** Adds a cursor as taken, and returns its id. Throws `SearchError` at the limit. */

@@ -1,15 +1,22 @@
 /** Reads the keys that an index covers: hashes and JSON documents. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import { TYPE_HASH, TYPE_JSON } from "../../core/mod.ts";
+import { ENCODING_LISTPACK, TYPE_HASH, TYPE_JSON } from "../../core/mod.ts";
 import type {
   FieldReader,
   FieldValue,
   ValueStores,
 } from "../../types/fields.ts";
-import { compileHashField, hashPairs } from "../../types/hash/fields.ts";
+import {
+  compileHashField,
+  hashPairs,
+  hashValueView,
+} from "../../types/hash/fields.ts";
 import { compileJsonField, compileJsonTexts } from "../../types/json/fields.ts";
-import type { Schema } from "../model/schema.ts";
+import type { Schema, VectorField } from "../model/schema.ts";
+import { vectorBytesOf, vectorsOf } from "../text/field_values.ts";
+import { isClientError } from "./errors.ts";
+import { DOCUMENT_BYTES_MAX } from "./limits.ts";
 
 /** The most compiled selectors that an index keeps. Queries can name any number. */
 const READERS_MAX = 2048;
@@ -44,13 +51,46 @@ export class DocumentReader {
   documentOf(entry: number): StoredDocument {
     const stores = this.#stores;
     return {
-      values: (selector) => this.#valuesOf(selector)(stores, entry),
+      values: (selector) => this.valuesOf(entry, selector),
       texts: (selector) => this.#textsOf(selector)(stores, entry) as string[],
       pairs: () =>
         this.type === TYPE_HASH
-          ? hashPairs(stores.core, entry)
+          ? hashPairs(stores.core, entry, DOCUMENT_BYTES_MAX)
           : [["$", fromBytes(stores.json.text(entry))]],
     };
+  }
+
+  valuesOf(entry: number, selector: string): FieldValue[] {
+    return this.#valuesOf(selector)(this.#stores, entry);
+  }
+
+  /** The time at which a field that exists expires, or `Infinity`. */
+  expiryOf(entry: number, selector: string): number {
+    const { core, core: { x } } = this.#stores;
+    // Only hashes have such fields, and not in a plain listpack.
+    if (
+      this.type !== TYPE_HASH || x.entryEncoding(entry) === ENCODING_LISTPACK
+    ) {
+      return Infinity;
+    }
+    const ptr = core.putText(selector);
+    const whenMs = Number(x.hashFieldExpiry(entry, ptr, selector.length));
+    return whenMs > 0 ? whenMs : Infinity;
+  }
+
+  /** The vectors of a field, which may be views of the core; undefined if it has no valid ones. */
+  vectorsOf(entry: number, field: VectorField): Uint8Array[] | undefined {
+    if (this.type === TYPE_HASH) {
+      const view = hashValueView(this.#stores.core, entry, field.selector);
+      return view?.length === vectorBytesOf(field) ? [view] : undefined;
+    }
+    try {
+      const values = this.valuesOf(entry, field.selector);
+      return values.length === 0 ? undefined : vectorsOf(field, values, true);
+    } catch (error) {
+      if (!isClientError(error)) throw error;
+      return undefined;
+    }
   }
 }
 

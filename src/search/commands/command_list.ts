@@ -3,12 +3,13 @@
 import type { CommandOwner } from "../../commands/entries.ts";
 import type { CommandSpec } from "../../commands/spec.ts";
 import { SEARCH_MODULE } from "../catalog/module.ts";
+import { DEFINING_COMMANDS } from "./defining/mod.ts";
+import { QUERYING_COMMANDS } from "./querying/mod.ts";
 
 const COMMANDS: readonly CommandSpec[] = [
-  // Definitions.
+  ...DEFINING_COMMANDS,
 
-  // Queries.
-
+  ...QUERYING_COMMANDS,
   // Text.
 ];
 

@@ -5,7 +5,7 @@ import { SearchError } from "./errors.ts";
 
 const MISSING = "Expected an argument, but none provided";
 const MALFORMED = "Could not convert argument to expected type";
-const OUT_OF_RANGE = "Value is outside acceptable bounds";
+export const OUT_OF_RANGE = "Value is outside acceptable bounds";
 const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /** The methods that read take the name of their option, and throw `SearchError`. */
@@ -75,7 +75,7 @@ export class Arguments {
   }
 }
 
-function badArguments(option: string, reason: string): SearchError {
+export function badArguments(option: string, reason: string): SearchError {
   return new SearchError(
     `Bad arguments for ${option.slice(0, 128)}: ${reason}`,
   );

@@ -1,47 +1,123 @@
-/** Search in a running server. */
+/** Search in a running server (decision 0080). */
 
 import { READ } from "../../acl/mod.ts";
+import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
 import type { Call } from "../../commands/call.ts";
 import type {
+  CatalogChange,
   SearchControl,
   SearchIndex,
   WorkOptions,
 } from "../../commands/services/search.ts";
+import { NOTHING } from "../../commands/translation.ts";
 import type { Config } from "../../config/mod.ts";
+import type { Logs } from "../../monitoring/log/log.ts";
+import { commandsOf } from "../../persistence/ledger/resp.ts";
+import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
+import { REDIS_REPLICA_WARNING } from "../../replication/protocol/mod.ts";
+import { Cursors } from "../aggregate/cursors.ts";
+import { MemoryPool } from "../aggregate/memory.ts";
+import {
+  type Catalog,
+  catalogCommands,
+  type Command,
+  EMPTY_CATALOG,
+  isEmpty,
+} from "../catalog/catalog.ts";
+import { catalogOf, checkSize } from "../catalog/changes.ts";
+import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
+import { importedCommands } from "../catalog/redisearch_rdb.ts";
+import { SearchError } from "../model/errors.ts";
 import type { Work } from "../model/work.ts";
+import { ClusterCatalog, type ClusterNodeParts } from "./cluster_catalog.ts";
+import { deleteKeys } from "./delete_keys.ts";
+import { Indexes, type IndexesParts } from "./indexes.ts";
+import { INDEXED_DB } from "./live_index.ts";
+import { Shards, type ShardsNode, type ShardsParts } from "./shards.ts";
 import { type DriverParts, WorkDriver } from "./work_driver.ts";
 
 /** Parts of the server that search uses. */
-export interface SearchParts extends DriverParts {
+export type SearchParts = DriverParts & IndexesParts & ShardsParts & {
   readonly config: Config;
-}
+  readonly log: Logs;
+};
 
 /** The indexes and dictionaries of a server. */
-export class Search implements SearchControl<Call> {
+export class Search implements SearchControl<Call>, CatalogKeeper {
+  readonly cursors: Cursors<Call> = new Cursors();
+  readonly memory: MemoryPool = new MemoryPool();
   readonly #parts: SearchParts;
-  readonly #indexes = new Map<string, SearchIndex>();
-  readonly #dictionaries = new Map<string, ReadonlySet<string>>();
+  readonly #indexes: Indexes;
+  /** Both are present in a node of a cluster. */
+  #shared: ClusterCatalog | undefined = undefined;
+  #shards: Shards | undefined = undefined;
 
   constructor(parts: SearchParts) {
     this.#parts = parts;
+    this.#indexes = new Indexes(parts);
+  }
+
+  /** From now on the catalog is the cluster's. Returns what to call when the store has changed. */
+  joinCluster(node: ClusterNodeParts & ShardsNode): () => void {
+    const shards = this.#shards = new Shards(this.#parts, node);
+    const shared = this.#shared = new ClusterCatalog(this.#parts, node, {
+      shards,
+      indexes: this.#indexes,
+      parse: (commands) => this.#catalogOf(commands),
+    });
+    return () => shared.follow();
   }
 
   get options(): SearchOptions {
     return this.#parts.config.valuesOf(SEARCH_OPTIONS);
   }
 
-  open(_call: Call, name: string): SearchIndex | undefined {
+  get catalog(): Catalog {
+    return this.#indexes.catalog;
+  }
+
+  /** Whether a replica has to know the `FT.*` commands. */
+  get isReplicated(): boolean {
+    return this.#shared === undefined && !isEmpty(this.#indexes.latest);
+  }
+
+  /** A time slice of the cron; true while there is more. */
+  work(isTimeUp: () => boolean): boolean {
+    this.cursors.expire(this.#parts.clock.monotonicMs());
+    return this.#indexes.work(isTimeUp);
+  }
+
+  // ----------------------------------------------------------------- queries
+
+  get spansShards(): boolean {
+    return this.#shards?.areNeeded === true;
+  }
+
+  open(call: Call, name: string): SearchIndex | undefined {
+    if (call.db !== INDEXED_DB) {
+      throw new SearchError("Cannot use index on db != 0");
+    }
     this.#parts.observers.drain();
-    return this.#indexes.get(name);
+    const index = this.#indexes.find(name);
+    if (index !== undefined) index.useCount++;
+    return index;
   }
 
   dictionary(name: string): ReadonlySet<string> | undefined {
-    return this.#dictionaries.get(name);
+    return this.catalog.dictionaries.get(name);
   }
 
   keyFilter(call: Call): ((key: string) => boolean) | undefined {
-    return call.services.access.usableKeys(call.client, call.entry, READ);
+    const { client, services: { access, table } } = call;
+    // Another node has checked the client's own command, which is not known here.
+    const entry = client.origin === undefined
+      ? call.entry
+      : table.entries.find(({ fullName }) => fullName === "ft.search")!;
+    const isReadable = access.usableKeys(client, entry, READ);
+    const isServed = this.#shards?.keyFilter();
+    if (isReadable === undefined) return isServed;
+    return (key) => isReadable(key) && isServed?.(key) !== false;
   }
 
   run<Result>(
@@ -50,6 +126,105 @@ export class Search implements SearchControl<Call> {
     work: Work<Result>,
     options: WorkOptions<Call, Result>,
   ): void {
-    new WorkDriver(this.#parts, index, work, options).start(call);
+    new WorkDriver(this.#parts, index, work, {
+      ...options,
+      waitsForBackfill: this.options.searchOnTimeout === "fail",
+      check: this.#shards?.checker(options.scope),
+    }).start(call);
+  }
+
+  askShards(
+    call: Call,
+    name: string,
+    args: readonly string[],
+    onDone: (call: Call, replies: string[]) => void,
+  ): void {
+    const shards = this.#shards!;
+    shards.finishLater(call, () => shards.ask(call.client, name, args), onDone);
+  }
+
+  // ----------------------------------------------------------------- changes
+
+  change(call: Call, change: CatalogChange<Call>): void {
+    if (call.db !== INDEXED_DB && !call.isReplay) {
+      throw new SearchError("Cannot create index on db != 0");
+    }
+    if (this.#shared !== undefined && !call.isReplay) {
+      return this.#shared.change(call, change);
+    }
+    // A cluster's catalog is that of its store, whatever a node's log says.
+    if (this.#shared?.isKnown) return call.reply.ok();
+    const before = this.catalog;
+    const after = change.edit(before);
+    if (!call.isReplay) checkSize(before, after, CATALOG_BYTES_MAX);
+    // A Redis may lack the module, and would discard a transaction with an unknown command.
+    call.translate(NOTHING);
+    if (change.deletesKeysOf !== undefined) {
+      deleteKeys(call, this.#indexes.find(change.deletesKeysOf)!);
+    }
+    this.#indexes.change(after, !change.skipsScan);
+    if (call.isRewritten) call.rewrite(["FT.DROPINDEX", change.deletesKeysOf!]);
+    call.addDirty(1);
+    const { log, replication } = call.services;
+    replication.refuseUnfit();
+    if (replication.hasRedisReplicas && isEmpty(before) && !isEmpty(after)) {
+      log.replication.warning(REDIS_REPLICA_WARNING);
+    }
+    if (change.onDone === undefined) call.reply.ok();
+    else change.onDone(call, before, after);
+  }
+
+  flushed(call: Call): void {
+    if (this.#shared === undefined) this.clear();
+    else if (!call.isReplay && !this.spansShards && !call.client.isScript) {
+      call.client.port.holdReplies(this.#shared.clear());
+    }
+  }
+
+  /** A client has flushed database 0 in all shards. Resolves when the catalog is empty, too. */
+  clusterFlushed(): Promise<void> {
+    return this.#shared!.clear();
+  }
+
+  // ------------------------------------------------------ saving and loading
+
+  clear(): void {
+    if (!this.#shared?.isKnown) this.#indexes.adopt(EMPTY_CATALOG);
+  }
+
+  save(): Uint8Array {
+    const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
+    return toBytes(
+      catalogCommands(this.#indexes.latest)
+        .map((words) => `*${words.length}\r\n${words.map(bulk).join("")}`)
+        .join(""),
+    );
+  }
+
+  load({ commands, moduleData }: SavedCatalog): void {
+    if (this.#shared?.isKnown) return;
+    const warn = (text: string): void => this.#parts.log.storage.warning(text);
+    const own = commandsOf(commands)?.map((words) => words.map(fromBytes));
+    if (own === undefined) {
+      warn("The saved search index definitions are corrupt; create them again");
+    }
+    const all = [
+      ...own ?? [],
+      ...moduleData.flatMap((data) => importedCommands(data, warn)),
+    ];
+    if (all.length > 0) this.#indexes.adopt(this.#catalogOf(all));
+    this.#shared?.follow();
+  }
+
+  #catalogOf(commands: readonly Command[]): Catalog {
+    return catalogOf(
+      commands,
+      ([name, subject = ""], problem) =>
+        this.#parts.log.storage.warning(
+          toText(
+            `Skipping the search definition ${name} ${subject}: ${problem}`,
+          ),
+        ),
+    );
   }
 }

@@ -16,6 +16,8 @@ import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import type { Work } from "../model/work.ts";
 
 const TIMED_OUT = "Timeout limit was reached";
+/** How long a query that may return partial results waits for a backfill. */
+const BACKFILL_WAIT_MS = 100;
 const DROPPED = "The index was dropped before the query could be executed";
 
 /** Parts of the server that the driver uses. */
@@ -27,6 +29,14 @@ export interface DriverParts extends UnfinishedParts {
   afterWaitingEvents(callback: () => void): void;
 }
 
+/** What search adds to a command's options. */
+export interface DriverOptions<Result> extends WorkOptions<Call, Result> {
+  /** If false, the work starts on an incomplete index after a moment. */
+  readonly waitsForBackfill: boolean;
+  /** Runs before each slice, and returns an error if the work must end. */
+  readonly check: (() => string | undefined) | undefined;
+}
+
 /** Writes the reply of a computation that has ended. */
 type Ending = (call: Call) => void;
 
@@ -35,14 +45,16 @@ export class WorkDriver<Result> {
   readonly #parts: DriverParts;
   readonly #index: SearchIndex;
   readonly #work: Work<Result>;
-  readonly #options: WorkOptions<Call, Result>;
+  readonly #options: DriverOptions<Result>;
   readonly #deadlineMs: number;
+  /** Brings the index up to date before the work starts. */
+  #preparation: Work<void> | undefined;
 
   constructor(
     parts: DriverParts,
     index: SearchIndex,
     work: Work<Result>,
-    options: WorkOptions<Call, Result>,
+    options: DriverOptions<Result>,
   ) {
     this.#parts = parts;
     this.#index = index;
@@ -50,6 +62,16 @@ export class WorkDriver<Result> {
     this.#options = options;
     const { timeoutMs } = options;
     this.#deadlineMs = parts.clock.monotonicMs() + (timeoutMs || Infinity);
+    this.#preparation = this.#prepare();
+  }
+
+  *#prepare(): Work<void> {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const waitMs = this.#options.waitsForBackfill
+      ? Infinity
+      : Math.min(BACKFILL_WAIT_MS, (this.#deadlineMs - nowMs) / 2);
+    yield* this.#index.backfill(nowMs + waitMs);
+    yield* this.#index.expire();
   }
 
   /** Runs the first slice in the command's handler, or all of them if the client cannot wait. */
@@ -87,23 +109,36 @@ export class WorkDriver<Result> {
     const { clock } = this.#parts;
     const options = this.#options;
     const sliceEndMs = clock.monotonicMs() + sliceMs;
+    const problem = options.check?.();
+    if (problem !== undefined) return this.#fail(problem);
     try {
       for (;;) {
-        const step = this.#work.next();
-        if (step.done) return (call) => options.onDone(call, step.value);
-        const nowMs = clock.monotonicMs();
-        if (nowMs >= this.#deadlineMs) {
-          const failure = this.#fail(TIMED_OUT);
-          return options.onTimeout?.bind(options) ?? failure;
+        if (this.#preparation?.next().done !== false) {
+          this.#preparation = undefined;
+          const step = this.#work.next();
+          if (step.done) return (call) => options.onDone(call, step.value);
         }
+        const nowMs = clock.monotonicMs();
+        if (nowMs >= this.#deadlineMs) return this.#timeOut();
         if (nowMs >= sliceEndMs) return undefined;
       }
     } catch (error) {
       if (!isClientError(error) && !isFetchFailure(error)) throw error;
+      this.#abandon();
       return () => {
         throw error;
       };
     }
+  }
+
+  #timeOut(): Ending {
+    const { fraction } = this.#index.progress;
+    if (fraction < 1 && this.#options.waitsForBackfill) {
+      const percent = Math.floor(fraction * 100);
+      return this.#fail(`${TIMED_OUT}: the index is ${percent}% built`);
+    }
+    const failure = this.#fail(TIMED_OUT);
+    return this.#options.onTimeout?.bind(this.#options) ?? failure;
   }
 
   #fail(text: string): Ending {

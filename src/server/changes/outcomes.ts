@@ -5,7 +5,8 @@
 
 /** See the top of the file. */
 export class Outcomes {
-  #waiting: (() => void)[] = [];
+  /** What is held back, and in between what a rollback has to undo. */
+  #waiting: ((() => void) | { undo(): void })[] = [];
   #isHeld = false;
 
   /** Holds back what happens from now on. */
@@ -19,13 +20,13 @@ export class Outcomes {
     if (this.#waiting.length === 0) return;
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const effect of waiting) effect();
+    for (const one of waiting) if (typeof one === "function") one();
   }
 
   /** Forgets what was held back. */
   drop(): void {
     this.#isHeld = false;
-    this.#waiting = [];
+    this.truncate(0);
   }
 
   /** The position that `truncate` returns to. */
@@ -33,9 +34,17 @@ export class Outcomes {
     return this.#waiting.length;
   }
 
-  /** Forgets what was held back after a mark. */
+  /** Forgets what was held back after a mark, and undoes what was done since. */
   truncate(mark: number): void {
-    this.#waiting.length = mark;
+    while (this.#waiting.length > mark) {
+      const one = this.#waiting.pop()!;
+      if (typeof one !== "function") one.undo();
+    }
+  }
+
+  /** Registers the inverse of a change outside the core, in case it is rolled back. */
+  onRollback(undo: () => void): void {
+    if (this.#isHeld) this.#waiting.push({ undo });
   }
 
   /** Does it now, or when it is released. */

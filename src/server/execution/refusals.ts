@@ -576,7 +576,9 @@ export class Refusals {
         closesLane: "clients and scripts",
         sparesReads: true,
         ...both((client, entry) =>
-          this.#writes(client, entry) ? READ_ONLY : undefined
+          this.#writes(client, entry) && !isForStore(parts, entry)
+            ? READ_ONLY
+            : undefined
         ),
         script: (_client, { flagBits }) =>
           (flagBits & WRITE) !== 0 ? READ_ONLY : undefined,
@@ -638,6 +640,15 @@ export class Refusals {
 
 function has(flag: number): (entry: CommandEntry) => boolean {
   return ({ flagBits }) => (flagBits & flag) !== 0;
+}
+
+/** In a cluster, search definitions go to the cluster store, which a replica may write too. */
+function isForStore(
+  parts: { readonly cluster: unknown },
+  { firstKey, spec }: CommandEntry,
+): boolean {
+  return parts.cluster !== undefined && spec.group === "search" &&
+    firstKey === 0;
 }
 
 /** The same check for a command that arrives and for one that has waited. */

@@ -2,7 +2,10 @@
 
 import { type Core, FIELD_FOUND } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { FieldReader } from "../fields.ts";
+import { FieldError, type FieldReader } from "../fields.ts";
+
+/** The heap that a field takes in a result, besides its texts. */
+const PAIR_BYTES = 100;
 
 /** The reader of the field with this name. */
 export function compileHashField(name: string): FieldReader {
@@ -14,16 +17,36 @@ export function compileHashField(name: string): FieldReader {
   };
 }
 
-/** The fields of a hash that have not expired, with their values. */
-export function hashPairs(core: Core, entry: number): [string, string][] {
+/** A field's value, valid until the core is called again. */
+export function hashValueView(
+  core: Core,
+  entry: number,
+  name: string,
+): Uint8Array | undefined {
+  if (!hasField(core, entry, name)) return undefined;
+  core.x.hashFoundView(entry);
+  return core.view(core.x.hashValuePtr(), core.x.hashValueLength());
+}
+
+/** The fields of a hash that have not expired, with their values. Throws `FieldError` above a size. */
+export function hashPairs(
+  core: Core,
+  entry: number,
+  bytesMax: number,
+): [string, string][] {
   const { x } = core;
   const pairs: [string, string][] = [];
   const expiring = new Set<string>();
+  let bytes = 0;
   x.hashEachBegin(entry);
   while (x.hashEachNext()) {
     x.hashEachName();
     const name = core.text(x.hashNamePtr(), x.hashNameLength());
     x.hashEachValue();
+    bytes += PAIR_BYTES + name.length + (x.hashValueLength() >>> 0);
+    if (bytes > bytesMax) {
+      throw new FieldError("The hash is too large to return");
+    }
     pairs.push([name, core.text(x.hashValuePtr(), x.hashValueLength())]);
     if (x.hashEachWhen() !== 0n) expiring.add(name);
   }

@@ -287,6 +287,7 @@ export class SimulatedServer implements Clock {
       core,
       config,
       table: this.#world.table ?? TABLE,
+      searchModule: () => moduleOf("aikv_search"),
       log: collectingLog((message) => this.#note(message)),
       clock: this,
       random: this.#random(),

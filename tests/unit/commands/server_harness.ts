@@ -3,6 +3,7 @@
  * but sockets that are arrays and a clock that moves when told to.
  */
 
+import { searchModule } from "../../_support/search_core.ts";
 import { fromBytes } from "../../../src/base/byte_string.ts";
 import type { Files } from "../../../src/base/interfaces.ts";
 import { Config } from "../../../src/config/mod.ts";
@@ -198,6 +199,7 @@ export class TestServer {
         memoryLimitBytes: () => 8 * 1024 ** 3,
       },
       lifecycle: {},
+      searchModule,
       afterWaitingEvents: (callback: () => void) => {
         setTimeout(callback, 0);
       },

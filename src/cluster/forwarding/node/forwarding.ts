@@ -519,6 +519,11 @@ export class Forwarding {
       .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
   }
 
+  /** A way to run commands at other nodes as a client. */
+  errandsOf(client: Client, isRepeatable: boolean): Errands {
+    return new Errands(this.#errandParts(client), isRepeatable);
+  }
+
   #errandParts(client: Client): ErrandParts {
     return {
       clock: this.#parts.clock,

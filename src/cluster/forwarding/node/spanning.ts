@@ -28,6 +28,7 @@ import type { TransactionParts } from "./transactions.ts";
 
 /** Parts of the server that spanning commands use. */
 export interface SpanningParts extends TransactionParts {
+  readonly search: { clusterFlushed(): Promise<void> };
   readonly clock: Clock;
   readonly keyspace: { readonly databases: number };
   readonly heapRoom: { take(bytes: number): boolean };
@@ -68,9 +69,22 @@ export class Spanning {
       state,
       entry,
       refusal === undefined
-        ? this.#transactions.command(client, statement, untilMs)
+        ? this.#afterFlush(
+          statement,
+          this.#transactions.command(client, statement, untilMs),
+        )
         : failed(refusal),
     );
+  }
+
+  /** A flush of database 0 also drops the cluster's search indexes. */
+  #afterFlush({ name, db }: Statement, running: Running): Running {
+    if (name !== "flushall" && (name !== "flushdb" || db !== 0)) return running;
+    const reply = running.reply.then(async (text) => {
+      if (text.startsWith("+")) await this.#parts.search.clusterFlushed();
+      return text;
+    });
+    return { ...running, reply };
   }
 
   /** Runs the client's queued commands. */

@@ -54,13 +54,16 @@ export class Observers implements ObserverControl, ObserverStates {
     const id = ++this.#lastId;
     const own = new Subscription(this.#parts, id, name, selection, observer);
     this.#subscriptions.set(id, own);
-    if (this.#loadStage === undefined) own.resume();
+    if (this.#loadStage === undefined) own.resume(selection.skipsBackfill);
     this.#updateLogging();
     return {
       get progress() {
         return own.progress;
       },
       finishBackfill: () => this.#finishBackfill(id),
+      advance: (isTimeUp) =>
+        this.#advance(own, this.#parts.clock.monotonicMs(), isTimeUp),
+      rescan: () => own.rescan(),
       close: () => this.#close(id),
     };
   }

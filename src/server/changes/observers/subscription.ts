@@ -124,6 +124,11 @@ export class Subscription {
     this.#backfill = undefined;
   }
 
+  /** Reports all keys again. A suspended subscription will in any case. */
+  rescan(): void {
+    if (!this.#isSuspended) this.#startBackfill();
+  }
+
   #startBackfill(): void {
     const { db } = this.#selection;
     this.#backfill = new Backfill(this.#parts, db, this.#address);
@@ -226,10 +231,10 @@ export class Subscription {
   }
 
   /** Continues with a backfill, unless state has been restored. */
-  resume(): void {
+  resume(skipsBackfill = false): void {
     if (!this.#isSuspended) return;
     this.#isSuspended = false;
     this.#takeReset();
-    this.#startBackfill();
+    if (!skipsBackfill) this.#startBackfill();
   }
 }

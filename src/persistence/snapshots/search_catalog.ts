@@ -1,0 +1,20 @@
+/** The definitions of search indexes in snapshots (docs/internals/formats/search.md). */
+
+import type { ModuleData } from "../../base/rdb_names.ts";
+
+/** The definitions that a file has. */
+export interface SavedCatalog {
+  /** The commands that recreate them, as RESP. */
+  readonly commands: Uint8Array;
+  /** Those that RediSearch has written. */
+  readonly moduleData: readonly ModuleData[];
+}
+
+/** The catalog, as saving and loading see it. */
+export interface CatalogKeeper {
+  /** Its commands at this moment; empty if it has none. */
+  save(): Uint8Array;
+  clear(): void;
+  /** Replaces it, unless the file has none. The state of observers is restored afterwards. */
+  load(saved: SavedCatalog): void;
+}

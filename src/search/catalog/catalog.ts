@@ -1,0 +1,86 @@
+/**
+ * The catalog: all index definitions, aliases and dictionaries. It is immutable, so a
+ * rollback only has to keep the previous one. All strings are byte strings.
+ */
+
+import type { Synonyms } from "../text/mod.ts";
+import type { ParsedSchema } from "./parse_schema.ts";
+
+/** What a string takes besides its bytes, in memory or when saved. */
+const STRING_BYTES = 16;
+
+export interface IndexDefinition extends ParsedSchema {
+  readonly synonyms: Synonyms;
+}
+
+export interface Catalog {
+  readonly indexes: ReadonlyMap<string, IndexDefinition>;
+  /** The name of each alias's index. */
+  readonly aliases: ReadonlyMap<string, string>;
+  /** None is empty. */
+  readonly dictionaries: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/** A command with its arguments. */
+export type Command = readonly string[];
+
+export const EMPTY_CATALOG: Catalog = {
+  indexes: new Map(),
+  aliases: new Map(),
+  dictionaries: new Map(),
+};
+
+export function isEmpty({ indexes, dictionaries }: Catalog): boolean {
+  return indexes.size === 0 && dictionaries.size === 0;
+}
+
+/** The index with this name or, failing that, this alias. */
+export function findIndex(
+  { indexes, aliases }: Catalog,
+  name: string,
+): IndexDefinition | undefined {
+  const target = indexes.has(name) ? name : aliases.get(name);
+  return target === undefined ? undefined : indexes.get(target);
+}
+
+/** The commands that recreate an index and its synonyms. */
+export function definingCommands(
+  { schema, args, synonyms }: IndexDefinition,
+): Command[] {
+  const groups = new Map<string, string[]>();
+  for (const [term, ids] of synonyms) {
+    for (const id of ids) {
+      if (!groups.has(id)) groups.set(id, []);
+      groups.get(id)!.push(term);
+    }
+  }
+  const updates = [...groups].sort(([one], [other]) => one < other ? -1 : 1)
+    .map(([id, terms]) => ["FT.SYNUPDATE", schema.name, id, ...terms.sort()]);
+  return [["FT.CREATE", ...args], ...updates];
+}
+
+/** The commands that recreate a catalog. They are its saved form. */
+export function catalogCommands(catalog: Catalog): Command[] {
+  return [
+    ...[...catalog.indexes.values()].flatMap(definingCommands),
+    ...[...catalog.aliases].map((pair) => ["FT.ALIASADD", ...pair]),
+    ...[...catalog.dictionaries]
+      .map(([name, words]) => ["FT.DICTADD", name, ...words]),
+  ];
+}
+
+/** The size that counts against the limit. */
+export function catalogBytes(catalog: Catalog): number {
+  let bytes = 0;
+  const add = (texts: Iterable<string>): void => {
+    for (const text of texts) bytes += text.length + STRING_BYTES;
+  };
+  for (const { args, synonyms } of catalog.indexes.values()) {
+    add(args);
+    for (const [term, ids] of synonyms) for (const id of ids) add([term, id]);
+  }
+  catalog.aliases.forEach((index, alias) => add([alias, index]));
+  add(catalog.dictionaries.keys());
+  catalog.dictionaries.forEach((words) => add(words));
+  return bytes;
+}

@@ -1,0 +1,224 @@
+/**
+ * Translates the auxiliary data that RediSearch writes into an RDB to the commands that
+ * define the same indexes and dictionaries (docs/internals/formats/search.md).
+ */
+
+import { toText } from "../../base/byte_string.ts";
+import type { ModuleData } from "../../base/rdb_names.ts";
+import type { Command } from "./catalog.ts";
+
+/** The encodings of indexes that are known, and the first with each change. */
+const ENCODING = {
+  first: 20,
+  multi: 21,
+  geometry: 23,
+  indexAll: 24,
+  vamana: 25,
+  rerank: 27,
+  last: 27,
+};
+
+const INDEX = { stopWords: 0x8, synonyms: 0x100, temporary: 0x200 };
+const TYPES: Readonly<Record<number, string>> = {
+  0x1: "TEXT",
+  0x2: "NUMERIC",
+  0x4: "GEO",
+  0x8: "TAG",
+  0x10: "VECTOR",
+  0x20: "GEOSHAPE",
+};
+/** The options of a field by their bits, in the order in which `FT.CREATE` takes them. */
+const FIELD_OPTIONS = Object.entries({
+  NOSTEM: 0x2,
+  PHONETIC: 0x8,
+  WITHSUFFIXTRIE: 0x40,
+  INDEXEMPTY: 0x100,
+  INDEXMISSING: 0x200,
+  SORTABLE: 0x1,
+  UNF: 0x20,
+  NOINDEX: 0x4,
+});
+const TAG_CASE_SENSITIVE = 0x1;
+const ALGORITHM = { flat: 0, hnsw: 1, tiered: 2, vamana: 3 };
+const COMPONENTS = "FLOAT32 FLOAT64 BFLOAT16 FLOAT16 INT8 UINT8".split(" ");
+const METRICS = ["L2", "IP", "COSINE"];
+const LANGUAGES = `english arabic basque catalan chinese danish dutch finnish
+  french german greek hindi hungarian italian indonesian irish lithuanian nepali
+  norwegian portuguese romanian russian spanish swedish tamil turkish armenian
+  serbian yiddish`.split(/\s+/);
+
+class UnknownLayout extends Error {}
+
+/** Reads the values in order. */
+class Values {
+  #at = 0;
+
+  constructor(readonly data: ModuleData) {}
+
+  get isAtEnd(): boolean {
+    return this.#at === this.data.values.length;
+  }
+
+  number(): number {
+    const value = this.data.values[this.#at++];
+    if (typeof value !== "number") throw new UnknownLayout();
+    return value;
+  }
+
+  /** Skips numbers that AiKv has no use for. */
+  skip(count: number): void {
+    while (count-- > 0) this.number();
+  }
+
+  /** A string, without the NUL that most are saved with. */
+  text(): string {
+    const value = this.data.values[this.#at++];
+    if (typeof value !== "string") throw new UnknownLayout();
+    return value.endsWith("\0") ? value.slice(0, -1) : value;
+  }
+
+  /** A count, and that many items. */
+  list<Item>(read: () => Item): Item[] {
+    const items: Item[] = [];
+    for (let left = this.number(); left > 0; left--) items.push(read());
+    return items;
+  }
+
+  /** A flag, and a string if it is set. Returns the option with it, or nothing. */
+  option(name: string): string[] {
+    return this.number() === 0 ? [] : [name, this.text()];
+  }
+}
+
+/** The commands for the data of `ft_index0` or `scdtype00`. Other layouts are reported and skipped. */
+export function importedCommands(
+  data: ModuleData,
+  warn: (message: string) => void,
+): Command[] {
+  const values = new Values(data);
+  // The dictionaries' part before the keys is empty.
+  if (values.isAtEnd) return [];
+  try {
+    const read = data.type === "ft_index0" ? readIndex : readDictionary;
+    const commands = values.list(() => read(values, warn)).flat();
+    if (values.isAtEnd) return commands;
+  } catch (error) {
+    if (!(error instanceof UnknownLayout)) throw error;
+  }
+  warn(
+    `The RDB file contains RediSearch data of the type '${data.type}' in an unknown layout (encoding ${data.version}), which was skipped. Create the indexes and dictionaries again`,
+  );
+  return [];
+}
+
+function readDictionary(values: Values): Command[] {
+  const name = values.text();
+  const words = values.list(() => {
+    const word = values.text();
+    values.skip(1);
+    return word;
+  });
+  return [["FT.DICTADD", name, ...words]];
+}
+
+function readIndex(values: Values, warn: (message: string) => void): Command[] {
+  const { version } = values.data;
+  if (version < ENCODING.first || version > ENCODING.last) {
+    throw new UnknownLayout();
+  }
+  const name = values.text();
+  const flags = values.number();
+  const fields = values.list(() => readField(values)).flat();
+  const options = readRule(values);
+  if (flags & INDEX.stopWords) {
+    options.push(...counted("STOPWORDS", values.list(() => values.text())));
+  }
+  const synonyms = !(flags & INDEX.synonyms) ? [] : values.list(() => {
+    const term = values.text();
+    return values.list(() => ["FT.SYNUPDATE", name, values.text(), term]);
+  }).flat();
+  values.skip(1);
+  const aliases = values.list(() => ["FT.ALIASADD", values.text(), name]);
+  if (flags & INDEX.temporary) {
+    warn(`The temporary index ${toText(name)} is loaded as a permanent one`);
+  }
+  const create = ["FT.CREATE", name, ...options, "SCHEMA", ...fields];
+  return [create, ...synonyms, ...aliases];
+}
+
+function counted(name: string, items: readonly string[]): string[] {
+  return [name, String(items.length), ...items];
+}
+
+function readRule(values: Values): string[] {
+  const options = [
+    ...["ON", values.text()],
+    ...counted("PREFIX", values.list(() => values.text())),
+    ...values.option("FILTER"),
+    ...values.option("LANGUAGE_FIELD"),
+    ...values.option("SCORE_FIELD"),
+    ...values.option("PAYLOAD_FIELD"),
+    ...["SCORE", String(values.number())],
+    ...["LANGUAGE", LANGUAGES[values.number()] ?? "unknown"],
+  ];
+  if (values.data.version >= ENCODING.indexAll) values.skip(1);
+  return options;
+}
+
+function readField(values: Values): string[] {
+  const name = values.text();
+  const words = values.number() === 0 ? [name] : [values.text(), "AS", name];
+  const type = TYPES[values.number()];
+  if (type === undefined) throw new UnknownLayout();
+  const options = values.number();
+  values.skip(1);
+  words.push(type);
+  if (type === "TEXT") {
+    values.skip(1);
+    words.push("WEIGHT", String(values.number()));
+  } else if (type === "TAG") {
+    if (values.number() & TAG_CASE_SENSITIVE) words.push("CASESENSITIVE");
+    const separator = values.text();
+    if (separator !== "") words.push("SEPARATOR", separator);
+  } else if (type === "VECTOR") words.push(...readVector(values));
+  else if (type === "GEOSHAPE" && values.data.version >= ENCODING.geometry) {
+    values.skip(1);
+  }
+  const names = FIELD_OPTIONS.filter(([, bit]) => options & bit);
+  return [...words, ...names.map(([option]) => option)];
+}
+
+function readVector(values: Values): string[] {
+  const { version } = values.data;
+  values.skip(1);
+  let algorithm = values.number();
+  if (algorithm === ALGORITHM.tiered) {
+    algorithm = values.number();
+    values.skip(1);
+  }
+  const words = [
+    ...["TYPE", COMPONENTS[values.number()] ?? "unknown"],
+    ...["DIM", String(values.number())],
+    ...["DISTANCE_METRIC", METRICS[values.number()] ?? "unknown"],
+  ];
+  if (version >= ENCODING.multi) values.skip(1);
+  const hasCapacity = version < ENCODING.vamana;
+  if (algorithm === ALGORITHM.flat) {
+    if (hasCapacity) values.skip(2);
+    return counted("FLAT", words);
+  }
+  if (algorithm === ALGORITHM.vamana) {
+    values.skip(6);
+    return counted("SVS-VAMANA", words);
+  }
+  if (algorithm !== ALGORITHM.hnsw) throw new UnknownLayout();
+  if (hasCapacity) values.skip(1);
+  for (const name of ["M", "EF_CONSTRUCTION", "EF_RUNTIME"]) {
+    words.push(name, String(values.number()));
+  }
+  // 0 stands for the default.
+  const epsilon = hasCapacity ? 0 : values.number();
+  if (epsilon !== 0) words.push("EPSILON", String(epsilon));
+  if (version >= ENCODING.rerank) values.skip(1);
+  return counted("HNSW", words);
+}

@@ -1,0 +1,46 @@
+/** The statistics of an index, which the shards of a cluster add up. */
+
+import type { Call } from "../../../commands/call.ts";
+import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Failures } from "../../catalog/index_state.ts";
+import type { IndexStatistics } from "../../engine/mod.ts";
+
+/** `FT.INFO` advances a backfill for this long, so that a small index is complete at once. */
+const BACKFILL_MS = 5;
+
+/** Plain data, which travels as JSON. */
+export interface Figures {
+  readonly sums: IndexStatistics & {
+    readonly indexingMs: number;
+    /** Keys that found no memory or could not be read, and are tried again. */
+    readonly failedKeys: number;
+  };
+  /** The share of the backfill that is done. */
+  readonly fraction: number;
+  readonly failures: readonly Failures[];
+}
+
+/** This server's figures. */
+export function figuresOf({ services }: Call, index: SearchIndex): Figures {
+  for (const _ of index.backfill(services.clock.monotonicMs() + BACKFILL_MS));
+  const { engine, failures, indexingMs, progress } = index;
+  const { failedKeys, fraction } = progress;
+  const sums = { ...engine.statistics(), indexingMs, failedKeys };
+  return { sums, fraction, failures };
+}
+
+export function mergedFigures(parts: readonly Figures[]): Figures {
+  return parts.reduce((total, { sums, fraction, failures }) => ({
+    sums: Object.fromEntries(
+      Object.entries(total.sums).map((
+        [name, value],
+      ) => [name, value + sums[name as keyof typeof sums]]),
+    ) as unknown as Figures["sums"],
+    fraction: Math.min(total.fraction, fraction),
+    failures: total.failures.map((own, place) => {
+      // A shard may not have heard of the last `FT.ALTER` yet.
+      const [count = 0, reason, key] = failures[place] ?? [];
+      return count === 0 ? own : [own[0] + count, reason, key];
+    }),
+  }));
+}

@@ -1,0 +1,89 @@
+/** `FT.CONFIG`: the `search-*` options under the names that RediSearch has for them. */
+
+import { upperCase } from "../../../base/byte_string.ts";
+import type { Call } from "../../../commands/call.ts";
+import { type CommandSpec, string } from "../../../commands/spec.ts";
+import { camelCase } from "../../../config/option_types.ts";
+import { SEARCH_OPTIONS, type SearchOptions } from "../../catalog/options.ts";
+
+type Name = typeof SEARCH_OPTIONS[number]["name"];
+
+const NAMES: ReadonlyMap<string, Name> = new Map([
+  ["TIMEOUT", "search-timeout"],
+  ["ON_TIMEOUT", "search-on-timeout"],
+  ["DEFAULT_DIALECT", "search-default-dialect"],
+  ["MAXSEARCHRESULTS", "search-max-search-results"],
+  ["MAXAGGREGATERESULTS", "search-max-aggregate-results"],
+  ["MAXEXPANSIONS", "search-max-prefix-expansions"],
+  ["MAXPREFIXEXPANSIONS", "search-max-prefix-expansions"],
+  ["MINPREFIX", "search-min-prefix"],
+  ["CURSOR_MAX_IDLE", "search-cursor-max-idle"],
+]);
+
+const TRAITS = { group: "search", since: "1.0.0", complexity: "O(1)" } as const;
+
+/** `FT.CONFIG` */
+export const ftConfig: CommandSpec = {
+  ...TRAITS,
+  name: "ft.config",
+  summary: "A container for the options of search.",
+  arity: -2,
+  flags: [],
+  subcommands: [{
+    ...TRAITS,
+    name: "get",
+    summary: "Returns an option of search, or all for *.",
+    arity: 3,
+    flags: ["loading", "stale"],
+    arguments: [string("option")],
+    handler: (call) => replyOptions(call, false),
+  }, {
+    ...TRAITS,
+    name: "help",
+    summary: "Describes an option of search, or all for *.",
+    arity: 3,
+    flags: ["loading", "stale"],
+    arguments: [string("option")],
+    handler: (call) => replyOptions(call, true),
+  }, {
+    ...TRAITS,
+    name: "set",
+    summary: "Sets an option of search.",
+    arity: 4,
+    flags: ["admin", "noscript", "loading", "stale"],
+    arguments: [string("option"), string("value")],
+    handler: setHandler,
+  }],
+};
+
+function replyOptions(call: Call, isHelp: boolean): void {
+  const { reply, services: { search } } = call;
+  const wanted = upperCase(call.argText(2));
+  const found = [...NAMES].filter(([name]) => [name, "*"].includes(wanted));
+  const isMap = call.x.replyProtocol() === 3;
+  if (isMap) reply.map(found.length);
+  else reply.array(found.length);
+  for (const [name, option] of found) {
+    if (!isMap) reply.array(isHelp ? 5 : 2);
+    reply.simple(name);
+    if (isHelp) {
+      if (isMap) reply.map(2);
+      reply.simple("Description");
+      reply.simple(SEARCH_OPTIONS.find((one) => one.name === option)!.summary);
+      reply.simple("Value");
+    }
+    reply.text(`${search.options[camelCase(option) as keyof SearchOptions]}`);
+  }
+}
+
+function setHandler(call: Call): void {
+  const { client, reply, services: { config, persistence } } = call;
+  const name = NAMES.get(upperCase(call.argText(2)));
+  if (name === undefined) return reply.error("Invalid option");
+  const problem = config.set([[name, call.argText(3)]], {
+    isLocalClient: client.port.isLoopback,
+    isLoading: persistence.isLoading,
+  });
+  if (problem === null) reply.ok();
+  else reply.error(problem);
+}

@@ -1,0 +1,135 @@
+/** Creating, altering and dropping indexes. */
+
+import type { Call } from "../../../commands/call.ts";
+import {
+  block,
+  type CommandSpec,
+  double,
+  integer,
+  MULTIPLE,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import {
+  alterIndex,
+  createIndex,
+  dropIndex,
+  needIndex,
+  UNKNOWN_INDEX_CAPITALIZED,
+} from "../../catalog/changes.ts";
+import { withSearchErrors } from "../../catalog/errors.ts";
+import { SearchError } from "../../model/errors.ts";
+import { ADDING, applying, REMOVING } from "./_changes.ts";
+
+const FIELDS = block("field", [
+  string("identifier"),
+  string("name", { token: "AS", optional: true }),
+  oneOf(
+    "type",
+    ["TEXT", "TAG", "NUMERIC", "GEO", "VECTOR"]
+      .map((type) => token(type.toLowerCase(), type)),
+  ),
+  string("option", { optional: true, multiple: true }),
+], MULTIPLE);
+
+/** `FT.CREATE` */
+export const ftCreate: CommandSpec = {
+  ...ADDING,
+  name: "ft.create",
+  summary: "Creates an index over hashes or JSON documents.",
+  since: "1.0.0",
+  complexity: "O(1). The keys that exist are indexed in the background.",
+  arity: -5,
+  arguments: [
+    string("index"),
+    oneOf("on", [token("hash", "HASH"), token("json", "JSON")], {
+      token: "ON",
+      optional: true,
+    }),
+    block("prefixes", [
+      integer("count", { token: "PREFIX" }),
+      string("prefix", MULTIPLE),
+    ], OPTIONAL),
+    string("filter", { token: "FILTER", optional: true }),
+    string("language", { token: "LANGUAGE", optional: true }),
+    string("language-field", { token: "LANGUAGE_FIELD", optional: true }),
+    double("score", { token: "SCORE", optional: true }),
+    string("score-field", { token: "SCORE_FIELD", optional: true }),
+    block("stopwords", [
+      integer("count", { token: "STOPWORDS" }),
+      string("word", { optional: true, multiple: true }),
+    ], OPTIONAL),
+    token("skipinitialscan", "SKIPINITIALSCAN", OPTIONAL),
+    token("schema", "SCHEMA"),
+    FIELDS,
+  ],
+  handler: applying(createIndex),
+};
+
+/** `FT.ALTER` */
+export const ftAlter: CommandSpec = {
+  ...ADDING,
+  name: "ft.alter",
+  summary: "Adds fields to an index.",
+  since: "1.0.0",
+  complexity: "O(1). The index is rebuilt in the background.",
+  arity: -5,
+  arguments: [
+    string("index"),
+    token("schema", "SCHEMA"),
+    token("add", "ADD"),
+    FIELDS,
+  ],
+  handler: applying(alterIndex),
+};
+
+/** `FT.DROPINDEX` */
+export const ftDropindex: CommandSpec = {
+  ...REMOVING,
+  name: "ft.dropindex",
+  summary: "Deletes an index, and with DD its keys.",
+  since: "2.0.0",
+  complexity: "O(N) where N is the size of the index.",
+  arity: -2,
+  acl: ["dangerous"],
+  arguments: [string("index"), token("dd", "DD", OPTIONAL)],
+  handler: withSearchErrors((call: Call) => drop(call, hasOption(call, "dd"))),
+};
+
+/** `FT.DROP` */
+export const ftDrop: CommandSpec = {
+  ...ftDropindex,
+  name: "ft.drop",
+  summary: "Deletes an index, and without KEEPDOCS its keys.",
+  since: "1.0.0",
+  docFlags: ["deprecated"],
+  deprecatedSince: "2.0.0",
+  replacedBy: "`FT.DROPINDEX`",
+  arguments: [string("index"), token("keepdocs", "KEEPDOCS", OPTIONAL)],
+  handler: withSearchErrors((call: Call) =>
+    drop(call, !hasOption(call, "keepdocs"))
+  ),
+};
+
+/** Clients send an empty argument in place of an option that they leave out. */
+function hasOption(call: Call, option: string): boolean {
+  if (call.argc === 3 && call.argIs(2, option)) return true;
+  if (call.argc === 2 || call.argc === 3 && call.argLength(2) === 0) {
+    return false;
+  }
+  throw new SearchError("Unknown argument");
+}
+
+function drop(call: Call, deletesKeys: boolean): void {
+  const { search } = call.services;
+  const name = call.argText(1);
+  const index = deletesKeys
+    ? needIndex(search.catalog, name, UNKNOWN_INDEX_CAPITALIZED)
+    : undefined;
+  search.change(call, {
+    edit: (catalog) => dropIndex(catalog, [name], false),
+    deletesKeysOf: index?.schema.name,
+  });
+}

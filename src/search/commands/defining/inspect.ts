@@ -1,0 +1,183 @@
+/** Listing indexes, and what they hold. */
+
+import type { Call } from "../../../commands/call.ts";
+import type { SearchIndex } from "../../../commands/services/search.ts";
+import { type CommandSpec, string } from "../../../commands/spec.ts";
+import { catalogCommands } from "../../catalog/catalog.ts";
+import {
+  UNKNOWN_INDEX,
+  UNKNOWN_INDEX_CAPITALIZED,
+} from "../../catalog/changes.ts";
+import { withSearchErrors } from "../../catalog/errors.ts";
+import { SearchError } from "../../model/errors.ts";
+import type { TagField } from "../../model/schema.ts";
+import type { Work } from "../../model/work.ts";
+import { READING } from "./_changes.ts";
+import { type Figures, figuresOf, mergedFigures } from "./_figures.ts";
+import { replyInfo } from "./_info_reply.ts";
+
+/** `FT._LIST` */
+export const ftList: CommandSpec = {
+  ...READING,
+  name: "ft._list",
+  summary: "Returns the names of all indexes.",
+  since: "2.0.0",
+  complexity: "O(N) where N is the number of indexes.",
+  arity: 1,
+  handler: ({ reply, services: { search: { catalog } } }) => {
+    reply.set(catalog.indexes.size);
+    for (const name of catalog.indexes.keys()) reply.text(name);
+  },
+};
+
+/** `FT._DUMP` */
+export const ftDump: CommandSpec = {
+  ...READING,
+  name: "ft._dump",
+  summary:
+    "Returns the commands that recreate all indexes, aliases, synonyms and dictionaries.",
+  since: "2.10.0",
+  complexity: "O(N) where N is the size of the definitions.",
+  arity: 1,
+  handler: ({ reply, services: { search } }) => {
+    const commands = catalogCommands(search.catalog);
+    reply.array(commands.length);
+    for (const command of commands) reply.texts(command);
+  },
+};
+
+/** `FT.INFO` */
+export const ftInfo: CommandSpec = {
+  ...READING,
+  name: "ft.info",
+  summary: "Returns the definition and statistics of an index.",
+  since: "1.0.0",
+  complexity: "O(N) where N is the number of fields.",
+  arity: 2,
+  arguments: [string("index")],
+  handler: withSearchErrors(infoHandler),
+};
+
+/** `FT.TAGVALS` */
+export const ftTagvals: CommandSpec = {
+  ...READING,
+  name: "ft.tagvals",
+  summary: "Returns the distinct values of a tag field.",
+  since: "1.0.0",
+  complexity: "O(N) where N is the number of values.",
+  arity: 3,
+  acl: ["dangerous"],
+  arguments: [string("index"), string("field")],
+  handler: withSearchErrors(tagvalsHandler),
+};
+
+/** `FT._INSPECT` */
+export const ftInspect: CommandSpec = {
+  ...READING,
+  name: "ft._inspect",
+  summary:
+    "An internal command that returns the statistics, tags or keys of a shard's part of an index.",
+  since: "2.10.0",
+  complexity: "O(N) where N is the size of the reply.",
+  arity: -4,
+  docFlags: ["syscmd"],
+  arguments: [
+    string("scope"),
+    string("subject"),
+    string("index"),
+    string("field", { optional: true }),
+  ],
+  handler: withSearchErrors(inspectHandler),
+};
+
+function openIndex(call: Call, at: number, error: string): SearchIndex {
+  const index = call.services.search.open(call, call.argText(at));
+  if (index === undefined) throw new SearchError(error);
+  return index;
+}
+
+/** Calls `onDone` with what each shard has of a subject. */
+function askShards<Part>(
+  call: Call,
+  args: readonly string[],
+  onDone: (call: Call, parts: Part[]) => void,
+): void {
+  call.services.search.askShards(
+    call,
+    "FT._INSPECT",
+    args,
+    (later, replies) => onDone(later, replies.map((text) => JSON.parse(text))),
+  );
+}
+
+function infoHandler(call: Call): void {
+  const index = openIndex(call, 1, UNKNOWN_INDEX);
+  if (!call.services.search.spansShards) {
+    return replyInfo(call, index, figuresOf(call, index));
+  }
+  askShards<Figures>(
+    call,
+    ["figures", index.schema.name],
+    (later, parts) => replyInfo(later, index, mergedFigures(parts)),
+  );
+}
+
+function tagField(call: Call, { schema }: SearchIndex, at: number): TagField {
+  const field = schema.fields.find(({ name }) => name === call.argText(at));
+  if (field === undefined) throw new SearchError("No such field");
+  if (field.type !== "TAG") throw new SearchError("Not a tag field");
+  return field;
+}
+
+function replyTags({ reply }: Call, tags: readonly string[]): void {
+  reply.set(tags.length);
+  for (const tag of tags) reply.text(tag);
+}
+
+function tagvalsHandler(call: Call): void {
+  const { access, search } = call.services;
+  const index = openIndex(call, 1, UNKNOWN_INDEX_CAPITALIZED);
+  const field = tagField(call, index, 2);
+  if (!access.mayReadAllKeys(call.client, call.entry)) {
+    throw new SearchError("NOPERM FT.TAGVALS requires access to all keys");
+  }
+  if (search.spansShards) {
+    return askShards<string[]>(
+      call,
+      ["tags", index.schema.name, field.name],
+      (later, parts) => replyTags(later, [...new Set(parts.flat())].sort()),
+    );
+  }
+  search.run(call, index, tagsOf(index, field), {
+    timeoutMs: search.options.searchTimeout,
+    onDone: replyTags,
+  });
+}
+
+function* tagsOf(index: SearchIndex, field: TagField): Work<string[]> {
+  return (yield* index.engine.tagValues(field)).sort();
+}
+
+function* keysOf(
+  index: SearchIndex,
+  isVisible: (key: string) => boolean = () => true,
+): Work<string[]> {
+  yield;
+  return [...index.engine.keys()].filter(isVisible);
+}
+
+function inspectHandler(call: Call): void {
+  const { search } = call.services;
+  if (call.client.origin === undefined) {
+    throw new SearchError("ERR FT._INSPECT is for the nodes of a cluster");
+  }
+  const index = openIndex(call, 3, UNKNOWN_INDEX);
+  const onDone = ({ reply }: Call, part: unknown): void =>
+    reply.text(JSON.stringify(part));
+  if (call.argIs(2, "figures")) return onDone(call, figuresOf(call, index));
+  const work = call.argc > 4
+    ? tagsOf(index, tagField(call, index, 4))
+    : keysOf(index, search.keyFilter(call));
+  const timeoutMs = search.options.searchTimeout;
+  search.run(call, index, work, { timeoutMs, scope: call.argText(1), onDone });
+}

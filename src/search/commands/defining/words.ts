@@ -1,0 +1,123 @@
+/** Synonym groups, and the dictionaries of the spell check. */
+
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  type Handler,
+  MULTIPLE,
+  OPTIONAL,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import type { Catalog } from "../../catalog/catalog.ts";
+import {
+  addWords,
+  type Change,
+  deleteWords,
+  needIndex,
+  skipsSynonymScan,
+  updateSynonyms,
+} from "../../catalog/changes.ts";
+import { withSearchErrors } from "../../catalog/errors.ts";
+import { ADDING, argumentsOf, READING, REMOVING } from "./_changes.ts";
+
+/** `FT.SYNUPDATE` */
+export const ftSynupdate: CommandSpec = {
+  ...ADDING,
+  name: "ft.synupdate",
+  summary: "Adds terms to a synonym group of an index.",
+  since: "1.2.0",
+  complexity:
+    "O(N) where N is the number of synonyms. The keys are indexed again in the background.",
+  arity: -4,
+  arguments: [
+    string("index"),
+    string("group"),
+    token("skipinitialscan", "SKIPINITIALSCAN", OPTIONAL),
+    string("term", MULTIPLE),
+  ],
+  handler: withSearchErrors(synupdateHandler),
+};
+
+/** `FT.SYNDUMP` */
+export const ftSyndump: CommandSpec = {
+  ...READING,
+  name: "ft.syndump",
+  summary: "Returns the synonym groups of each term of an index.",
+  since: "1.2.0",
+  complexity: "O(N) where N is the number of synonyms.",
+  arity: 2,
+  arguments: [string("index")],
+  handler: withSearchErrors(syndumpHandler),
+};
+
+/** `FT.DICTADD` */
+export const ftDictadd: CommandSpec = {
+  ...ADDING,
+  name: "ft.dictadd",
+  summary: "Adds terms to a dictionary.",
+  since: "1.4.0",
+  complexity: "O(N) where N is the size of the dictionary.",
+  arity: -3,
+  arguments: [string("dictionary"), string("term", MULTIPLE)],
+  handler: changingDictionary(addWords),
+};
+
+/** `FT.DICTDEL` */
+export const ftDictdel: CommandSpec = {
+  ...ftDictadd,
+  ...REMOVING,
+  name: "ft.dictdel",
+  summary: "Deletes terms from a dictionary.",
+  handler: changingDictionary(deleteWords),
+};
+
+/** `FT.DICTDUMP` */
+export const ftDictdump: CommandSpec = {
+  ...READING,
+  name: "ft.dictdump",
+  summary: "Returns the terms of a dictionary.",
+  since: "1.4.0",
+  complexity: "O(N log N) where N is the size of the dictionary.",
+  arity: 2,
+  arguments: [string("dictionary")],
+  handler: dictdumpHandler,
+};
+
+function synupdateHandler(call: Call): void {
+  const args = argumentsOf(call);
+  call.services.search.change(call, {
+    edit: (catalog) => updateSynonyms(catalog, args, false),
+    skipsScan: skipsSynonymScan(args),
+  });
+}
+
+function syndumpHandler(call: Call): void {
+  const { reply, services: { search } } = call;
+  const { synonyms } = needIndex(search.catalog, call.argText(1));
+  reply.map(synonyms.size);
+  for (const [term, groups] of synonyms) {
+    reply.text(term);
+    reply.texts(groups);
+  }
+}
+
+/** The handler that replies with the number of terms that were added or deleted. */
+function changingDictionary(change: Change): Handler {
+  return withSearchErrors((call: Call) => {
+    const args = argumentsOf(call);
+    const sizeIn = ({ dictionaries }: Catalog): number =>
+      dictionaries.get(args[0])?.size ?? 0;
+    call.services.search.change(call, {
+      edit: (catalog) => change(catalog, args, false),
+      onDone: ({ reply }, before, after) =>
+        reply.integer(Math.abs(sizeIn(after) - sizeIn(before))),
+    });
+  });
+}
+
+function dictdumpHandler(call: Call): void {
+  const words = [...call.services.search.dictionary(call.argText(1)) ?? []];
+  call.reply.set(words.length);
+  for (const word of words.sort()) call.reply.text(word);
+}

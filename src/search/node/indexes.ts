@@ -1,0 +1,175 @@
+/** The catalog of a server, and the live indexes that follow from it. */
+
+import type { Random } from "../../base/interfaces.ts";
+import { SearchCore } from "../../core/search.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { Outcomes } from "../../server/changes/outcomes.ts";
+import {
+  type Catalog,
+  definingCommands,
+  EMPTY_CATALOG,
+  findIndex,
+  type IndexDefinition,
+} from "../catalog/catalog.ts";
+import { type IndexHost, type IndexParts, LiveIndex } from "./live_index.ts";
+
+/** Growth of the indexes after which the fast lane's memory limit is set again. */
+const LANE_STEP_BYTES = 64 * 1024;
+
+/** Parts of the server that the indexes use. */
+export interface IndexesParts extends IndexParts {
+  readonly random: Random;
+  readonly outcomes: Outcomes;
+  readonly keyspace: { indexBytes: number };
+  /** Compiles `wasm/aikv_search.wasm`. */
+  searchModule(): WebAssembly.Module;
+  limitLane(bytes: number): void;
+}
+
+function isEqual(one: unknown, other: unknown): boolean {
+  return one === other || JSON.stringify(one) === JSON.stringify(other);
+}
+
+/** Keeps one live index for each definition. */
+export class Indexes implements IndexHost {
+  catalog: Catalog = EMPTY_CATALOG;
+  /** A catalog that must be accepted, but for whose indexes there was no memory yet. */
+  #pending: Catalog | undefined = undefined;
+  #live = new Map<string, LiveIndex>();
+  /** The observer names of the live indexes, and of those that a rollback would bring back. */
+  readonly #observerNames = new Set<string>();
+  #searchCore: SearchCore | undefined = undefined;
+  /** Memory of the indexes outside the search module. */
+  #otherBytes = 0;
+  #laneBytes = 0;
+
+  constructor(readonly parts: IndexesParts) {}
+
+  /** Created with the first index, so that a server without one does not load the module. */
+  get searchCore(): SearchCore {
+    if (this.#searchCore !== undefined) return this.#searchCore;
+    const seed = new Uint8Array(16);
+    this.parts.random.fill(seed);
+    return this.#searchCore = new SearchCore(this.parts.searchModule(), seed);
+  }
+
+  /** The catalog that snapshots save. */
+  get latest(): Catalog {
+    return this.#pending ?? this.catalog;
+  }
+
+  find(name: string): LiveIndex | undefined {
+    const definition = findIndex(this.catalog, name);
+    return definition && this.#live.get(definition.schema.name);
+  }
+
+  noteMemory(bytes: number): void {
+    const { parts } = this;
+    this.#otherBytes += bytes;
+    const total = (this.#searchCore?.usedBytes ?? 0) + this.#otherBytes;
+    parts.keyspace.indexBytes = total;
+    if (Math.abs(total - this.#laneBytes) < LANE_STEP_BYTES) return;
+    this.#laneBytes = total;
+    parts.limitLane(0);
+  }
+
+  /**
+   * Puts a catalog in place, until the running script is rolled back. Throws
+   * `OutOfMemory`, and has changed nothing then.
+   */
+  change(catalog: Catalog, rescansSynonyms: boolean): void {
+    const { observers, outcomes } = this.parts;
+    observers.drain();
+    const [oldCatalog, old] = [this.catalog, this.#live];
+    const live = this.#liveIndexesOf(catalog);
+    const use = (next: Catalog, indexes: typeof live, rescans: boolean) => {
+      this.catalog = next;
+      this.#live = indexes;
+      for (const [name, index] of indexes) {
+        redefine(index, next.indexes.get(name)!, rescans);
+      }
+    };
+    use(catalog, live, rescansSynonyms);
+    this.#pending = undefined;
+    outcomes.run(() => this.#dropAllBut(old, live));
+    outcomes.onRollback(() => {
+      use(oldCatalog, old, true);
+      this.#dropAllBut(live, old);
+    });
+    this.noteMemory(0);
+  }
+
+  /** `change` for a catalog from a file or the cluster store. It is retried if memory is short. */
+  adopt(catalog: Catalog): void {
+    try {
+      this.change(catalog, true);
+    } catch (error) {
+      if (!(error instanceof OutOfMemory)) throw error;
+      this.#pending = catalog;
+    }
+  }
+
+  /** The present indexes whose schemas the catalog has, and new ones for its other schemas. */
+  #liveIndexesOf(catalog: Catalog): Map<string, LiveIndex> {
+    const live = new Map<string, LiveIndex>();
+    try {
+      for (const [name, definition] of catalog.indexes) {
+        const old = this.#live.get(name);
+        const isKept = isEqual(old?.definition.args, definition.args);
+        live.set(name, isKept ? old! : this.#create(definition));
+      }
+      return live;
+    } catch (error) {
+      this.#dropAllBut(live, this.#live);
+      throw error;
+    }
+  }
+
+  #create(definition: IndexDefinition): LiveIndex {
+    const { name, fields } = definition.schema;
+    // An altered index exists beside its predecessor for a moment.
+    let label = `the index ${JSON.stringify(name)} (${fields.length} fields)`;
+    while (this.#observerNames.has(label)) label += "'";
+    const index = new LiveIndex(this, definition, label);
+    this.#observerNames.add(label);
+    return index;
+  }
+
+  #dropAllBut(
+    indexes: ReadonlyMap<string, LiveIndex>,
+    kept: ReadonlyMap<string, LiveIndex>,
+  ): void {
+    for (const [name, index] of indexes) {
+      if (kept.get(name) === index) continue;
+      this.#observerNames.delete(index.observerName);
+      index.drop();
+    }
+  }
+
+  /** A time slice of the cron: collects the garbage of deleted documents. True while there is more. */
+  work(isTimeUp: () => boolean): boolean {
+    if (this.#pending !== undefined) this.adopt(this.#pending);
+    if (this.#searchCore === undefined) return false;
+    let hasMore = false;
+    for (const { engine } of this.#live.values()) {
+      hasMore = engine.collectGarbage() || hasMore;
+      if (hasMore && isTimeUp()) break;
+    }
+    this.noteMemory(0);
+    return hasMore;
+  }
+}
+
+/** Gives an index a definition with the same schema. */
+function redefine(
+  index: LiveIndex,
+  definition: IndexDefinition,
+  rescans: boolean,
+): void {
+  const old = index.definition;
+  index.definition = definition;
+  if (!rescans || old.synonyms === definition.synonyms) return;
+  if (!isEqual(definingCommands(old), definingCommands(definition))) {
+    index.rescan();
+  }
+}

@@ -1,0 +1,270 @@
+/** An index in a running server: the key observer that keeps an engine in step with the keys. */
+
+import type {
+  BackfillProgress,
+  KeyObserver,
+  KeySubscription,
+  ObserverControl,
+  ObserverState,
+} from "../../commands/services.ts";
+import type { SearchIndex } from "../../commands/services/search.ts";
+import type { Clock } from "../../base/interfaces.ts";
+import { SLICE_MS } from "../../base/limits.ts";
+import { EXPIRED } from "../../core/mod.ts";
+import type { SearchCore } from "../../core/search.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { ValueStores } from "../../types/fields.ts";
+import { definingCommands, type IndexDefinition } from "../catalog/catalog.ts";
+import { DocumentReader, type StoredDocument } from "../catalog/documents.ts";
+import { isClientError } from "../catalog/errors.ts";
+import { ExpiryQueue } from "../catalog/expiry_queue.ts";
+import { compileFilter, type IndexFilter } from "../catalog/index_filter.ts";
+import {
+  decodeIndexState,
+  encodeIndexState,
+  type Failures,
+  SUMMARY_VERSION,
+} from "../catalog/index_state.ts";
+import { Index, STATE_VERSION } from "../engine/mod.ts";
+import type { Schema, VectorField } from "../model/schema.ts";
+import type { Work } from "../model/work.ts";
+import {
+  analyze,
+  IndexingFailure,
+  type Synonyms,
+  type ValueReader,
+} from "../text/mod.ts";
+
+/** As in RediSearch, only this database has indexes. */
+export const INDEXED_DB = 0;
+
+const NO_FAILURES: Failures = [0, "N/A", "N/A"];
+/** The most bytes that are kept of a failed key and its reason. */
+const FAILURE_TEXT_BYTES_MAX = 512;
+
+/** Parts of the server that an index uses. */
+export interface IndexParts extends ValueStores {
+  readonly clock: Clock;
+  readonly turns: { readonly nowMs: number };
+  readonly observers: ObserverControl;
+}
+
+/** What the indexes of a server share. */
+export interface IndexHost {
+  readonly parts: IndexParts;
+  readonly searchCore: SearchCore;
+  /** The engines' memory has changed, and memory outside them by `bytes`. */
+  noteMemory(bytes: number): void;
+}
+
+/** An index with its subscription. */
+export class LiveIndex implements SearchIndex, KeyObserver {
+  definition: IndexDefinition;
+  engine: Index;
+  isDropped = false;
+  useCount = 0;
+  indexingMs = 0;
+  failures: Failures[];
+  readonly usedDialects = new Set<number>();
+  readonly #host: IndexHost;
+  readonly #reader: DocumentReader;
+  readonly #filter: IndexFilter;
+  readonly #subscription: KeySubscription;
+  #expiries = new ExpiryQueue();
+
+  /** `observerName` is unique in the server. Throws `OutOfMemory`. */
+  constructor(
+    host: IndexHost,
+    definition: IndexDefinition,
+    readonly observerName: string,
+  ) {
+    const { schema, skipsInitialScan } = this.definition = definition;
+    this.#host = host;
+    this.#reader = new DocumentReader(host.parts, schema.on);
+    this.#filter = compileFilter(schema);
+    this.failures = new Array(schema.fields.length + 1).fill(NO_FAILURES);
+    this.engine = this.#newEngine();
+    try {
+      this.#subscription = host.parts.observers.subscribe(observerName, {
+        db: INDEXED_DB,
+        prefixes: schema.prefixes,
+        types: [this.#reader.type],
+        skipsBackfill: skipsInitialScan,
+      }, this);
+    } catch (error) {
+      this.engine.free();
+      throw error;
+    }
+  }
+
+  #newEngine(): Index {
+    return new Index(
+      this.#host.searchCore,
+      this.schema,
+      (key, field) => this.#vectorsOf(key, field),
+    );
+  }
+
+  get schema(): Schema {
+    return this.definition.schema;
+  }
+
+  get synonyms(): Synonyms {
+    return this.definition.synonyms;
+  }
+
+  get progress(): BackfillProgress {
+    return this.#subscription.progress;
+  }
+
+  /** Analyzes all keys again, while queries still find them as they were. */
+  rescan(): void {
+    this.#subscription.rescan();
+  }
+
+  drop(): void {
+    this.isDropped = true;
+    this.#subscription.close();
+    this.engine.free();
+    this.#host.noteMemory(-this.#expiries.bytes);
+  }
+
+  // ----------------------------------------------------------------- reading
+
+  /** The entry of a key that has the index's type and has not expired, or 0. It is not an access. */
+  #entryOf(key: string): number {
+    const { core } = this.#host.parts;
+    const ptr = core.putText(key);
+    if (ptr === 0) throw new OutOfMemory();
+    const entry = core.x.lookup(INDEXED_DB, ptr, key.length, 0);
+    if (entry === 0 || entry === EXPIRED) return 0;
+    return core.x.entryType(entry) === this.#reader.type ? entry : 0;
+  }
+
+  read(key: string): StoredDocument | undefined {
+    const entry = this.#entryOf(key);
+    return entry === 0 ? undefined : this.#reader.documentOf(entry);
+  }
+
+  #vectorsOf(key: string, field: VectorField): Uint8Array[] | undefined {
+    const entry = this.#entryOf(key);
+    return entry === 0 ? undefined : this.#reader.vectorsOf(entry, field);
+  }
+
+  // ----------------------------------------------------------------- writing
+
+  changed(key: string, entry: number): void {
+    const expiries = this.#expiries;
+    const { bytes } = expiries;
+    try {
+      if (entry === 0) this.engine.remove(key);
+      expiries.set(key, entry === 0 ? Infinity : this.#put(key, entry));
+    } catch (error) {
+      // The key is reported again. Until then it must not match by its old value.
+      this.engine.remove(key);
+      throw error;
+    } finally {
+      this.#host.noteMemory(expiries.bytes - bytes);
+    }
+  }
+
+  /** Indexes a key if it belongs in the index. Returns the time at which to read it again. */
+  #put(key: string, entry: number): number {
+    const { clock, core } = this.#host.parts;
+    const startMs = clock.monotonicMs();
+    const expiryMs = Number(core.x.expiryOf(entry));
+    let dueMs = expiryMs > 0 ? expiryMs : Infinity;
+    const read: ValueReader = (selector) => {
+      const values = this.#reader.valuesOf(entry, selector);
+      if (values.length === 0) return values;
+      dueMs = Math.min(dueMs, this.#reader.expiryOf(entry, selector));
+      return values;
+    };
+    try {
+      if (!this.#filter(key, read)) this.engine.remove(key);
+      else this.engine.put(key, analyze(this.schema, read, this.synonyms));
+    } catch (error) {
+      if (!isClientError(error)) throw error;
+      this.engine.remove(key);
+      this.#noteFailure(key, error);
+    }
+    this.indexingMs += clock.monotonicMs() - startMs;
+    return dueMs;
+  }
+
+  #noteFailure(key: string, error: Error): void {
+    const places = [this.failures.length - 1];
+    if (error instanceof IndexingFailure) places.push(error.field.position);
+    for (const place of places) {
+      this.failures[place] = [
+        this.failures[place][0] + 1,
+        error.message.slice(0, FAILURE_TEXT_BYTES_MAX),
+        key.slice(0, FAILURE_TEXT_BYTES_MAX),
+      ];
+    }
+  }
+
+  reset(): void {
+    this.engine.free();
+    this.engine = this.#newEngine();
+    this.failures.fill(NO_FAILURES);
+    this.#host.noteMemory(-this.#expiries.bytes);
+    this.#expiries = new ExpiryQueue();
+  }
+
+  // ------------------------------------------------------------- catching up
+
+  /** Runs the backfill until it has ended, cannot go on, or the monotonic clock is at `endMs`. */
+  *backfill(endMs: number): Work<void> {
+    const { clock } = this.#host.parts;
+    while (this.progress.fraction < 1 && clock.monotonicMs() < endMs) {
+      const sliceEndMs = clock.monotonicMs() + SLICE_MS;
+      const isTimeUp = (): boolean => clock.monotonicMs() >= sliceEndMs;
+      if (!this.#subscription.advance(isTimeUp)) return;
+      yield;
+    }
+  }
+
+  /**
+   * Reads the keys again that have expired, or have an indexed field that has. The server
+   * may remove them much later, and a replica waits for its master.
+   */
+  *expire(): Work<void> {
+    const { nowMs } = this.#host.parts.turns;
+    let last: string | undefined = undefined;
+    for (let count = 1;; count++) {
+      const key = this.#expiries.due(nowMs);
+      // A key comes twice if the core's clock is held, as it is in a script.
+      if (key === undefined || key === last) return;
+      this.changed(key, this.#entryOf(key));
+      last = key;
+      if (count % 256 === 0) yield;
+    }
+  }
+
+  // ------------------------------------------------------ saving and loading
+
+  get state(): ObserverState {
+    const commands = definingCommands(this.definition);
+    return {
+      version: JSON.stringify([SUMMARY_VERSION, STATE_VERSION, commands]),
+      save: () =>
+        encodeIndexState(
+          { expiries: this.#expiries.entries(), failures: this.failures },
+          this.engine.save(),
+        ),
+      load: (bytes) => this.#load(bytes),
+    };
+  }
+
+  #load(bytes: Uint8Array): boolean {
+    const state = decodeIndexState(bytes);
+    if (state?.summary.failures.length !== this.failures.length) return false;
+    if (!this.engine.load(state.engine)) return false;
+    const { expiries, failures } = state.summary;
+    this.failures = [...failures];
+    for (const [key, dueMs] of expiries) this.#expiries.set(key, dueMs);
+    this.#host.noteMemory(this.#expiries.bytes);
+    return true;
+  }
+}

@@ -1,0 +1,196 @@
+/**
+ * Scatter-gather over the shards of a cluster (decision 0081). Each request names the
+ * slots that its shard is expected to have, its scope. A shard answers only if it has
+ * exactly those throughout, so the replies cover every slot once.
+ */
+
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { sleep } from "../../base/sleep.ts";
+import { ErrandLost, type Errands } from "../../cluster/forwarding/errands.ts";
+import type { ClusterView, ShardView } from "../../cluster/topology/view.ts";
+import type { Call } from "../../commands/call.ts";
+import type { Client } from "../../commands/client.ts";
+import {
+  UnfinishedCommand,
+  type UnfinishedParts,
+} from "../../server/clients/unfinished_command.ts";
+import { isClientError, withSearchErrors } from "../catalog/errors.ts";
+import { SearchError } from "../model/errors.ts";
+import { INDEXED_DB } from "./live_index.ts";
+
+/** Not `TRYAGAIN`, which forwarding would repeat with the same scope. */
+const OUT_OF_SCOPE = "SEARCHSCOPE The shard's slots have changed";
+const RETRY_MS = 50;
+const ATTEMPTS_MAX = 100;
+/** `DEL` commands that are under way at once, and the keys of each. */
+const DELETIONS_MAX = 16;
+const DELETED_KEYS_MAX = 1000;
+
+/** Parts of the server that the requests use. */
+export interface ShardsParts extends UnfinishedParts {
+  whenSettled(callback: () => void): void;
+}
+
+/** Parts of the cluster node that the requests use. */
+export interface ShardsNode {
+  view(): ClusterView;
+  /** Whether this node may answer for its shard. */
+  leads(): boolean;
+  errands(client: Client, isRepeatable: boolean): Errands;
+}
+
+function scopeOf({ slots }: ShardView): string {
+  return slots.map(({ first, last }) => `${first}-${last}`).join();
+}
+
+/** The text of a bulk string or an integer. Throws the error that a reply is. */
+function textOf(reply: Uint8Array): string {
+  const text = fromBytes(reply);
+  if (text[0] === "-") throw new SearchError(text.slice(1, -2));
+  return text.slice(text[0] === "$" ? text.indexOf("\n") + 1 : 1, -2);
+}
+
+/** The shards of this node's cluster. */
+export class Shards {
+  readonly #parts: ShardsParts;
+  readonly #node: ShardsNode;
+
+  constructor(parts: ShardsParts, node: ShardsNode) {
+    this.#parts = parts;
+    this.#node = node;
+  }
+
+  /** False if this node has all keys that are served. */
+  get areNeeded(): boolean {
+    const { shards, myShard, isMaster } = this.#node.view();
+    return shards.some((one) =>
+      one.slotCount > 0 && (one !== myShard || !isMaster)
+    );
+  }
+
+  // ------------------------------------------------------------------ asking
+
+  /** Blocks the client until `act` has resolved, or rejected with the error to reply. */
+  finishLater<Result>(
+    call: Call,
+    act: () => Promise<Result>,
+    onDone: (call: Call, result: Result) => void,
+  ): void {
+    if (!call.canBlock) {
+      throw new SearchError(
+        "ERR In a cluster, this command is not allowed in a transaction or script",
+      );
+    }
+    const command = UnfinishedCommand.begin(call);
+    if (command === undefined) return;
+    const parts = this.#parts;
+    const end = (finish: (call: Call) => void): void =>
+      parts.whenSettled(() => command.end(parts, withSearchErrors(finish)));
+    act().then((result) => end((later) => onDone(later, result)), (error) => {
+      if (!isClientError(error)) throw error;
+      end(({ reply }) => reply.error(error.message));
+    });
+  }
+
+  /** Resolves to the reply of each shard. Rejects with `SearchError`. */
+  async ask(
+    client: Client,
+    name: string,
+    args: readonly string[],
+  ): Promise<string[]> {
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      if (client.isClosed) break;
+      const { isOk, shards } = this.#node.view();
+      if (!isOk) throw new SearchError("CLUSTERDOWN The cluster is down");
+      const requests = shards.filter(({ slotCount }) => slotCount > 0)
+        .map((one) =>
+          [one.slots[0].first, [name, scopeOf(one), ...args]] as const
+        );
+      try {
+        return await this.#runAll(client, requests, true);
+      } catch (error) {
+        if (!isClientError(error) || error.message !== OUT_OF_SCOPE) {
+          throw error;
+        }
+      }
+      await sleep(RETRY_MS);
+    }
+    throw new SearchError("TRYAGAIN Slots keep moving; try again later");
+  }
+
+  /** Deletes the keys of an index by ordinary commands, which obey ACLs, locks and migrations. */
+  async deleteKeysOf(client: Client, index: string): Promise<void> {
+    const { core } = this.#parts;
+    const bySlot = new Map<number, string[]>();
+    const deletions: [number, string[]][] = [];
+    for (
+      const reply of await this.ask(client, "FT._INSPECT", ["keys", index])
+    ) {
+      for (const key of JSON.parse(reply) as string[]) {
+        const slot = core.x.keySlot(core.putText(key), key.length);
+        if ((bySlot.get(slot)?.length ?? Infinity) > DELETED_KEYS_MAX) {
+          bySlot.set(slot, ["DEL"]);
+          deletions.push([slot, bySlot.get(slot)!]);
+        }
+        bySlot.get(slot)!.push(key);
+      }
+    }
+    for (let at = 0; at < deletions.length; at += DELETIONS_MAX) {
+      await this.#runAll(
+        client,
+        deletions.slice(at, at + DELETIONS_MAX),
+        false,
+      );
+    }
+  }
+
+  async #runAll(
+    client: Client,
+    requests: readonly (readonly [slot: number, words: readonly string[]])[],
+    isRepeatable: boolean,
+  ): Promise<string[]> {
+    const errands = this.#node.errands(client, isRepeatable);
+    try {
+      return await Promise.all(
+        requests.map(([slot, words]) =>
+          errands.run(slot, words.map(toBytes)).then(textOf)
+        ),
+      );
+    } catch (error) {
+      if (!(error instanceof ErrandLost)) throw error;
+      throw new SearchError("TRYAGAIN The connection to a shard was lost");
+    } finally {
+      errands.close();
+    }
+  }
+
+  // --------------------------------------------------------------- answering
+
+  get #hasForeignKeys(): boolean {
+    return this.#parts.core.x.hiddenKeys(INDEXED_DB) > 0;
+  }
+
+  /** Hides the keys of slots that are arriving or have left; undefined if there are none. */
+  keyFilter(): ((key: string) => boolean) | undefined {
+    if (!this.#hasForeignKeys) return undefined;
+    const { core } = this.#parts;
+    const view = this.#node.view();
+    return (key) => {
+      const slot = core.x.keySlot(core.putText(key), key.length);
+      return view.ownerOf(slot) === view.myShard ||
+        view.myShard.importing.has(slot);
+    };
+  }
+
+  /** Returns a test, for before each slice of a query, that gives an error if it must end. */
+  checker(scope: string | undefined): (() => string | undefined) | undefined {
+    if (scope === undefined) return undefined;
+    const isFiltered = this.#hasForeignKeys;
+    return () => {
+      const isRight = this.#node.leads() &&
+        scopeOf(this.#node.view().myShard) === scope &&
+        (isFiltered || !this.#hasForeignKeys);
+      return isRight ? undefined : OUT_OF_SCOPE;
+    };
+  }
+}
