@@ -44,6 +44,7 @@ export const parseAggregate: RequestParser = (args, index, settings) => {
       "FT.AGGREGATE supports dialects 1 and 2 on a JSON index",
     );
   }
+  index.usedDialects.add(options.dialect);
   const query = parseQuery(text, options);
   const given = [...distanceNames(query), ...addsScores ? [SCORE] : []];
   const steps = planSteps(clauses, index.schema, given);

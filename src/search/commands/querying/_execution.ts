@@ -19,8 +19,9 @@ export class Execution implements Context {
   readonly random: () => number;
   readonly profiler: Profiler | undefined;
   total = 0;
-  /** The time was up, here or on a shard, and the rows are incomplete. */
-  hasTimedOut = false;
+  /** The reasons why the rows are incomplete, here or on a shard. */
+  readonly warnings = new Set<string>();
+
   readonly #options: Omit<MatchOptions, "scorer">;
 
   constructor(call: Call, index: SearchIndex, profiler: Profiler | undefined) {
@@ -82,7 +83,10 @@ export class Execution implements Context {
   ): Rows {
     const options = { ...this.#options, scorer, limit, sort };
     const search = this.index.engine.search(query, options);
-    const { total, hits } = yield* search;
+    const { total, hits, isTruncated } = yield* search;
+    if (isTruncated) {
+      this.warnings.add("Max prefix expansions limit was reached");
+    }
     this.total += total;
     yield* paced(rowsOf(hits));
   }

@@ -11,10 +11,6 @@ import type { Execution } from "./_execution.ts";
 import { isResp3, replyReport } from "./_replies.ts";
 import type { Page, Request } from "./_request.ts";
 
-export function warningsOf(execution: Execution): string[] {
-  return execution.hasTimedOut ? ["Timeout limit was reached"] : [];
-}
-
 /** Runs work that collects rows, and calls `reply` at its end, or at its time limit if so configured. */
 export function runToReply(
   call: Call,
@@ -25,7 +21,7 @@ export function runToReply(
 ): void {
   const { search } = call.services;
   const onTimeout = (call: Call): void => {
-    execution.hasTimedOut = true;
+    execution.warnings.add("Timeout limit was reached");
     reply(call);
   };
   search.run(call, execution.index, work, {
@@ -82,10 +78,10 @@ export class Pages implements Cursor<Call> {
         this.#reply(call, {
           rows,
           total,
-          warnings: warningsOf(execution),
+          warnings: [...execution.warnings],
           elapsedMs,
         });
-        execution.hasTimedOut = false;
+        execution.warnings.clear();
       },
     );
   }

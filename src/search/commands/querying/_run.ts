@@ -14,7 +14,7 @@ import type { Work } from "../../model/work.ts";
 import { parseAggregate } from "./_aggregate_request.ts";
 import { Execution } from "./_execution.ts";
 import { parseHybrid } from "./_hybrid_request.ts";
-import { Pages, runToReply, warningsOf } from "./_pages.ts";
+import { Pages, runToReply } from "./_pages.ts";
 import { Profiler, type Report } from "./_profile.ts";
 import type { Request, RequestParser } from "./_request.ts";
 import { parseSearch } from "./_search_request.ts";
@@ -41,7 +41,7 @@ export type QueryWords = readonly [
 
 interface Summary {
   readonly total: number;
-  readonly hasTimedOut: boolean;
+  readonly warnings: readonly string[];
   readonly profile: Report | undefined;
 }
 
@@ -83,7 +83,7 @@ export function runQuery(call: Call, words: QueryWords): void {
     for (const part of parts) {
       const summary: Summary = JSON.parse(part.slice(0, part.indexOf("\n")));
       execution.total += summary.total;
-      execution.hasTimedOut ||= summary.hasTimedOut;
+      for (const warning of summary.warnings) execution.warnings.add(warning);
       if (summary.profile) execution.profiler?.shards.push(summary.profile);
     }
     reply(
@@ -115,9 +115,10 @@ export function runShardPart(
   const lines: string[] = [];
   const work = encodeInto(lines, rows, execution.budget);
   runToReply(call, execution, work, { timeoutMs, scope }, (call) => {
-    const { total, hasTimedOut, profiler } = execution;
-    const profile = profiler?.report(warningsOf(execution));
-    const summary: Summary = { total, hasTimedOut, profile };
+    const { total, profiler } = execution;
+    const warnings = [...execution.warnings];
+    const profile = profiler?.report(warnings);
+    const summary: Summary = { total, warnings, profile };
     call.reply.text([JSON.stringify(summary), ...lines, ""].join("\n"));
   });
 }

@@ -93,6 +93,7 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   const text = args.text("the query");
   const parsed = parseSearchArguments(args, defaultOptions(index, settings));
   const { options, flags } = parsed;
+  index.usedDialects.add(options.dialect);
   const max = Number(settings.searchMaxSearchResults);
   const { offset, count } = parsed.limit ??
     { offset: 0, count: Math.min(DEFAULT_COUNT, max) };
