@@ -69,9 +69,14 @@ function roundedDown(date: Date, unitSeconds: number): number {
   return Math.floor(date.getTime() / 1000 / unitSeconds) * unitSeconds;
 }
 
-/** A negative offset counts from the end, and a negative length leaves that much off. */
+/**
+ * A negative offset counts from the end, and a negative length leaves that much off. An
+ * offset outside the string gives an empty one.
+ */
 function substring(args: readonly Value[], name: string): string {
-  const rest = stringAt(args, 0, name).slice(integerAt(args, 1, name));
+  const text = stringAt(args, 0, name);
+  const offset = integerAt(args, 1, name);
+  const rest = offset < -text.length ? "" : text.slice(offset);
   return copyOf(rest, 0, integerAt(args, 2, name));
 }
 

@@ -106,13 +106,7 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   if (flags.has("withpayloads")) {
     columns.push(["payload", (reply) => reply.null()]);
   }
-  if (flags.has("withsortkeys")) {
-    columns.push(["sortkey", (reply, { sortValues: [value] }) => {
-      if (parsed.sort === undefined || value === null) reply.null();
-      else if (typeof value !== "number") reply.text(`$${value}`);
-      else reply.text(`#${formatG(value, 17)}`);
-    }]);
-  }
+  if (flags.has("withsortkeys")) columns.push(sortKeyColumn(parsed));
   if (!flags.has("nocontent")) columns.push(PROPERTIES_COLUMN);
   return {
     plan: planSearch(parseQuery(text, options), parsed, offset, count),
@@ -120,6 +114,18 @@ export const parseSearch: RequestParser = (args, index, settings) => {
     reply: (call, page) => replyRows(call, page, columns),
   };
 };
+
+/** `#` and a number, or `$` and a string. A field that is not sortable counts as it is returned. */
+function sortKeyColumn({ sort, options }: SearchArguments): Column {
+  const field = options.schema.fields.find(({ name }) => name === sort?.name);
+  return ["sortkey", (reply, row) => {
+    const returned = field?.isSortable === false ? row.get(field.name) : null;
+    const value = returned ?? row.sortValues[0];
+    if (sort === undefined || value === null) reply.null();
+    else if (typeof value === "number") reply.text(`#${formatG(value, 17)}`);
+    else reply.text(`$${value}`);
+  }];
+}
 
 function planSearch(
   query: Query,
@@ -194,7 +200,7 @@ function planSearch(
   };
 }
 
-/** Loads the fields of `RETURN`, or else the whole document and the field to sort by. */
+/** Loads the fields of `RETURN`, or else the whole document, and of JSON the field to sort by. */
 function contentStep(
   { options: { schema, dialect }, returned }: SearchArguments,
   distances: readonly string[],
@@ -203,7 +209,7 @@ function contentStep(
   const isJson = schema.on === "JSON";
   const paths = returned?.filter(({ name }) => !distances.includes(name));
   let loads = paths?.map((path) => loadOf(schema, path)) ??
-    (sortLoad ? [sortLoad] : []);
+    (isJson && sortLoad ? [sortLoad] : []);
   if (isJson && dialect >= ALL_MATCHES_DIALECT) {
     if (paths === undefined) {
       loads.push(loadOf(schema, { path: "$", name: "$" }));

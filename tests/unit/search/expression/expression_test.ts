@@ -96,7 +96,7 @@ Deno.test("string functions work on bytes", () => {
     "strlen('a\\'b')": 3,
     "substr('redis', 1, -1)": "edi",
     "substr('redis', -2, 50)": "is",
-    "substr('redis', -50, 2)": "re",
+    "substr('redis', -50, 2)": "",
     "contains('aaaa', 'aa')": 3,
     "contains('abc', '')": 4,
     "startswith('abc', 'ab')": 1,
