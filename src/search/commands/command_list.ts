@@ -5,12 +5,13 @@ import type { CommandSpec } from "../../commands/spec.ts";
 import { SEARCH_MODULE } from "../catalog/module.ts";
 import { DEFINING_COMMANDS } from "./defining/mod.ts";
 import { QUERYING_COMMANDS } from "./querying/mod.ts";
+import { ftExplain, ftExplaincli } from "./text/explain.ts";
+import { ftShardSpellcheck, ftSpellcheck } from "./text/spell_check.ts";
 
 const COMMANDS: readonly CommandSpec[] = [
   ...DEFINING_COMMANDS,
-
   ...QUERYING_COMMANDS,
-  // Text.
+  ...[ftExplain, ftExplaincli, ftSpellcheck, ftShardSpellcheck],
 ];
 
 /** The commands have the group `search`, and get the ACL category of that name. */

@@ -1,0 +1,56 @@
+/** `FT.EXPLAIN` and `FT.EXPLAINCLI`: a query as it has been understood. */
+
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  integer,
+  OPTIONAL,
+  string,
+} from "../../../commands/spec.ts";
+import { withSearchErrors } from "../../catalog/errors.ts";
+import { Arguments } from "../../model/arguments.ts";
+import { SearchError } from "../../model/errors.ts";
+import { explainQuery } from "../../query/mod.ts";
+import { defaultOptions, wordsOf } from "../querying/_options.ts";
+import { parseSearchArguments } from "../querying/_search_request.ts";
+
+const EXPLAINING = {
+  group: "search",
+  since: "1.0.0",
+  complexity: "O(N) where N is the length of the query",
+  arity: -3,
+  flags: ["readonly"],
+  arguments: [
+    string("index"),
+    string("query"),
+    integer("dialect", { ...OPTIONAL, token: "DIALECT" }),
+  ],
+} as const;
+
+export const ftExplain: CommandSpec = {
+  ...EXPLAINING,
+  name: "ft.explain",
+  summary: "Returns the parsed form of a query.",
+  handler: withSearchErrors((call: Call) => call.reply.text(explanation(call))),
+};
+
+export const ftExplaincli: CommandSpec = {
+  ...EXPLAINING,
+  name: "ft.explaincli",
+  summary: "Returns the parsed form of a query, as an array of lines.",
+  handler: withSearchErrors((call: Call) => {
+    const lines = explanation(call).split("\n");
+    call.reply.array(lines.length);
+    for (const line of lines) call.reply.simple(line.replaceAll("\r", "\\r"));
+  }),
+};
+
+function explanation(call: Call): string {
+  const { search } = call.services;
+  const name = call.argText(1);
+  const index = search.open(call, name);
+  if (!index) throw new SearchError(`${name.slice(0, 128)}: no such index`);
+  const options = defaultOptions(index, search.options);
+  parseSearchArguments(new Arguments(wordsOf(call, 3)), options);
+  return explainQuery(call.argText(2), options);
+}
