@@ -106,9 +106,10 @@ export function parseComparison(operands: Operands, name: Token): Syntax {
   return operator === "!=" ? { kind: "not", children: [node] } : node;
 }
 
-/** `(@field)`, after `ismissing`. */
+/** `ismissing(@field)`. */
 export function parseMissing(operands: Operands): Syntax {
   const { tokens } = operands;
+  tokens.expect("word");
   tokens.expect("(");
   const field = operands.field(tokens.expect("field"))!;
   tokens.expect(")");

@@ -4,10 +4,10 @@ import { toBytes } from "../../base/byte_string.ts";
 import type { FieldValue } from "../../types/fields.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Field, TagField, VectorField } from "../model/schema.ts";
+import { componentBytes, DOCUMENT_VECTORS_MAX } from "../vector/mod.ts";
 import { parseNumber } from "./numbers.ts";
 import { foldCase } from "./words.ts";
 
-const COMPONENT_BYTES = { FLOAT16: 2, FLOAT32: 4, FLOAT64: 8 };
 /** The latitudes that a geohash can hold. */
 const LATITUDE_MAX = 85.05112878;
 
@@ -20,7 +20,7 @@ export class IndexingFailure extends SearchError {
 
 /** The length of one vector of a field. */
 export function vectorBytesOf(field: VectorField): number {
-  return field.dimension * COMPONENT_BYTES[field.component];
+  return field.dimension * componentBytes(field);
 }
 
 function wrongJsonType(field: Field, value: FieldValue): IndexingFailure {
@@ -167,7 +167,11 @@ export function vectorsOf(
   if (!isJson) return [vectorFromBlob(field, first as string)];
   const isNested = values.length === 1 && Array.isArray(first) &&
     Array.isArray(first[0]);
-  return (isNested ? first as FieldValue[] : values)
-    .filter((value) => value !== null)
-    .map((value) => vectorFromArray(field, value));
+  const arrays = (isNested ? first as FieldValue[] : values)
+    .filter((value) => value !== null);
+  if (arrays.length > DOCUMENT_VECTORS_MAX) {
+    const reason = `The field has more than ${DOCUMENT_VECTORS_MAX} vectors`;
+    throw new IndexingFailure(field, reason);
+  }
+  return arrays.map((array) => vectorFromArray(field, array));
 }
