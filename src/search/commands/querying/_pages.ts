@@ -73,7 +73,7 @@ export class Pages implements Cursor<Call> {
       work,
       { timeoutMs: this.#request.timeoutMs },
       (call) => {
-        const { total } = execution;
+        const total = Math.max(0, execution.total);
         const elapsedMs = clock.monotonicMs() - startMs;
         this.#reply(call, {
           rows,
@@ -81,7 +81,8 @@ export class Pages implements Cursor<Call> {
           warnings: [...execution.warnings],
           elapsedMs,
         });
-        execution.warnings.clear();
+        execution.total = 0;
+execution.warnings.clear();
       },
     );
   }
