@@ -38,6 +38,16 @@ export function setWord(array: u32, index: u32, value: u32): void {
   store<u32>(array + (index << 2), value);
 }
 
+/** The sum of the words that `touch` has read, which keeps the compiler from removing the loads. */
+const TOUCHED = <u32>memory.data(4, 4);
+
+/** Brings an address into the cache. WASM has no prefetch, but loads on which nothing waits overlap. */
+// @ts-ignore: decorator
+@inline
+export function touch(address: u32): void {
+  store<u32>(TOUCHED, load<u32>(TOUCHED) + load<u32>(address));
+}
+
 /** Inserts into an array of `count` words that has room for one more. */
 export function insertWord(array: u32, count: u32, index: u32, value: u32): void {
   const at = array + (index << 2);

@@ -7,7 +7,7 @@
  * Writes pay for it in proportion to their size, so garbage stays bounded under any load.
  * When memory runs out, the collection stays where it is and continues later.
  */
-import { usedBytes } from "../base/memory";
+import { memoryRecap, memoryUncap, usedBytes } from "../base/memory";
 import { allocZeroed, setWord, wordAt } from "./arrays";
 import { addEffort, effort, resetEffort } from "./cursor";
 import { Term } from "./postings";
@@ -28,9 +28,22 @@ const posting = changetype<Posting>(memory.data(offsetof<Posting>(), 4));
  */
 export function indexCollect(handle: u32, postingCount: u32): bool {
   const index = changetype<SearchIndex>(handle);
+  if (!index.collection && !isDue(index)) return false;
+  // It may use half of the headroom that writes must leave.
+  const cap = memoryUncap();
+  memoryRecap(cap >> 1);
+  const hasMore = collect(index, postingCount);
+  memoryRecap(cap);
+  return hasMore;
+}
+
+function isDue(index: SearchIndex): bool {
+  return index.documents.garbageSize > (index.documents.liveSize >> 1) + GARBAGE_SLACK;
+}
+
+function collect(index: SearchIndex, postingCount: u32): bool {
   const documents = index.documents;
   if (!index.collection) {
-    if (documents.garbageSize <= (documents.liveSize >> 1) + GARBAGE_SLACK) return false;
     if (!collectionStart(index, documents.live, documents.limit)) return false;
     documents.garbageSize = 0;
   }
@@ -39,7 +52,7 @@ export function indexCollect(handle: u32, postingCount: u32): bool {
   index.releaseScratch();
   if (index.collection.term) return hasMemory;
   finish(index);
-  return documents.garbageSize > (documents.liveSize >> 1) + GARBAGE_SLACK;
+  return isDue(index);
 }
 
 /** Starts a collection that keeps number 0 and those in a bitmap of `limit` bits; false if out of memory. */

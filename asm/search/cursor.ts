@@ -174,10 +174,11 @@ export class Cursor {
       if (doc > this.lastOf(this.term.blockCount)) return false;
       this.load(this.blockOf(doc));
     }
+    // Four at a time. The last posting is not below `doc`, so the words behind it do not matter.
     let at: u32 = this.doc(this.at) > doc ? 0 : this.at;
-    while (at + 8 < this.count && this.doc(at + 8) <= doc) at += 8;
-    while (this.doc(at) < doc) at++;
-    this.at = at;
+    let found: u32 = 0;
+    for (; found == 0; at += 4) found = i32x4.bitmask(i32x4.ge_u(v128.load(this.docs + (at << 2)), i32x4.splat(doc)));
+    this.at = at - 4 + ctz(found);
     return true;
   }
 

@@ -10,12 +10,14 @@
  */
 import { bytesCompare } from "../base/bytes";
 import { allocTable, free } from "../base/memory";
-import { allocZeroed, grown, insertWord, removeWord, wordAt } from "./arrays";
-import { Names } from "./names";
+import { allocZeroed, grown, insertWord, removeWord, touch, wordAt } from "./arrays";
+import { hashOf, Names } from "./names";
 import { Term } from "./postings";
 
 const SLOT_BITS: u32 = 8;
 const CHUNK_TERMS: u32 = (1 << SLOT_BITS) - 1;
+/** A walk loads this many terms at once. */
+const READ_AHEAD: u32 = 16;
 
 @unmanaged
 class Chunk {
@@ -27,6 +29,13 @@ class Chunk {
 
   @inline term(slot: u32): Term {
     return changetype<Term>(wordAt(this.terms, slot));
+  }
+
+  touchTerms(slot: u32, end: u32): void {
+    for (; slot < end; slot++) {
+      touch(changetype<u32>(this.term(slot)));
+      touch(this.term(slot).text);
+    }
   }
 
   /** Moves the terms from a slot on to the end of another chunk. */
@@ -91,8 +100,10 @@ export class Dictionary {
   }
 
   @inline next(place: u32): u32 {
-    const isLast = (place & CHUNK_TERMS) + 1 == this.chunk(place >> SLOT_BITS).count;
-    return (isLast ? place | CHUNK_TERMS : place) + 1;
+    const chunk = this.chunk(place >> SLOT_BITS);
+    const slot = (place & CHUNK_TERMS) + 1;
+    if (slot % READ_AHEAD == 0) chunk.touchTerms(slot, min(slot + READ_AHEAD, chunk.count));
+    return (slot == chunk.count ? place | CHUNK_TERMS : place) + 1;
   }
 
   /** The number of terms before a place. */
@@ -124,9 +135,9 @@ export class Dictionary {
   }
 
   /** The term with this text, which is added if it is new; null if out of memory. */
-  intern(text: u32, length: u32): Term {
+  intern(text: u32, length: u32, hash: u32 = hashOf(text, length)): Term {
     const count = this.names.count;
-    const record = this.names.intern(text, length);
+    const record = this.names.intern(text, length, hash);
     if (this.names.count == count || this.insert(this.seek(text, length), record)) return changetype<Term>(record);
     this.names.remove(record);
     return changetype<Term>(0);

@@ -19,7 +19,7 @@ export { crc32c } from "../base/crc32c";
 export { geoEncode } from "../types/zset/geo/hash";
 export { indexFree, indexInput, indexNew } from "./search_index";
 export { indexCollect } from "./collector";
-export { documentRemove, putAbort, putBegin, putBox, putEnd, putNumber, putToken } from "./indexer";
+export { documentRemove, putAbort, putBegin, putBox, putEnd, putNumber, putTokens } from "./indexer";
 export * from "./inspect";
 export { indexLoad, indexSave } from "./state";
 export {

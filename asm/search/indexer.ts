@@ -1,5 +1,5 @@
 /**
- * Adds and removes documents. The host calls `putBegin`, then `putToken`, `putNumber` and
+ * Adds and removes documents. The host calls `putBegin`, then `putTokens`, `putNumber` and
  * `putBox` in any order, then `putEnd`. It calls `putAbort` instead when one of them
  * reports that memory has run out. The document becomes live only in `putEnd`, so the
  * parts of a failed one are ordinary garbage.
@@ -7,8 +7,9 @@
  *   scratch: | groups by term (hash table) | Group ... | Token ... | positions of one group |
  */
 import { usedBytes } from "../base/memory";
-import { setWord, wordAt } from "./arrays";
+import { setWord, touch, wordAt } from "./arrays";
 import { indexCollect } from "./collector";
+import { hashOf } from "./names";
 import { Term } from "./postings";
 import { Posting, postingsAppend } from "./postings_writer";
 import { SearchIndex } from "./search_index";
@@ -16,7 +17,29 @@ import { SearchIndex } from "./search_index";
 /** Postings that the collector rewrites for each that is added or removed. */
 const COLLECTION_PACE: u32 = 16;
 
-/** An occurrence of a term. */
+/**
+ * An occurrence of a term as the host writes it, followed by the term and padding to four
+ * bytes. A term's positions must ascend. A tag has a frequency of 0 and no position.
+ */
+@unmanaged
+class Occurrence {
+  length: u32;
+  position: u32;
+  frequency: u32;
+  mask: u32;
+  /** The host leaves this blank. */
+  hash: u32;
+
+  @inline get text(): u32 {
+    return changetype<u32>(this) + offsetof<Occurrence>();
+  }
+
+  @inline get next(): Occurrence {
+    return changetype<Occurrence>(this.text + (this.length + 3 & ~3));
+  }
+}
+
+/** A position of a group's term. */
 @unmanaged
 class Token {
   position: u32;
@@ -88,26 +111,49 @@ function groupOf(term: Term): Group {
   return group;
 }
 
-/**
- * Adds an occurrence of the term in the input. A term's positions must ascend. A tag has
- * a frequency of 0 and no position.
- */
-export function putToken(length: u32, position: u32, frequency: u32, mask: u32): bool {
+/** Adds the `Occurrence`s in the first bytes of the input. */
+export function putTokens(bytes: u32): bool {
   const index = draft.index;
+  const names = index.dictionary.names;
+  const first = changetype<Occurrence>(index.input);
+  const end = changetype<Occurrence>(index.input + bytes);
+  // Most of the time goes to cache misses, so each level of the lookups is loaded for all at once.
+  for (let each = first; each != end; each = each.next) each.hash = hashOf(each.text, each.length);
+  for (let each = first; each != end; each = each.next) touch(names.bucketOf(each.hash));
+  for (let each = first; each != end; each = each.next) touchTerm(load<Term>(names.bucketOf(each.hash)));
+  for (let each = first; each != end; each = each.next) {
+    const term = load<Term>(names.bucketOf(each.hash));
+    touch(term.tail + term.tailBytes);
+    touchTerm(changetype<Term>(term.next));
+  }
   const usedBefore = usedBytes();
-  const term = index.dictionary.intern(index.input, length);
+  let each = first;
+  while (each != end && addToken(each)) each = each.next;
   index.postingBytes += usedBytes() - usedBefore;
+  return each == end;
+}
+
+/** A null term may be touched too: it reads as zeroes. */
+// @ts-ignore: decorator
+@inline
+function touchTerm(term: Term): void {
+  touch(changetype<u32>(term));
+  touch(term.text);
+}
+
+function addToken(occurrence: Occurrence): bool {
+  const term = draft.index.dictionary.intern(occurrence.text, occurrence.length, occurrence.hash);
   if (!term) return false;
   const group = groupOf(term);
-  group.mask |= mask;
-  if (frequency == 0) return true;
+  group.mask |= occurrence.mask;
+  if (occurrence.frequency == 0) return true;
   const token = changetype<Token>(draft.nextToken);
   draft.nextToken += offsetof<Token>();
-  token.position = group.tokenCount == 0 ? position : max(position, group.lastToken.position);
+  token.position = max(occurrence.position, group.tokenCount == 0 ? 0 : group.lastToken.position);
   token.previous = group.lastToken;
   group.lastToken = token;
   group.tokenCount++;
-  group.frequency = <u32>min<u64>(<u64>group.frequency + frequency, u32.MAX_VALUE);
+  group.frequency = <u32>min<u64>(<u64>group.frequency + occurrence.frequency, u32.MAX_VALUE);
   return true;
 }
 
@@ -128,6 +174,7 @@ export function putEnd(keyLength: u32, documentLength: u32): u32 {
   let frequencyMax: u32 = 0;
   let appended: u32 = 0;
   posting.documentLength = documentLength;
+  for (let i: u32 = 0; i < draft.groupCount; i++) touch(draft.group(i).term.tail + draft.group(i).term.tailBytes);
   for (; appended < draft.groupCount && append(draft.group(appended)); appended++) {
     frequencyMax = max(frequencyMax, draft.group(appended).frequency);
   }

@@ -12,6 +12,10 @@ import { allocTable, free } from "../base/memory";
 import { siphash } from "../base/siphash";
 import { allocZeroed, grown, setWord, wordAt } from "./arrays";
 
+export function hashOf(text: u32, length: u32): u32 {
+  return <u32>siphash(text, length);
+}
+
 @unmanaged
 export class Name {
   next: u32;
@@ -43,12 +47,15 @@ export class Names {
     free(changetype<u32>(this));
   }
 
-  /** The address of the link to the record of this name, or of the empty link where it belongs. */
-  private linkTo(text: u32, length: u32): u32 {
+  /** The address of the link to the first record of a hash's chain. */
+  @inline bucketOf(hash: u32): u32 {
     const mask = u32.MAX_VALUE >> clz(this.bucketCount);
-    let bucket = <u32>siphash(text, length) & mask;
-    if (bucket >= this.bucketCount) bucket &= mask >> 1;
-    let link = this.buckets + (bucket << 2);
+    return this.buckets + ((hash & mask >> <u32>((hash & mask) >= this.bucketCount)) << 2);
+  }
+
+  /** The address of the link to the record of this name, or of the empty link where it belongs. */
+  private linkTo(text: u32, length: u32, hash: u32 = hashOf(text, length)): u32 {
+    let link = this.bucketOf(hash);
     for (let record = load<u32>(link); record != 0; record = load<u32>(link)) {
       const isFound = changetype<Name>(record).length == length &&
         bytesEqual(record + this.textOffset, text, length);
@@ -63,8 +70,8 @@ export class Names {
   }
 
   /** The record of this name. If there is none, one is added with zeroed fields; 0 if out of memory. */
-  intern(text: u32, length: u32): u32 {
-    const link = this.linkTo(text, length);
+  intern(text: u32, length: u32, hash: u32 = hashOf(text, length)): u32 {
+    const link = this.linkTo(text, length, hash);
     if (load<u32>(link) != 0) return load<u32>(link);
     const record = allocTable(this.textOffset + length);
     if (record == 0) return 0;

@@ -65,7 +65,7 @@ export function postingsAppend(term: Term, posting: Posting): bool {
     previous = position;
   }
   const bytesBefore = term.tailBytes;
-  const sparsity = <u32>min<u64>(<u64>posting.documentLength * SPARSITY_SCALE / posting.frequency, u16.MAX_VALUE);
+  const sparsity = min<u32>(min<u32>(posting.documentLength, 1 << 24) * SPARSITY_SCALE / posting.frequency, u16.MAX_VALUE);
   if (bytesBefore == 0 || sparsity < term.sparsityMin) term.sparsityMin = <u16>sparsity;
   if (posting.frequency > term.frequencyMax) term.frequencyMax = <u16>min<u32>(posting.frequency, u16.MAX_VALUE);
   term.tailBytes = at - term.tail;

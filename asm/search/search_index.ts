@@ -51,6 +51,7 @@ export class SearchIndex {
   input: u32;
   /** Working memory for one call, or for the calls that add one document. */
   scratch: u32;
+  scratchBytes: u32;
   collectionCount: u32;
   /** Counts the changes, which invalidate cursors. */
   version: u64;
@@ -68,15 +69,19 @@ export class SearchIndex {
 
   /** Makes the scratch area at least this large and keeps its contents; false if out of memory. */
   reserveScratch(bytes: u64): bool {
+    if (bytes <= <u64>this.scratchBytes) return true;
     const scratch = grown(this.scratch, bytes);
-    if (scratch != 0) this.scratch = scratch;
-    return scratch != 0;
+    if (scratch == 0) return false;
+    this.scratch = scratch;
+    this.scratchBytes = capacityOf(scratch);
+    return true;
   }
 
   releaseScratch(): void {
-    if (capacityOf(this.scratch) <= SCRATCH_BYTES_KEPT) return;
+    if (this.scratchBytes <= SCRATCH_BYTES_KEPT) return;
     free(this.scratch);
     this.scratch = 0;
+    this.scratchBytes = 0;
   }
 
   /** A cursor on a term, which is valid until this is called again. */

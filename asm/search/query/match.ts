@@ -34,7 +34,7 @@ export function matchNode(query: Query, node: Node, candidates: u32): bool {
 function evaluate(query: Query, node: Node, candidates: u32): bool {
   switch (node.kind) {
     case PLAN_TERM:
-      return matchTerm(changetype<TermNode>(node), query.base, candidates);
+      return matchTerm(changetype<TermNode>(node), query.base, query.end, candidates);
     case PLAN_AND:
       return matchIntersection(query, node, candidates);
     case PLAN_OR:
@@ -62,8 +62,8 @@ function matchIntersection(query: Query, node: Node, candidates: u32): bool {
     candidates = child.bits;
   }
   const bits = node.bits;
-  if (node.slop < 0) return windowCopy(bits, candidates);
   windowCopy(bits, candidates);
+  if (node.slop < 0) return true;
   let hasMatches = false;
   for (let offset = nextBit(bits, 0); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
     if (isWithinSlop(query, node, offset)) hasMatches = true;
@@ -82,8 +82,8 @@ function matchUnion(query: Query, node: Node, candidates: u32): bool {
   return hasMatches;
 }
 
-function matchTerm(node: TermNode, base: u32, candidates: u32): bool {
-  if (node.nextDoc >= base + WINDOW) return false;
+function matchTerm(node: TermNode, base: u32, end: u32, candidates: u32): bool {
+  if (node.nextDoc >= end) return false;
   const cursor = node.cursor;
   let isCleared = false;
   let offset = nextBit(candidates, 0);
@@ -92,13 +92,13 @@ function matchTerm(node: TermNode, base: u32, candidates: u32): bool {
       node.nextDoc = u32.MAX_VALUE;
       break;
     }
-    if (cursor.doc(cursor.at) < base + WINDOW) {
+    if (cursor.doc(cursor.at) < end) {
       if (!isCleared) windowClear(node.bits);
       isCleared = true;
-      markPostings(cursor, node.bits, base, node.fieldMask);
+      markPostings(cursor, node.bits, base, end, node.fieldMask);
     }
     const last = cursor.doc(cursor.at);
-    if (last >= base + WINDOW) {
+    if (last >= end) {
       node.nextDoc = last;
       break;
     }
@@ -110,9 +110,9 @@ function matchTerm(node: TermNode, base: u32, candidates: u32): bool {
 
 /**
  * Sets the bits of the loaded postings from `at` on, which must be ahead of all bits that
- * are set. The cursor stops at the first posting behind the window, or else at the last.
+ * are set. The cursor stops at the first posting from `end` on, or else at the last.
  */
-function markPostings(cursor: Cursor, bits: u32, base: u32, fieldMask: u32): void {
+function markPostings(cursor: Cursor, bits: u32, base: u32, end: u32, fieldMask: u32): void {
   const block = cursor.block;
   const count = cursor.count;
   const checksFields = fieldMask != u32.MAX_VALUE &&
@@ -123,7 +123,7 @@ function markPostings(cursor: Cursor, bits: u32, base: u32, fieldMask: u32): voi
   let word = load<u64>(bits + (wordIndex << 3));
   for (; at < count; at++) {
     const offset = cursor.doc(at) - base;
-    if (offset >= WINDOW) break;
+    if (offset >= end - base) break;
     if (checksFields && (cursor.maskAt(at) & fieldMask) == 0) continue;
     word = word & -<u64>(offset >> 6 == wordIndex) | <u64>1 << offset;
     wordIndex = offset >> 6;

@@ -12,7 +12,7 @@ import { Column } from "../column";
 import { PLAN_AND, PLAN_EXPANSION, PLAN_OR } from "../constants";
 import { Cursor, CURSOR_BYTES } from "../cursor";
 import { Scan, SearchIndex } from "../search_index";
-import { bitmapBytes, hasBit, setBit, WINDOW_BYTES } from "../window";
+import { bitmapBytes, hasBit, setBit, WINDOW, WINDOW_BYTES } from "../window";
 import { latitudeBound } from "./geo";
 import { TopK } from "./top_k";
 
@@ -21,6 +21,10 @@ export const PLAN_TERM: u32 = 6;
 export const PLAN_RANGE: u32 = 7;
 export const PLAN_CIRCLE: u32 = 8;
 export const PLAN_SET: u32 = 9;
+
+/** Documents are evaluated in spans in which all nodes together expect this many matches. */
+const SPAN_MATCHES: u64 = 1 << 18;
+const SPAN_MIN: u64 = 16;
 
 @unmanaged
 export class Node {
@@ -56,7 +60,7 @@ export class Node {
 export class TermNode extends Node {
   fieldMask: u32;
   textLength: u32;
-  /** The term has no posting between the current window and this number. */
+  /** The term has no posting between the current candidates and this number. */
   nextDoc: u32;
 
   @inline get cursor(): Cursor {
@@ -108,6 +112,10 @@ export class Query extends Scan {
   scorer: u32;
   /** The first document number of the current window. */
   base: u32;
+  /** The end of the candidates, which for an expensive query is before that of the window. */
+  end: u32;
+  /** The most documents to evaluate at once. */
+  span: u32;
   matchCount: u32;
   /** Whether the host is asked about every match, or only about those from `startLimit` on. */
   asksHost: bool;
@@ -156,7 +164,7 @@ export function planAddChild(parentAddress: u32, childAddress: u32): void {
   } else if (parent.kind == PLAN_AND) {
     parent.estimate = min(parent.estimate, child.estimate);
     let link = parentAddress + offsetof<Node>("rarestChild");
-    while (load<u32>(link) != 0 && load<Node>(link).estimate <= child.estimate) {
+    while (load<u32>(link) != 0 && load<Node>(link).estimate < child.estimate) {
       link = load<u32>(link) + offsetof<Node>("nextRarest");
     }
     child.nextRarest = load<Node>(link);
@@ -211,10 +219,14 @@ export function planSet(query: u32, idCount: u32): u32 {
 /** Points the nodes at the index as it is now; false if out of memory. */
 export function bindNodes(query: Query): bool {
   const index = query.index;
+  let matchCount: u64 = 1;
   for (let node = query.nodes; node; node = node.nextInQuery) {
+    matchCount += node.estimate;
     if (node.kind == PLAN_TERM) bindTerm(index, changetype<TermNode>(node));
     else if (node.kind == PLAN_SET && !bindSet(index, changetype<SetNode>(node))) return false;
   }
+  const span = SPAN_MATCHES * index.documents.limit / matchCount;
+  query.span = <u32>min<u64>(max<u64>(span, SPAN_MIN), WINDOW);
   query.version = index.version;
   return true;
 }

@@ -5,10 +5,13 @@
  *
  *   scratch: | Run, one per child with positions | the positions of the runs |
  */
-import { capacityOf, sortWords } from "../arrays";
+import { sortWords } from "../arrays";
 import { PLAN_AND, PLAN_NOT, PLAN_OR } from "../constants";
 import { addEffort } from "../cursor";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
+
+/** A query that needs more for the positions in one document fails for lack of memory. */
+const POSITION_BYTES_MAX: u64 = 256 << 20;
 
 /** The ascending positions of a child that have not been passed, as offsets into the scratch area. */
 @unmanaged
@@ -25,15 +28,17 @@ function runAt(scratch: u32, index: u32): Run {
 
 /** Writes the positions of a node at the offset `end` of the scratch area, and returns their end. */
 function gather(query: Query, node: Node, offset: u32, end: u32): u32 {
-  if (node.kind == PLAN_TERM) {
-    const cursor = changetype<TermNode>(node).cursor;
-    cursor.seek(query.base + offset);
-    const count = cursor.positionCountAt(cursor.at);
-    if (!reserve(query, <u64>end + (<u64>count << 2))) return end;
-    cursor.readPositions(cursor.at, query.index.scratch + end);
-    addEffort(8 + count);
-    return end + (count << 2);
-  }
+  if (node.kind != PLAN_TERM) return gatherChildren(query, node, offset, end);
+  const cursor = changetype<TermNode>(node).cursor;
+  cursor.seek(query.base + offset);
+  const count = cursor.positionCountAt(cursor.at);
+  if (!reserve(query, <u64>end + (<u64>count << 2))) return end;
+  cursor.readPositions(cursor.at, query.index.scratch + end);
+  addEffort(8 + count);
+  return end + (count << 2);
+}
+
+function gatherChildren(query: Query, node: Node, offset: u32, end: u32): u32 {
   if (node.kind == PLAN_NOT) return end;
   const start = end;
   let isSorted = true;
@@ -51,7 +56,8 @@ function gather(query: Query, node: Node, offset: u32, end: u32): u32 {
 // @ts-ignore: decorator
 @inline
 function reserve(query: Query, bytes: u64): bool {
-  if (bytes <= <u64>capacityOf(query.index.scratch) || query.index.reserveScratch(bytes)) return true;
+  if (bytes <= <u64>query.index.scratchBytes) return true;
+  if (bytes <= POSITION_BYTES_MAX && query.index.reserveScratch(bytes)) return true;
   query.isOutOfMemory = true;
   return false;
 }
@@ -112,9 +118,20 @@ function hasSpan(scratch: u32, count: u32, spanMax: u64): bool {
       greatest = max(greatest, position);
     }
     const span = greatest - load<u32>(scratch + lowest.at);
-    if (span != 0 && <u64>span <= spanMax) return true;
+    if (span == 0 ? hasLaterPosition(scratch, count, greatest, spanMax) : <u64>span <= spanMax) return true;
     if ((lowest.at += 4) == lowest.end) return false;
   }
+}
+
+/** Whether a run has a position after the one at which all of them are, within a span. */
+function hasLaterPosition(scratch: u32, count: u32, position: u32, spanMax: u64): bool {
+  for (let i: u32 = 0; i < count; i++) {
+    const run = runAt(scratch, i);
+    let at = run.at;
+    while (at < run.end && load<u32>(scratch + at) == position) at += 4;
+    if (at < run.end && <u64>(load<u32>(scratch + at) - position) <= spanMax) return true;
+  }
+  return false;
 }
 
 /**

@@ -15,7 +15,7 @@ import { Hit, TopK } from "./top_k";
 @external("host", "accepts")
 declare function hostAccepts(id: u32): bool;
 
-const STEP_EFFORT_MAX: u32 = 400_000;
+const STEP_EFFORT_MAX: u32 = 250_000;
 /** The effort of a call to the host. */
 const HOST_EFFORT: u32 = 100;
 /** A step of a query without a limit ends when it has this many hits. */
@@ -82,8 +82,9 @@ export function queryStep(handle: u32, root: u32): u32 {
   while (query.position < documents.limit && effort < STEP_EFFORT_MAX && !query.isOutOfMemory) {
     if (query.hits.limit < 0 && query.hits.count >= BATCH_HITS) break;
     query.base = query.position & ~(WINDOW - 1);
+    query.end = min(query.base + WINDOW, query.position + query.span);
     if (matchWindow(query)) collectWindow(query);
-    query.position = min(query.base + WINDOW, documents.limit);
+    query.position = min(query.end, documents.limit);
   }
   resetEffort();
   query.index.releaseScratch();
@@ -95,10 +96,11 @@ function matchWindow(query: Query): bool {
   const documents = query.index.documents;
   const base = query.base;
   let candidates = documents.live + (base >> 3);
-  if (query.position != base) {
+  if (query.end - query.position != WINDOW) {
     windowCopy(CANDIDATES, candidates);
     candidates = CANDIDATES;
     for (let offset = query.position - base; offset != 0;) clearBit(candidates, --offset);
+    for (let offset = query.end - base; offset < WINDOW; offset++) clearBit(candidates, offset);
   }
   if (!matchNode(query, query.root, candidates)) return false;
   const bits = query.root.bits;

@@ -67,7 +67,7 @@ function boundNode(query: Query, node: Node, factor: f64): f64 {
   let bound: f64 = 0;
   if (node.kind == PLAN_TERM) {
     const cursor = changetype<TermNode>(node).cursor;
-    const last = cursor.blockOf(query.base + WINDOW - 1);
+    const last = cursor.blockOf(query.end - 1);
     for (let block = cursor.blockOf(query.base); block <= last; block++) {
       bound = max(bound, factor * blockBound(query, cursor.term, block));
     }
@@ -143,7 +143,7 @@ function addTermScores(query: Query, node: TermNode, factor: f64, boundMin: f64)
       cursor.seek(base + offset);
       for (let at = cursor.at; at < cursor.count; at++) {
         const doc = cursor.doc(at);
-        if (doc - base >= WINDOW) break;
+        if (doc >= query.end) break;
         if (hasBit(bits, doc - base)) addToSum(doc - base, factor * leafScore(query, cursor.frequencyAt(at), doc));
       }
       addEffort(2 * (cursor.count - cursor.at));

@@ -3,6 +3,7 @@
  * Methods throw `OutOfMemory`, and work that is resumed after `free` throws `SearchError`.
  */
 
+import { CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import type { SearchCore } from "../../core/search.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
@@ -69,12 +70,16 @@ export class Index {
         each.beforeUpdate(oldId);
       }
     }
+    // Writes leave headroom in the module for queries and garbage collection.
+    this.#store.x.memoryCap(CAP_DATA);
     try {
       const id = putDocument(this.#store, key, document);
       if (oldId === 0) { for (const each of executions) each.afterAdd(id); }
     } catch (error) {
       this.remove(key);
       throw error;
+    } finally {
+      this.#store.x.memoryCap(CAP_NONE);
     }
   }
 

@@ -84,8 +84,8 @@ export class Store {
   }
 
   /** Writes two byte strings to the input area, and returns their length. */
-  write(prefix: string, text: string): number {
-    let at = this.input(prefix.length + text.length);
+  write(prefix: string, text: string, offset = 0): number {
+    let at = this.input(offset + prefix.length + text.length) + offset;
     const { u8 } = this.core;
     for (let i = 0; i < prefix.length; i++) u8[at++] = prefix.charCodeAt(i);
     for (let i = 0; i < text.length; i++) u8[at++] = text.charCodeAt(i);

@@ -15,6 +15,46 @@ const DOCUMENT_LENGTH_MAX = 0xffff_ffff;
 /** The share of a field's weight that a stem has. */
 const STEM_WEIGHT = 0.2;
 
+/** The size of the module's `Occurrence`, and that of a batch of them. */
+const OCCURRENCE_BYTES = 20;
+const BATCH_BYTES = 2048;
+
+/** Collects occurrences of terms in the input area, so that the module can look them up together. */
+class TokenBatch {
+  readonly #store: Store;
+  #bytes = 0;
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  add(
+    namespace: string,
+    term: string,
+    position: number,
+    frequency: number,
+    mask: number,
+  ): void {
+    const store = this.#store;
+    const length = namespace.length + term.length;
+    const bytes = OCCURRENCE_BYTES + (length + 3 & ~3);
+    if (this.#bytes + bytes > BATCH_BYTES) this.flush();
+    const at = store.input(Math.max(bytes, BATCH_BYTES)) + this.#bytes;
+    const { u32 } = store.core;
+    u32[at >>> 2] = length;
+    u32[(at >>> 2) + 1] = position;
+    u32[(at >>> 2) + 2] = frequency;
+    u32[(at >>> 2) + 3] = mask;
+    store.write(namespace, term, this.#bytes + OCCURRENCE_BYTES);
+    this.#bytes += bytes;
+  }
+
+  flush(): void {
+    allocated(this.#store.x.putTokens(this.#bytes));
+    this.#bytes = 0;
+  }
+}
+
 /**
  * Makes a document the value of a key, and returns the key's id. After `OutOfMemory`, the
  * key has its old value, or the new one with only some of its vectors.
@@ -31,9 +71,11 @@ export function putDocument(
   allocated(x.putBegin(store.handle, tokenCount));
   let id: number;
   try {
+    const batch = new TokenBatch(store);
     let length = 0;
-    for (const text of document.texts) length += putText(store, text);
-    putTags(store, document);
+    for (const text of document.texts) length += putText(store, batch, text);
+    putTags(store, batch, document);
+    batch.flush();
     putColumns(store, document);
     length = Math.min(length, DOCUMENT_LENGTH_MAX);
     id = allocated(x.putEnd(store.write("", key), length));
@@ -55,7 +97,11 @@ function frequencyOf(weight: number): number {
 }
 
 /** Returns the field's share of the document's length. */
-function putText(store: Store, { field, terms, positions }: TextValue): number {
+function putText(
+  store: Store,
+  batch: TokenBatch,
+  { field, terms, positions }: TextValue,
+): number {
   const { words, markedWords, mask } = store.layout.textScopes[field.position];
   const wordFrequency = frequencyOf(field.weight);
   const stemFrequency = frequencyOf(field.weight * STEM_WEIGHT);
@@ -64,24 +110,31 @@ function putText(store: Store, { field, terms, positions }: TextValue): number {
     const term = terms[i];
     const isWord = !isMarked(term);
     const frequency = term[0] === STEM_MARK ? stemFrequency : wordFrequency;
-    const bytes = store.write(isWord ? words : markedWords, term);
-    allocated(store.x.putToken(bytes, positions[i], frequency, mask));
+    batch.add(
+      isWord ? words : markedWords,
+      term,
+      positions[i],
+      frequency,
+      mask,
+    );
     if (isWord) length += frequency;
   }
   return length;
 }
 
 /** Adds the tags, and a term for each missing field. */
-function putTags(store: Store, document: AnalyzedDocument): void {
-  const put = (namespace: string, tag: string) =>
-    allocated(store.x.putToken(store.write(namespace, tag), 0, 0, 1));
+function putTags(
+  store: Store,
+  batch: TokenBatch,
+  document: AnalyzedDocument,
+): void {
   for (const { field, values } of document.tags) {
     const namespace = tagNamespace(field);
-    for (const value of values) put(namespace, value);
+    for (const value of values) batch.add(namespace, value, 0, 0, 1);
   }
   for (const field of store.schema.fields) {
     if (field.indexesMissing && !hasField(document, field)) {
-      put(missingTerm(field), "");
+      batch.add(missingTerm(field), "", 0, 0, 1);
     }
   }
 }

@@ -107,6 +107,8 @@ class Entry {
 interface Result {
   score: number;
   positions: number[];
+  /** The positions of the terms that are scored: of a pattern's, only the first. */
+  scored?: number[];
   /** Those of an intersection or union that match. */
   children?: Result[];
 }
@@ -165,7 +167,7 @@ export class Model {
       : scorer === "TFIDF"
       ? Math.max(0, ...frequencies)
       : entry.length;
-    const lists = children.map(({ positions }) => positions).filter((list) =>
+    const lists = children.map(({ scored = [] }) => scored).filter((list) =>
       list.length > 0
     );
     const squares = lists.slice(1).reduce(
@@ -217,10 +219,11 @@ export class Model {
       (fields?.some((field) => each.fields.includes(field)) ?? true)
     ).sort(([a], [b]) => a < b ? -1 : 1);
     if (found.length === 0) return undefined;
-    const [term, { frequency }] = found[0];
+    const [term, { frequency, positions: scored }] = found[0];
     const positions = found.flatMap(([, each]) => each.positions);
     return {
       score: this.#leaf(entry, frequency, this.#counts.get(term)),
+      scored,
       positions,
     };
   }
@@ -238,6 +241,7 @@ export class Model {
     return {
       score,
       positions: children.flatMap(({ positions }) => positions),
+      scored: children.flatMap(({ scored = [] }) => scored),
       children,
     };
   }

@@ -1,0 +1,151 @@
+/** Indexes and queries of unusual size. */
+import { strict as assert } from "node:assert";
+import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
+import type { Index } from "../../../../src/search/engine/mod.ts";
+import { PLAN_NODES_MAX } from "../../../../src/search/engine/planner.ts";
+import type { QueryNode } from "../../../../src/search/model/query.ts";
+import type { TextField } from "../../../../src/search/model/schema.ts";
+import { newSearchCore } from "../../../_support/search_core.ts";
+import {
+  ALL,
+  body,
+  color,
+  documentOf,
+  fieldOf,
+  finish,
+  newIndex,
+  termOf,
+  textOf,
+} from "./_documents.ts";
+
+function search(index: Index, root: QueryNode, limit = 1000) {
+  return finish(
+    index.search({ root, knn: undefined }, { scorer: "BM25STD", limit }),
+  );
+}
+
+function keysOf(index: Index, root: QueryNode): string[] {
+  return search(index, root).hits.map(({ key }) => key).sort();
+}
+
+function phraseOf(...words: string[]): QueryNode {
+  return {
+    kind: "and",
+    weight: 1,
+    slop: 0,
+    isInOrder: true,
+    children: words.map((word) => termOf(word)),
+  };
+}
+
+Deno.test("a pattern expands to the first 200 terms that documents have, and reports the rest", () => {
+  const index = newIndex();
+  for (let i = 1000; i < 1210; i++) {
+    index.put(`k${i}`, documentOf({ texts: [textOf(body, [`w${i}`])] }));
+  }
+  assert.equal(keysOf(index, termOf("w", "prefix")).at(-1), "k1199");
+  assert.equal(search(index, termOf("w", "prefix")).isTruncated, true);
+  for (let i = 1000; i < 1010; i++) index.remove(`k${i}`);
+  const { total, isTruncated } = search(index, termOf("w", "prefix"));
+  assert.deepEqual([total, isTruncated], [200, false]);
+});
+
+Deno.test("a query with too many nodes is refused and freed", () => {
+  const core = newSearchCore();
+  const index = newIndex(core);
+  const children = Array.from({ length: PLAN_NODES_MAX }, () => ALL);
+  assert.throws(
+    () => search(index, { kind: "or", weight: 1, children }),
+    /Query is too large/,
+  );
+  assert(core.usedBytes < 10_000);
+});
+
+Deno.test("each of 70 text fields can be searched by itself, and phrases span them", () => {
+  const fields = Array.from(
+    { length: 70 },
+    (_, at) => fieldOf<TextField>(at, "TEXT"),
+  );
+  const index = newIndex(newSearchCore(), fields);
+  for (const field of fields) {
+    index.put(field.name, documentOf({ texts: [textOf(field, ["word"])] }));
+  }
+  index.put(
+    "both",
+    documentOf({
+      texts: [textOf(fields[31], ["a"]), textOf(fields[32], ["b"], 2)],
+    }),
+  );
+  for (const field of fields) {
+    assert.deepEqual(
+      keysOf(index, { ...termOf("word"), fields: [field] } as QueryNode),
+      [field.name],
+    );
+  }
+  assert.equal(search(index, termOf("wo", "prefix")).total, 70);
+  assert.deepEqual(keysOf(index, phraseOf("a", "b")), ["both"]);
+});
+
+Deno.test("long keys, long tags and documents of many words are indexed", () => {
+  const index = newIndex();
+  const [key, tag] = ["k".repeat(1 << 20), "\xff\0".repeat(1 << 19)];
+  const words = Array.from(
+    { length: 300_000 },
+    (_, at) => at === 299_998 ? "rare" : "word",
+  );
+  index.put(
+    key,
+    documentOf({
+      texts: [textOf(body, words)],
+      tags: [{ field: color, values: [tag, ""] }],
+    }),
+  );
+  for (let i = 0; i < 130; i++) {
+    index.put(`k${i}`, documentOf({ texts: [textOf(body, ["word", "rare"])] }));
+  }
+  assert(index.load(index.save()));
+  assert(keysOf(index, phraseOf("word", "rare", "word")).join() === key);
+  assert(finish(index.tagValues(color)).join() === `,${tag}`);
+  assert(index.remove(key));
+});
+
+Deno.test("top-k finds a document that is only slightly better, far behind the others", () => {
+  const index = newIndex();
+  for (let i = 0; i < 20_000; i++) {
+    const filler = Array.from(
+      { length: i === 17_000 ? 19 : 20 + i % 3 },
+      () => "filler",
+    );
+    index.put(
+      `k${i}`,
+      documentOf({ texts: [textOf(body, ["word", ...filler])] }),
+    );
+  }
+  const { total, hits } = search(index, termOf("word"), 2);
+  assert.deepEqual([total, ...hits.map(({ key }) => key)], [
+    20_000,
+    "k17000",
+    "k0",
+  ]);
+});
+
+Deno.test("a full module answers queries, and takes documents again after removals", () => {
+  const core = newSearchCore();
+  core.x.memoryLimitPages(120);
+  const index = newIndex(core);
+  const put = (i: number) =>
+    index.put(
+      `k${i}`,
+      documentOf({ texts: [textOf(body, ["word", `w${i}`])] }),
+    );
+  let count = 0;
+  assert.throws(() => {
+    for (; count < 1e6; count++) put(count);
+  }, OutOfMemory);
+  assert.equal(search(index, phraseOf("word", "w1")).total, 1);
+  assert.equal(index.documentCount, count);
+  for (let i = 0; i < count - 10; i++) assert(index.remove(`k${i}`));
+  while (index.collectGarbage());
+  for (let i = 0; i < count / 2; i++) put(i);
+  assert.equal(search(index, termOf("word")).total, Math.ceil(count / 2) + 10);
+});
