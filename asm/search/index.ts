@@ -12,6 +12,7 @@ export {
   memoryUsed,
 } from "../base/memory";
 export { memoryCheck } from "../base/_memory_check";
+export { memoryDecay, memoryDueBytes, memoryDueStart, memoryReleased } from "../base/decay";
 export { memoryFailAfter } from "../base/memory_faults";
 export { setHashSeed } from "../base/siphash";
 export * from "./vector/exports";

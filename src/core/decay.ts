@@ -5,7 +5,7 @@ import type { ReleasePages } from "../base/interfaces.ts";
 /** The most that one system call releases. */
 const STEP_BYTES = 2 * 1024 * 1024;
 
-/** A WASM instance with the allocator: the core, or the LSM store's module. */
+/** A WASM instance with the allocator: the core, the LSM store's module or that of search. */
 export interface DecayingHeap {
   readonly x: {
     memoryDecay(seconds: number): void;
