@@ -100,6 +100,7 @@ export class Index {
     }
   }
 
+  /** All matches of a query among the keys that the index has now. */
   matches(query: Query, options: MatchOptions): Matches {
     const execution = this.#begin(query, options);
     return {

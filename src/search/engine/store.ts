@@ -72,6 +72,8 @@ export class Store {
     for (const index of this.vectors.values()) index.free();
     this.x.indexFree(this.#handle);
     this.#handle = 0;
+    // Work that is resumed must not write to the input area.
+    this.#inputBytes = -1;
   }
 
   /** The address of the module's input area, with room for so many bytes. */

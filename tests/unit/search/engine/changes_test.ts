@@ -131,6 +131,7 @@ Deno.test("abandoned queries are freed, and those of a freed index fail", () => 
     assert.throws(() => work.next(), SearchError);
   }
   matches.close();
+  assert.equal(core.x.memoryCheck(), 0);
 });
 
 Deno.test("endless updates with ever new terms and keys take bounded memory and numbers", () => {
