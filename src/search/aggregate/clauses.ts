@@ -11,6 +11,8 @@ import type { ApplyStep, FilterStep, GroupStep, SortKey } from "./steps.ts";
 /** Each step is a frame on the stack. */
 const CLAUSES_MAX = 256;
 const SORT_KEYS_MAX = 8;
+/** The paths of one `LOAD` or `RETURN`. */
+const PATHS_MAX = 2048;
 /** The properties and the reducers of one `GROUPBY`, each. */
 const GROUP_ITEMS_MAX = 256;
 
@@ -154,7 +156,9 @@ export function parsePaths(
       }
       name = words.text(clause);
     }
-    paths.push({ path, name });
+    if (paths.push({ path, name }) > PATHS_MAX) {
+      throw new SearchError(`${clause} may have at most ${PATHS_MAX} fields`);
+    }
   }
   return paths;
 }

@@ -10,6 +10,8 @@ import type { LoadStep, Step } from "./steps.ts";
 
 /** The bytes of rows that a step handles between two pauses, however few the rows. */
 const BYTES_PER_PAUSE = 256 * 1024;
+/** The bytes that count for loading a property, even if it is missing. */
+const LOAD_COST_BYTES = 128;
 
 /** The surroundings of one query's steps. */
 export interface Context extends Resources {
@@ -36,14 +38,24 @@ export function pipe(
 function pipeStep(input: Rows, step: Step, context: Context): Rows {
   switch (step.kind) {
     case "load":
-      return filtered(input, context, (row) => context.load(row, step));
+      return filtered(
+        input,
+        context,
+        (row) => context.load(row, step),
+        LOAD_COST_BYTES * step.loads.length,
+      );
     case "filter":
-      return filtered(input, context, (row) => isTrue(valueOf(step, row)));
+      return filtered(
+        input,
+        context,
+        (row) => isTrue(valueOf(step, row)),
+        step.expression.length,
+      );
     case "apply":
       return filtered(input, context, (row) => {
         row.set(step.name, valueOf(step, row));
         return true;
-      });
+      }, step.expression.length);
     case "arrange":
       return arranged(input, step, context.budget);
     case "group":
@@ -57,17 +69,18 @@ function valueOf({ expression }: { expression: Expression }, row: Row): Value {
   );
 }
 
-/** The rows for which `visit` returns true. It may change them. */
+/** The rows for which `visit` returns true. It may change them, at a cost besides their size. */
 export function* filtered(
   input: Rows,
   context: Context,
   visit: (row: Row) => boolean,
+  costBytes = 0,
 ): Rows {
   let bytes = 0;
   for (const row of input) {
     if (row === undefined || visit(row)) yield row;
     else context.total--;
-    bytes = row === undefined ? 0 : bytes + row.bytes;
+    bytes = row === undefined ? 0 : bytes + row.bytes + costBytes;
     if (bytes > BYTES_PER_PAUSE) {
       bytes = 0;
       yield;

@@ -18,6 +18,8 @@ export { isTrue, type Value };
 export interface Expression {
   /** The names of the properties that it reads, without `@`. */
   readonly properties: readonly string[];
+  /** The length of its text, as a measure of its cost. */
+  readonly length: number;
   /** Takes the values of `properties`, undefined for those missing. Throws `SearchError`. */
   evaluate(values: readonly (Value | undefined)[]): Value;
 }
@@ -25,7 +27,7 @@ export interface Expression {
 /** The state of one evaluation. */
 interface Scope {
   readonly values: readonly (Value | undefined)[];
-  producedBytes: number;
+  processedBytes: number;
 }
 
 type Evaluator = (scope: Scope) => Value;
@@ -36,7 +38,8 @@ export function compileExpression(text: string): Expression {
   const root = compile(parseExpression(text), positions);
   return {
     properties: [...positions.keys()],
-    evaluate: (values) => root({ values, producedBytes: 0 }),
+    length: text.length,
+    evaluate: (values) => root({ values, processedBytes: 0 }),
   };
 }
 
@@ -116,9 +119,12 @@ function compileCall(name: string, args: readonly Evaluator[]): Evaluator {
   return (scope) => {
     const values: Value[] = [];
     for (const arg of args) values.push(arg(scope));
-    const result = call(values, name);
-    scope.producedBytes += valueBytes(result);
-    if (scope.producedBytes <= EXPRESSION_BYTES_MAX) return result;
-    throw new SearchError(TOO_LARGE);
+    return counted(scope, call(counted(scope, values), name));
   };
+}
+
+function counted<Counted extends Value>(scope: Scope, value: Counted): Counted {
+  scope.processedBytes += valueBytes(value);
+  if (scope.processedBytes <= EXPRESSION_BYTES_MAX) return value;
+  throw new SearchError(TOO_LARGE);
 }

@@ -17,7 +17,6 @@ export function copyOf(text: string, start: number, end: number): string {
 
 /** Changes ASCII letters only. */
 export function changeCase(text: string, to: "lower" | "upper"): string {
-  if (text.length > EXPRESSION_BYTES_MAX) throw new SearchError(TOO_LARGE);
   const first = (to === "lower" ? "A" : "a").charCodeAt(0);
   const bytes = toBytes(text);
   for (let i = 0; i < bytes.length; i++) {

@@ -10,11 +10,15 @@ const DECIMAL = /^[\t-\r ]*[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const NOT_FINITE = /^[\t-\r ]*([+-]?)(?:(inf(?:inity)?)|nan)$/i;
 /** Significant digits of a number that is not an integer. */
 const DIGITS = 12;
+/** A longer string is not a number. */
+const NUMBER_BYTES_MAX = 1024;
 
 /** The number that a value is or spells. As with C's `strtod`, the empty string is 0. */
 export function toNumber(value: Value | undefined): number | undefined {
   if (typeof value === "number") return value;
-  if (typeof value !== "string") return undefined;
+  if (typeof value !== "string" || value.length > NUMBER_BYTES_MAX) {
+    return undefined;
+  }
   if (value === "") return 0;
   if (DECIMAL.test(value)) {
     const number = Number(value);

@@ -9,12 +9,14 @@ import type { Query } from "../../model/query.ts";
 import type { QueryOptions } from "../../query/mod.ts";
 import { Highlighter } from "../../text/mod.ts";
 
+const MARKUPS_MAX = 64;
+
 type Style = Parameters<Highlighter["render"]>[2];
 
 /** One of the two options. */
 export interface Markup {
   /** Empty for all text fields. */
-  readonly fields: readonly string[];
+  readonly fields: ReadonlySet<string>;
   readonly style: Style;
 }
 
@@ -22,14 +24,16 @@ export interface Markup {
 export function parseMarkup(args: Arguments, markups: Markup[]): boolean {
   const isHighlight = args.accept("highlight");
   if (!isHighlight && !args.accept("summarize")) return false;
-  const fields = args.accept("fields") ? args.counted("FIELDS") : [];
+  const fields = new Set(args.accept("fields") ? args.counted("FIELDS") : []);
   const style: Style = !isHighlight
     ? { summary: parseSummary(args) }
     : args.accept("tags")
     ? { tags: [args.text("TAGS"), args.text("TAGS")] }
     : { tags: ["<b>", "</b>"] };
-  markups.push({ fields, style });
-  return true;
+  if (markups.push({ fields, style }) <= MARKUPS_MAX) return true;
+  throw new SearchError(
+    `HIGHLIGHT and SUMMARIZE may be given at most ${MARKUPS_MAX} times`,
+  );
 }
 
 function parseSummary(args: Arguments): NonNullable<Style["summary"]> {
@@ -51,8 +55,11 @@ export function markupOf(
   loads: readonly Load[] | undefined,
 ): ((row: Row) => void) | undefined {
   if (markups.length === 0) return undefined;
-  for (const name of markups.flatMap(({ fields }) => fields)) {
-    if (![...schema.fields, ...loads ?? []].some((it) => it.name === name)) {
+  const known = new Set(
+    [...schema.fields, ...loads ?? []].map(({ name }) => name),
+  );
+  for (const name of markups.flatMap(({ fields }) => [...fields])) {
+    if (!known.has(name)) {
       throw new SearchError(`Property \`${excerpt(name)}\` is not in schema`);
     }
   }
@@ -67,8 +74,7 @@ export function markupOf(
     if (field?.type !== "TEXT") return [];
     const styles = markups
       .filter(({ fields }) =>
-        fields.length === 0 || fields.includes(name) ||
-        fields.includes(field.name)
+        fields.size === 0 || fields.has(name) || fields.has(field.name)
       )
       .map(({ style }) => style);
     if (styles.length === 0) return [];

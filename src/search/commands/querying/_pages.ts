@@ -82,7 +82,7 @@ export class Pages implements Cursor<Call> {
           elapsedMs,
         });
         execution.total = 0;
-execution.warnings.clear();
+        execution.warnings.clear();
       },
     );
   }
