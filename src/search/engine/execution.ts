@@ -4,6 +4,7 @@
  * mistakes a new key for a removed one whose id it has reused.
  */
 
+import { SearchError } from "../model/errors.ts";
 import type {
   Knn,
   Query,
@@ -26,6 +27,8 @@ import type { PlanContext, PlanNode } from "./planner.ts";
 import type { Store } from "./store.ts";
 
 const EXPANSIONS_DEFAULT = 200;
+/** The most documents that all vector clauses of a query may match together. */
+const NEIGHBORS_MAX = 1_000_000;
 /** Hits that are built between two yields. */
 const STEP_HITS = 2048;
 
@@ -41,6 +44,7 @@ export class Execution implements PlanContext {
   readonly #ranges = new Map<VectorRangeNode, readonly number[]>();
   /** By name, the distance of each id. */
   readonly #distances = new Map<string, Map<number, number>>();
+  #neighborCount = 0;
   /** The pass that `nextBatch` continues; null after its end. */
   #listing: Pass | null | undefined;
 
@@ -234,10 +238,11 @@ export class Execution implements PlanContext {
     };
   }
 
+  /** The ids of a node's matches, ascending. */
   *#idsOf(node: PlanNode): Work<Uint32Array> {
-    const ids: number[] = [];
-    yield* this.#list(node, undefined, ({ id }) => ids.push(id));
-    return new Uint32Array(ids).sort();
+    const ids = new IdSet();
+    yield* this.#list(node, undefined, ({ id }) => ids.add(id));
+    return ids.toArray();
   }
 
   #readerOf({ field }: VectorQuery): VectorReader {
@@ -248,6 +253,12 @@ export class Execution implements PlanContext {
   }
 
   #keepDistances(query: VectorQuery, neighbors: readonly Neighbor[]): void {
+    this.#neighborCount += neighbors.length;
+    if (this.#neighborCount > NEIGHBORS_MAX) {
+      throw new SearchError(
+        `The vector clauses match more than ${NEIGHBORS_MAX} documents`,
+      );
+    }
     if (query.distanceName === undefined) return;
     const entries = neighbors.map(({ id, distance }) =>
       [id, distance] as const

@@ -1,10 +1,14 @@
 /** Finds the terms of an index that match a pattern. */
 
+import { SearchError } from "../model/errors.ts";
 import type { TermPattern } from "../model/query.ts";
 import type { Work } from "../model/work.ts";
 import { NAMESPACE_BYTES } from "./layout.ts";
 import type { Store } from "./store.ts";
 
+/** The most terms that one pattern may list, and their total length. */
+const LISTED_TERMS_MAX = 1_000_000;
+export const LISTED_TERM_BYTES_MAX = 64 * 1024 * 1024;
 /** Matches that are collected between two yields. */
 const STEP_TERMS = 512;
 /** A longer list's share of garbage is estimated from this many of its blocks. */
@@ -59,6 +63,7 @@ export function* matchingTerms(
   const { prefix, rest, distance } = scanOf(pattern);
   const prefixLength = NAMESPACE_BYTES + prefix.length;
   const terms: string[] = [];
+  let bytes = 0;
   let start = namespace + prefix;
   while (terms.length < countMax) {
     store.input(start.length + 5 * rest.length);
@@ -74,6 +79,12 @@ export function* matchingTerms(
     start = store.returnedText(x.termText(term))!;
     const isPaused = x.termScanIsPaused() !== 0;
     if (!isPaused) {
+      bytes += start.length - NAMESPACE_BYTES;
+      if (terms.length === LISTED_TERMS_MAX || bytes > LISTED_TERM_BYTES_MAX) {
+        throw new SearchError(
+          `Too many terms: the limit is ${LISTED_TERMS_MAX}, of ${LISTED_TERM_BYTES_MAX} bytes in all`,
+        );
+      }
       terms.push(start.slice(NAMESPACE_BYTES));
       start += "\0";
     }

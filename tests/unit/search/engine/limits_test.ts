@@ -3,6 +3,7 @@ import { strict as assert } from "node:assert";
 import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import type { Index } from "../../../../src/search/engine/mod.ts";
 import { PLAN_NODES_MAX } from "../../../../src/search/engine/planner.ts";
+import { LISTED_TERM_BYTES_MAX } from "../../../../src/search/engine/terms.ts";
 import type { QueryNode } from "../../../../src/search/model/query.ts";
 import type { TextField } from "../../../../src/search/model/schema.ts";
 import { newSearchCore } from "../../../_support/search_core.ts";
@@ -59,6 +60,15 @@ Deno.test("a query with too many nodes is refused and freed", () => {
     /Query is too large/,
   );
   assert(core.usedBytes < 10_000);
+});
+
+Deno.test("tags that are too long in all are not listed", () => {
+  const index = newIndex();
+  const values = ["a", "b"].map((letter) =>
+    letter.repeat(LISTED_TERM_BYTES_MAX / 2 + 1)
+  );
+  index.put("key", documentOf({ tags: [{ field: color, values }] }));
+  assert.throws(() => finish(index.tagValues(color)), /Too many terms/);
 });
 
 Deno.test("each of 70 text fields can be searched by itself, and phrases span them", () => {

@@ -1,4 +1,5 @@
 import { strict as assert } from "node:assert";
+import { createHash } from "node:crypto";
 import type { SearchCore } from "../../../../src/core/search.ts";
 import { newSearchCore } from "../../../_support/search_core.ts";
 import {
@@ -39,6 +40,14 @@ Deno.test("a loaded index is saved as the same bytes", () => {
   assert.deepEqual(index.save(), saved);
   assert.equal(index.documentCount, 280);
   assert(index.collectGarbage() || index.statistics().collectionCount === 1);
+});
+
+Deno.test("the format is frozen, so a change must raise STATE_VERSION", () => {
+  const [index, random] = [newIndex(), new Random(4)];
+  for (let i = 0; i < 400; i++) index.put(`k${i}`, random.document());
+  index.remove("k7");
+  const digest = createHash("sha1").update(index.save()).digest("hex");
+  assert.equal(digest, "a4c8e2473860b9775ed8ecaa81c6be473363c63e");
 });
 
 Deno.test("a state that is cut, changed, newer or of another schema is refused and changes nothing", () => {
