@@ -1,4 +1,4 @@
-/** The bounds of a query. docs/reference/limits.md states them. */
+/** The bounds of a query. docs/reference/search/queries.md states them. */
 
 /** The query, and the values of its parameters. */
 export const QUERY_BYTES_MAX = 4 * 1024 * 1024;

@@ -213,9 +213,13 @@ class Parser {
     if (!this.#operands.isLegacy) throw errorAt(tokens.next);
     tokens.take();
     const words: string[] = [];
-    do words.push(normalize(unescaped(this.#operands.word()))); while (
-      !tokens.takeIf('"')
-    );
+    do {
+      const token = tokens.next;
+      const word = normalize(unescaped(this.#operands.word()));
+      // RediSearch refuses these, and redis-om turns the error into advice.
+      if (words.length < 2 && this.#stopWords.has(word)) throw errorAt(token);
+      words.push(word);
+    } while (!tokens.takeIf('"'));
     const phrase = this.#phraseOf(words);
     return phrase?.children.length === 1 ? phrase.children[0] : phrase;
   }

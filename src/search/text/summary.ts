@@ -97,7 +97,7 @@ export function summaryOf(
     let [from, to] = [first.start, last.end];
     if (options.words > wordsWithin) {
       const bytes = Math.floor((options.words - wordsWithin) / 2) * WORD_BYTES;
-      const earliest = fragments[index - 1]?.at(-1)!.end ?? 0;
+      const earliest = fragments[index - 1]?.at(-1)?.end ?? 0;
       const latest = fragments[index + 1]?.[0].start ?? text.length - 1;
       from = skipWord(text, Math.max(from - bytes, earliest), from);
       if (latest >= to) {
