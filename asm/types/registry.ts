@@ -9,6 +9,7 @@ import { registerStream } from "./stream/operations";
 import { registerArray } from "./array/operations";
 import { registerVectorSet } from "./vector_set/operations";
 import { registerBloom } from "./bloom/operations";
+import { registerSuggestions } from "./suggestions/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -20,6 +21,7 @@ export * from "./stream/exports";
 export * from "./array/exports";
 export * from "./vector_set/exports";
 export * from "./bloom/exports";
+export * from "./suggestions/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -32,3 +34,4 @@ registerStream();
 registerArray();
 registerVectorSet();
 registerBloom();
+registerSuggestions();

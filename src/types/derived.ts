@@ -3,7 +3,6 @@
 import { OptionTable } from "../config/mod.ts";
 import type { Exports } from "../core/mod.ts";
 import { type RedisModule, TypeTable } from "../keyspace/mod.ts";
-import { SEARCH_MODULE } from "../search/catalog/module.ts";
 import { SEARCH_OPTIONS } from "../search/catalog/options.ts";
 import type { DataType } from "./data_type.ts";
 import { DATA_TYPES } from "./registry.ts";
@@ -19,7 +18,6 @@ export const OPTION_TABLE: OptionTable = new OptionTable(
 /** The modules that are built in, wholly or in part. The types of one module share its description. */
 export const BUILT_IN_MODULES: readonly RedisModule[] = [
   ...new Set(DATA_TYPES.flatMap(({ module }) => module ?? [])),
-  SEARCH_MODULE,
 ];
 
 /** The type of an entry's value. */

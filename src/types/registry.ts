@@ -9,6 +9,7 @@ import { LIST } from "./list/mod.ts";
 import { SET } from "./set/mod.ts";
 import { STREAM } from "./stream/mod.ts";
 import { STRING } from "./string/mod.ts";
+import { SUGGESTIONS } from "./suggestions/mod.ts";
 import { VECTOR_SET } from "./vector_set/mod.ts";
 import { ZSET } from "./zset/mod.ts";
 
@@ -24,4 +25,5 @@ export const DATA_TYPES: readonly DataType[] = [
   ARRAY,
   VECTOR_SET,
   BLOOM,
+  SUGGESTIONS,
 ];

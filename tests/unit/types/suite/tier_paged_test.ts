@@ -9,7 +9,7 @@ import { LocalNode } from "./_node.ts";
 import { script } from "./_script.ts";
 import { load, save } from "./_snapshots.ts";
 
-const STAY_WHOLE = ["json", "vector_set", "bloom"];
+const STAY_WHOLE = ["json", "vector_set", "bloom", "suggestions"];
 
 /** A node with the samples of a type, of which the large ones are paged. */
 async function start(fixture: (typeof FIXTURES)[number]): Promise<LocalNode> {

@@ -1,0 +1,45 @@
+/** Suggestion dictionaries: scored strings that complete a prefix. */
+
+import { TYPE_SUGGESTIONS } from "../../core/mod.ts";
+import { SEARCH_MODULE } from "../../search/catalog/module.ts";
+import type { DataType } from "../data_type.ts";
+import {
+  ftSugadd,
+  ftSugdel,
+  ftSugget,
+  ftSuglen,
+} from "./commands/suggestions.ts";
+
+export const SUGGESTIONS: DataType = {
+  tag: TYPE_SUGGESTIONS,
+  name: "trietype0",
+  nouns: ["suggestion dictionary", "suggestion dictionaries"],
+  encodings: "raw",
+  eventClass: "module",
+  module: SEARCH_MODULE,
+  oldestServer: {
+    form: "redis-8.8",
+    release: "Redis 8.0",
+    infoField: "suggestion_dictionaries",
+    count: (x) => x.suggestionsTotal(),
+  },
+  isInEveryAikv: false,
+  expiringElements: undefined,
+  isReplicatedAsText: false,
+  commands: [ftSugadd, ftSugdel, ftSugget, ftSuglen],
+  groups: { suggestion: "Suggestions" },
+  aclCategories: ["search"],
+  options: [],
+  followOptions: undefined,
+  compileField: undefined,
+  sortSource: undefined,
+  copy: (call, _source, copyInCore) => {
+    // Redis refuses to copy a dictionary, so its replicas are sent the new value.
+    call.translate();
+    return copyInCore();
+  },
+  emitNewerState: undefined,
+  savedBytes: undefined,
+  debugFields: undefined,
+  digestBytes: undefined,
+};
