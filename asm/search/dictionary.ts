@@ -20,7 +20,7 @@ const CHUNK_TERMS: u32 = (1 << SLOT_BITS) - 1;
 const READ_AHEAD: u32 = 16;
 
 @unmanaged
-class Chunk {
+export class Chunk {
   count: u32;
 
   @inline get terms(): u32 {

@@ -22,7 +22,7 @@ const COLLECTION_PACE: u32 = 16;
  * bytes. A term's positions must ascend. A tag has a frequency of 0 and no position.
  */
 @unmanaged
-class Occurrence {
+export class Occurrence {
   length: u32;
   position: u32;
   frequency: u32;
@@ -41,14 +41,14 @@ class Occurrence {
 
 /** A position of a group's term. */
 @unmanaged
-class Token {
+export class Token {
   position: u32;
   previous: Token;
 }
 
 /** The occurrences of one term in the document. */
 @unmanaged
-class Group {
+export class Group {
   term: Term;
   frequency: u32;
   mask: u32;
@@ -58,7 +58,7 @@ class Group {
 
 /** The document being added. */
 @unmanaged
-class Draft {
+export class Draft {
   index: SearchIndex;
   doc: u32;
   slotBits: u32;

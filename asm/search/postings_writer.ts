@@ -65,7 +65,8 @@ export function postingsAppend(term: Term, posting: Posting): bool {
     previous = position;
   }
   const bytesBefore = term.tailBytes;
-  const sparsity = min<u32>(min<u32>(posting.documentLength, 1 << 24) * SPARSITY_SCALE / posting.frequency, u16.MAX_VALUE);
+  const scaledLength = min<u32>(posting.documentLength, u32.MAX_VALUE / SPARSITY_SCALE) * SPARSITY_SCALE;
+  const sparsity = min<u32>(scaledLength / posting.frequency, u16.MAX_VALUE);
   if (bytesBefore == 0 || sparsity < term.sparsityMin) term.sparsityMin = <u16>sparsity;
   if (posting.frequency > term.frequencyMax) term.frequencyMax = <u16>min<u32>(posting.frequency, u16.MAX_VALUE);
   term.tailBytes = at - term.tail;
@@ -106,7 +107,7 @@ function widthOf(values: u32): u32 {
 
 /** Writes bit fields in turn, 32 bits at a time. */
 @unmanaged
-class BitWriter {
+export class BitWriter {
   pending: u64;
   pendingBits: u32;
   at: u32;

@@ -67,7 +67,9 @@ export function indexSave(handle: u32): void {
   const collection = index.collection;
   writeNumber(collection ? collection.oldLimit : 0);
   if (collection) {
-    for (let doc: u32 = 1; doc < collection.oldLimit; doc++) writeNumber(collection.toNew(doc + 1) - collection.toNew(doc));
+    for (let doc: u32 = 1; doc < collection.oldLimit; doc++) {
+      writeNumber(collection.toNew(doc + 1) - collection.toNew(doc));
+    }
   }
   const dictionary = index.dictionary;
   writeNumber(dictionary.names.count);
@@ -118,7 +120,7 @@ function saveDocuments(documents: Documents): void {
 
 /** Reads saved bytes. After the first failure, numbers read as 0 and strings as empty. */
 @unmanaged
-class Reader {
+export class Reader {
   at: u32;
   end: u32;
   status: u32;

@@ -19,6 +19,7 @@ export { type DecayingHeap, releaseDue } from "./decay.ts";
 export { KERNELS } from "./kernels.ts";
 export { LsmCore, type LsmExports, present } from "./lsm.ts";
 export { Reply } from "./reply.ts";
+export { SearchCore } from "./search.ts";
 
 /** Bytes of the area for text on its way into the core. */
 const SCRATCH_BYTES = 64 * 1024;

@@ -15,7 +15,7 @@ const POSITION_BYTES_MAX: u64 = 256 << 20;
 
 /** The ascending positions of a child that have not been passed, as offsets into the scratch area. */
 @unmanaged
-class Run {
+export class Run {
   at: u32;
   end: u32;
 }

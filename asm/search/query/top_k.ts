@@ -76,7 +76,9 @@ export class TopK {
     if (a.rank < b.rank) return true;
     if (a.rank > b.rank) return false;
     if (isNaN(a.rank) != isNaN(b.rank)) return isNaN(a.rank);
-    const order = a.text == 0 ? 0 : bytesCompare(boxData(a.text), boxLength(a.text), boxData(b.text), boxLength(b.text));
+    const order = a.text == 0
+      ? 0
+      : bytesCompare(boxData(a.text), boxLength(a.text), boxData(b.text), boxLength(b.text));
     return (order == 0 ? a.sequence > b.sequence : order > 0) == this.isAscending;
   }
 

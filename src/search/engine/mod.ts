@@ -3,8 +3,7 @@
  * Methods throw `OutOfMemory`, and work that is resumed after `free` throws `SearchError`.
  */
 
-import { CAP_DATA, CAP_NONE } from "../../core/mod.ts";
-import type { SearchCore } from "../../core/search.ts";
+import { CAP_DATA, CAP_NONE, type SearchCore } from "../../core/mod.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
 import type { Field, Schema, TagField } from "../model/schema.ts";

@@ -8,7 +8,7 @@ import {
   SCORER_NONE,
   SCORER_TFIDF,
   SCORER_TFIDF_DOCNORM,
-  SEARCH_DONE,
+  SEARCH_MORE,
   SEARCH_OUT_OF_MEMORY,
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
@@ -92,7 +92,7 @@ export class Pass {
     core.accepts = this.#accepts;
     const status = x.queryStep(this.#query, this.#root);
     if (status === SEARCH_OUT_OF_MEMORY) throw new OutOfMemory();
-    return status === SEARCH_DONE;
+    return status !== SEARCH_MORE;
   }
 
   get matchCount(): number {

@@ -1,7 +1,7 @@
 /** The saved state of an index (docs/internals/formats/search-index.md). */
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
-import { SEARCH_DONE, SEARCH_OUT_OF_MEMORY } from "../../core/mod.ts";
+import { SEARCH_CORRUPT, SEARCH_DONE } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Schema } from "../model/schema.ts";
 import { allocated, type Store } from "./store.ts";
@@ -125,6 +125,7 @@ function loadMain(store: Store, pieces: readonly Uint8Array[]): boolean {
   }
   const status = x.indexLoad(store.handle, block, length);
   x.free(block);
-  if (status === SEARCH_OUT_OF_MEMORY) throw new OutOfMemory();
-  return status === SEARCH_DONE;
+  if (status === SEARCH_CORRUPT) return false;
+  if (status !== SEARCH_DONE) throw new OutOfMemory();
+  return true;
 }

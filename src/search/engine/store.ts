@@ -1,6 +1,6 @@
 /** The parts of an index that its writer, its queries and its saved state share. */
 
-import type { SearchCore } from "../../core/search.ts";
+import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";

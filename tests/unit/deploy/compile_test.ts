@@ -26,7 +26,14 @@ function loadedFiles(): string[] {
 
 Deno.test("the executable embeds every worker and asset that the source loads", async () => {
   const files = loadedFiles();
-  for (const known of ["io_worker.ts", "aikv_lsm.wasm", "dist/main.js"]) {
+  for (
+    const known of [
+      "io_worker.ts",
+      "aikv_lsm.wasm",
+      "aikv_search.wasm",
+      "dist/main.js",
+    ]
+  ) {
     assert(files.some((path) => path.endsWith(known)), known);
   }
   const output = `${await temporaryDirectory()}/aikv-server`;
