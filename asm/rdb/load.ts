@@ -107,7 +107,7 @@ export const LOAD_AUX: u32 = 4;
 export const LOAD_FUNCTION: u32 = 5;
 /** A key that holds a collection of nothing, at `loadName…`, was passed over. */
 export const LOAD_EMPTY: u32 = 6;
-/** Data that a module keeps beside keys was passed over; `loadModuleType` names it. */
+/** Data that a module keeps beside keys, at `loadParts…`; `loadModuleType` names it. */
 export const LOAD_MODULE_AUX: u32 = 7;
 
 /** A document, which the host is to store: its text at `rdbText…`, its key at `loadName…`. */
@@ -471,7 +471,9 @@ export function readRecord(databases: u32): u32 {
         partsLength = at - parts;
         return LOAD_FUNCTION_PARTS;
       case OPCODE_MODULE_AUX:
+        parts = at;
         moduleType = skipModuleAux();
+        partsLength = at - parts;
         return LOAD_MODULE_AUX;
       case OPCODE_KEY_META:
         requiredClass = max<i64>(requiredClass, skipKeyMetadata());

@@ -5,7 +5,7 @@ const MODULE_ALPHABET = `${LETTERS}0123456789-_`;
 const CLASS_ALPHABET = `${LETTERS}0123456789_-`;
 const CHARACTER_BITS = 6n;
 const MODULE_NAME_LENGTH = 9;
-const MODULE_VERSION_BITS = 10;
+export const MODULE_VERSION_BITS = 10;
 const CLASS_NAME_LENGTH = 4;
 /** Bits of a class that hold its version and flags. */
 const CLASS_TRAITS_BITS = 8n;

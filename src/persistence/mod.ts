@@ -108,3 +108,4 @@ export type {
   CatalogKeeper,
   SavedCatalog,
 } from "./snapshots/search_catalog.ts";
+export { decodeSearchData } from "./rdb/module_data.ts";

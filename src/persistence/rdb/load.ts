@@ -37,7 +37,7 @@ import {
   OBSERVER_STATE_AUX,
   type ReplicationPosition,
 } from "./bytes.ts";
-import { decodeModuleData } from "./module_data.ts";
+import { decodeSearchData } from "./module_data.ts";
 import { lastProblemText, PROBLEM_MEMORY, problemText } from "./problems.ts";
 import { RecordSegments } from "./record_segments.ts";
 import { MAGIC_BYTES, parseMagic } from "./signature.ts";
@@ -58,8 +58,6 @@ const VERSION_CHECKSUM_MIN = 5;
 /** Keys of nothing that the log names. */
 const EMPTY_LOGGED_MAX = 10;
 const RECOUNTED_LOGGED_MAX = 10;
-/** The types under which RediSearch saves its index definitions and its dictionaries. */
-const SEARCH_TYPES = ["ft_index0", "scdtype00"];
 
 /** A file that is not what it should be. */
 export class RdbError extends Error {
@@ -371,15 +369,10 @@ export class RdbLoad {
   #hearModuleData(): void {
     const core = this.#core;
     const { x } = core;
-    const id = x.loadModuleType();
-    const type = moduleTypeName(id);
+    const type = moduleTypeName(x.loadModuleType());
     // A record that is cut into segments is far larger than any catalog may be.
-    const data = SEARCH_TYPES.includes(type) && this.#segments.count === 0
-      ? decodeModuleData(
-        core,
-        id,
-        core.bytes(x.loadParts(), x.loadPartsLength()),
-      )
+    const data = this.#segments.count === 0
+      ? decodeSearchData(core, core.bytes(x.loadParts(), x.loadPartsLength()))
       : undefined;
     if (data !== undefined) this.#searchData.push(data);
     else {

@@ -1,9 +1,15 @@
-/** Decodes the auxiliary data of a module, whose framing the core has checked. */
+/** Decodes the auxiliary data of RediSearch, whose framing the core has checked. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import { type ModuleData, moduleTypeName } from "../../base/rdb_names.ts";
+import {
+  MODULE_VERSION_BITS,
+  type ModuleData,
+  moduleTypeName,
+} from "../../base/rdb_names.ts";
 import type { Core } from "../../core/mod.ts";
 
+/** The types under which RediSearch saves its index definitions and its dictionaries. */
+const SEARCH_TYPES = ["ft_index0", "scdtype00"];
 const OPCODE = { end: 0, float: 3, double: 4, string: 5 };
 const LENGTH_32 = 0x80;
 const LENGTH_64 = 0x81;
@@ -29,6 +35,11 @@ class Reader {
 
   #slice(count: number): Uint8Array {
     return this.bytes.subarray(this.#take(count), this.#at);
+  }
+
+  /** The ID of a module's type, which is a length of 64 bits. */
+  id(): bigint {
+    return this.#view.getBigUint64(this.#take(9) + 1);
   }
 
   length(): number {
@@ -73,24 +84,25 @@ class Reader {
   }
 }
 
-/** The record behind its opcode; undefined if it cannot be decoded. */
-export function decodeModuleData(
+/** The record behind its opcode; undefined unless it is RediSearch's and can be decoded. */
+export function decodeSearchData(
   core: Core,
-  id: bigint,
   bytes: Uint8Array<ArrayBuffer>,
 ): ModuleData | undefined {
   const reader = new Reader(core, bytes);
-  const values: (number | string)[] = [];
   try {
-    reader.length();
+    const id = reader.id();
+    const type = moduleTypeName(id);
+    if (!SEARCH_TYPES.includes(type)) return undefined;
+    const values: (number | string)[] = [];
     for (let opcode; (opcode = reader.length()) !== OPCODE.end;) {
       values.push(reader.value(opcode));
     }
+    // The first value says whether the record stands before the keys or behind them.
+    const version = Number(BigInt.asUintN(MODULE_VERSION_BITS, id));
+    return { type, version, values: values.slice(1) };
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
-  // The first value says whether the record stands before the keys or behind them.
-  const version = Number(BigInt.asUintN(10, id));
-  return { type: moduleTypeName(id), version, values: values.slice(1) };
 }

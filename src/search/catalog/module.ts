@@ -8,5 +8,6 @@ export const SEARCH_MODULE: RedisModule = {
   version: 21020,
   isOptional: true,
   valkeyName: undefined,
-  typeNames: ["ft_index0", "ft_invidx", "numericdx", "ft_tagidx", "trietype0"],
+  // Suggestions. Its other types have had no keys since RediSearch 2.0.
+  typeNames: ["trietype0"],
 };

@@ -10,8 +10,15 @@ import { DefinitionArguments, unsupported } from "./arguments.ts";
 import { PREFIXES_MAX } from "./limits.ts";
 import { checkPath, type Draft, parseFields } from "./parse_field.ts";
 
-/** Options with which RediSearch saves memory. An index without them answers the same queries. */
-const ECONOMIES = ["NOOFFSETS", "NOHL", "NOFIELDS", "NOFREQS"] as const;
+/** Unsupported options with their numbers of values. An index without them finds the same keys. */
+const OMISSIBLE: Readonly<Record<string, number>> = {
+  NOOFFSETS: 0,
+  NOHL: 0,
+  NOFIELDS: 0,
+  NOFREQS: 0,
+  TEMPORARY: 1,
+  PAYLOAD_FIELD: 1,
+};
 
 /** The result of parsing. */
 export interface ParsedSchema {
@@ -25,7 +32,7 @@ export interface ParsedSchema {
  * Throws `SearchError`.
  *
  * @param words the arguments, starting with the index's name
- * @param isReplay a Redis may have accepted them, so {@link ECONOMIES} are left out and not refused
+ * @param isReplay a Redis may have accepted them, so {@link OMISSIBLE} options are left out and not refused
  */
 export function parseSchema(
   words: readonly string[],
@@ -48,10 +55,16 @@ export function parseSchema(
   let skipsInitialScan = false;
   while (!args.take("SCHEMA")) {
     if (args.isAtEnd) throw new SearchError("No schema found");
-    if (args.take("SKIPINITIALSCAN")) skipsInitialScan = true;
-    else if (isReplay && args.take(...ECONOMIES)) {
-      omitted.add(words.length - args.remaining - 1);
-    } else parseOption(args, schema);
+    const at = words.length - args.remaining;
+    const omissible = args.take(...Object.keys(OMISSIBLE));
+    if (omissible !== undefined) {
+      if (!isReplay) throw unsupported(omissible);
+      omitted.add(at);
+      if (OMISSIBLE[omissible] === 0) continue;
+      args.text(omissible);
+      omitted.add(at + 1);
+    } else if (args.take("SKIPINITIALSCAN")) skipsInitialScan = true;
+    else parseOption(args, schema);
   }
   schema.fields = parseFields(args, schema.on);
   for (const path of [schema.languageField, schema.scoreField]) {
@@ -64,8 +77,6 @@ export function parseSchema(
 }
 
 function parseOption(args: DefinitionArguments, schema: Draft<Schema>): void {
-  const refused = args.take(...ECONOMIES, "TEMPORARY", "PAYLOAD_FIELD");
-  if (refused !== undefined) throw unsupported(refused);
   if (args.take("ON")) {
     const on = args.take("HASH", "JSON");
     if (on === undefined) {

@@ -9,7 +9,9 @@ import type { Command } from "./catalog.ts";
 
 /** The encodings of indexes that are known, and the first with each change. */
 const ENCODING = {
-  first: 20,
+  first: 17,
+  json: 18,
+  blobSize: 20,
   multi: 21,
   geometry: 23,
   indexAll: 24,
@@ -30,7 +32,6 @@ const TYPES: Readonly<Record<number, string>> = {
 /** The options of a field by their bits, in the order in which `FT.CREATE` takes them. */
 const FIELD_OPTIONS = Object.entries({
   NOSTEM: 0x2,
-  PHONETIC: 0x8,
   WITHSUFFIXTRIE: 0x40,
   INDEXEMPTY: 0x100,
   INDEXMISSING: 0x200,
@@ -38,6 +39,7 @@ const FIELD_OPTIONS = Object.entries({
   UNF: 0x20,
   NOINDEX: 0x4,
 });
+const FIELD_PHONETIC = 0x8;
 const TAG_CASE_SENSITIVE = 0x1;
 const ALGORITHM = { flat: 0, hnsw: 1, tiered: 2, vamana: 3 };
 const COMPONENTS = "FLOAT32 FLOAT64 BFLOAT16 FLOAT16 INT8 UINT8".split(" ");
@@ -46,6 +48,9 @@ const LANGUAGES = `english arabic basque catalan chinese danish dutch finnish
   french german greek hindi hungarian italian indonesian irish lithuanian nepali
   norwegian portuguese romanian russian spanish swedish tamil turkish armenian
   serbian yiddish`.split(/\s+/);
+
+/** Reports a part of an index that is left out. */
+type Omission = (feature: string) => void;
 
 class UnknownLayout extends Error {}
 
@@ -128,8 +133,14 @@ function readIndex(values: Values, warn: (message: string) => void): Command[] {
   }
   const name = values.text();
   const flags = values.number();
-  const fields = values.list(() => readField(values)).flat();
-  const options = readRule(values);
+  const omit = (feature: string): void =>
+    warn(
+      toText(
+        `The index ${name} is loaded without ${feature}, which AiKv does not support`,
+      ),
+    );
+  const fields = values.list(() => readField(values, omit)).flat();
+  const options = readRule(values, omit);
   if (flags & INDEX.stopWords) {
     options.push(...counted("STOPWORDS", values.list(() => values.text())));
   }
@@ -139,9 +150,7 @@ function readIndex(values: Values, warn: (message: string) => void): Command[] {
   }).flat();
   values.skip(1);
   const aliases = values.list(() => ["FT.ALIASADD", values.text(), name]);
-  if (flags & INDEX.temporary) {
-    warn(`The temporary index ${toText(name)} is loaded as a permanent one`);
-  }
+  if (flags & INDEX.temporary) omit("TEMPORARY");
   const create = ["FT.CREATE", name, ...options, "SCHEMA", ...fields];
   return [create, ...synonyms, ...aliases];
 }
@@ -150,24 +159,25 @@ function counted(name: string, items: readonly string[]): string[] {
   return [name, String(items.length), ...items];
 }
 
-function readRule(values: Values): string[] {
+function readRule(values: Values, omit: Omission): string[] {
   const options = [
     ...["ON", values.text()],
     ...counted("PREFIX", values.list(() => values.text())),
     ...values.option("FILTER"),
     ...values.option("LANGUAGE_FIELD"),
     ...values.option("SCORE_FIELD"),
-    ...values.option("PAYLOAD_FIELD"),
-    ...["SCORE", String(values.number())],
-    ...["LANGUAGE", LANGUAGES[values.number()] ?? "unknown"],
   ];
+  if (values.option("PAYLOAD_FIELD").length > 0) omit("PAYLOAD_FIELD");
+  options.push("SCORE", String(values.number()));
+  options.push("LANGUAGE", LANGUAGES[values.number()] ?? "unknown");
   if (values.data.version >= ENCODING.indexAll) values.skip(1);
   return options;
 }
 
-function readField(values: Values): string[] {
+function readField(values: Values, omit: Omission): string[] {
   const name = values.text();
-  const words = values.number() === 0 ? [name] : [values.text(), "AS", name];
+  const hasPath = values.data.version >= ENCODING.json && values.number() !== 0;
+  const words = hasPath ? [values.text(), "AS", name] : [name];
   const type = TYPES[values.number()];
   if (type === undefined) throw new UnknownLayout();
   const options = values.number();
@@ -181,16 +191,19 @@ function readField(values: Values): string[] {
     const separator = values.text();
     if (separator !== "") words.push("SEPARATOR", separator);
   } else if (type === "VECTOR") words.push(...readVector(values));
-  else if (type === "GEOSHAPE" && values.data.version >= ENCODING.geometry) {
-    values.skip(1);
+  else if (type === "GEOSHAPE") {
+    if (values.data.version >= ENCODING.geometry) values.skip(1);
+    omit(`its GEOSHAPE field ${name}`);
+    return [];
   }
+  if (options & FIELD_PHONETIC) omit(`PHONETIC on its field ${name}`);
   const names = FIELD_OPTIONS.filter(([, bit]) => options & bit);
   return [...words, ...names.map(([option]) => option)];
 }
 
 function readVector(values: Values): string[] {
   const { version } = values.data;
-  values.skip(1);
+  if (version >= ENCODING.blobSize) values.skip(1);
   let algorithm = values.number();
   if (algorithm === ALGORITHM.tiered) {
     algorithm = values.number();

@@ -3,6 +3,7 @@
  * any node changes by compare-and-swap (decision 0081).
  */
 
+import { WRITE } from "../../acl/mod.ts";
 import type { Links } from "../../cluster/bus/links.ts";
 import { StoreError } from "../../cluster/metadata_store/store.ts";
 import type { StoreMirror } from "../../cluster/metadata_store/store_mirror.ts";
@@ -169,11 +170,12 @@ export class ClusterCatalog {
 
   /** Makes a client's change, and replies when the nodes have it. */
   change(call: Call, change: CatalogChange<Call>): void {
-    const { client } = call;
+    const { client, entry, services: { access } } = call;
+    const isWritable = access.usableKeys(client, entry, WRITE);
     const { shards } = this.#search;
     shards.finishLater(call, async () => {
       if (change.deletesKeysOf !== undefined) {
-        await shards.deleteKeysOf(client, change.deletesKeysOf);
+        await shards.deleteKeysOf(client, change.deletesKeysOf, isWritable);
       }
       return await this.#update(change.edit);
     }, (later, [before, after]) => {

@@ -5,6 +5,8 @@ import type { Call } from "../../commands/call.ts";
 import type { SearchIndex } from "../../commands/services/search.ts";
 import { SearchError } from "../model/errors.ts";
 
+export const NOT_WRITABLE = "NOPERM No permissions to access a key";
+
 /** Deletes the keys of an index, each with an effect of its own: a replica's index may lack some. */
 export function deleteKeys(call: Call, index: SearchIndex): void {
   const { client, core, db, entry, keyspace, services } = call;
@@ -14,7 +16,7 @@ export function deleteKeys(call: Call, index: SearchIndex): void {
   const keys = [...index.engine.keys()];
   const isWritable = services.access.usableKeys(client, entry, WRITE);
   if (isWritable !== undefined && !keys.every(isWritable)) {
-    throw new SearchError("NOPERM No permissions to access a key");
+    throw new SearchError(NOT_WRITABLE);
   }
   const deleted: string[] = [];
   for (const key of keys) {

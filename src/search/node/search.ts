@@ -43,6 +43,24 @@ export type SearchParts = DriverParts & IndexesParts & ShardsParts & {
   readonly log: Logs;
 };
 
+/** The commands for which a shard may be asked with `FT._SHARD`. */
+const QUERIES = ["ft.search", "ft.aggregate", "ft.hybrid", "ft.profile"];
+
+/** Tests keys against the client's ACL; undefined if it may read all. */
+function readableKeys(call: Call): ((key: string) => boolean) | undefined {
+  const { client, entry, services: { access, table } } = call;
+  // The client's own node checks the keys that `FT.DROPINDEX` deletes.
+  if (client.user.runsEverything || entry.fullName === "ft._inspect") {
+    return undefined;
+  }
+  const entries = entry.fullName === "ft._shard"
+    ? table.entries.filter(({ fullName }) => QUERIES.includes(fullName))
+    : [entry];
+  const tests = entries.map((one) => access.usableKeys(client, one, READ));
+  if (tests.includes(undefined)) return undefined;
+  return (key) => tests.some((test) => test!(key));
+}
+
 /** The indexes and dictionaries of a server. */
 export class Search implements SearchControl<Call>, CatalogKeeper {
   readonly cursors: Cursors<Call> = new Cursors();
@@ -109,12 +127,7 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
   }
 
   keyFilter(call: Call): ((key: string) => boolean) | undefined {
-    const { client, services: { access, table } } = call;
-    // Another node has checked the client's own command, which is not known here.
-    const entry = client.origin === undefined
-      ? call.entry
-      : table.entries.find(({ fullName }) => fullName === "ft.search")!;
-    const isReadable = access.usableKeys(client, entry, READ);
+    const isReadable = readableKeys(call);
     const isServed = this.#shards?.keyFilter();
     if (isReadable === undefined) return isServed;
     return (key) => isReadable(key) && isServed?.(key) !== false;

@@ -16,6 +16,7 @@ import {
 } from "../../server/clients/unfinished_command.ts";
 import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import { SearchError } from "../model/errors.ts";
+import { NOT_WRITABLE } from "./delete_keys.ts";
 import { INDEXED_DB } from "./live_index.ts";
 
 /** Not `TRYAGAIN`, which forwarding would repeat with the same scope. */
@@ -119,7 +120,11 @@ export class Shards {
   }
 
   /** Deletes the keys of an index by ordinary commands, which obey ACLs, locks and migrations. */
-  async deleteKeysOf(client: Client, index: string): Promise<void> {
+  async deleteKeysOf(
+    client: Client,
+    index: string,
+    isWritable: (key: string) => boolean = () => true,
+  ): Promise<void> {
     const { core } = this.#parts;
     const bySlot = new Map<number, string[]>();
     const deletions: [number, string[]][] = [];
@@ -127,6 +132,7 @@ export class Shards {
       const reply of await this.ask(client, "FT._INSPECT", ["keys", index])
     ) {
       for (const key of JSON.parse(reply) as string[]) {
+        if (!isWritable(key)) throw new SearchError(NOT_WRITABLE);
         const slot = core.x.keySlot(core.putText(key), key.length);
         if ((bySlot.get(slot)?.length ?? Infinity) > DELETED_KEYS_MAX) {
           bySlot.set(slot, ["DEL"]);

@@ -53,6 +53,8 @@ import type { Logs } from "../../monitoring/log/log.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Connection } from "../clients/connection.ts";
 
+const SHARD_COMMANDS = new Set(["ft._shard", "ft._inspect", "ft._spellcheck"]);
+
 /** Why a user may not run a command, without a code. */
 function reasonText(user: User, entry: CommandEntry, denial: Denial): string {
   switch (denial.reason) {
@@ -230,6 +232,10 @@ export class Access implements AccessControl {
   ): Denial | undefined {
     const { user } = client;
     if (user.isUnrestricted) return undefined;
+    // A shard's part of a command, which the client's own node has checked.
+    if (client.origin !== undefined && SHARD_COMMANDS.has(entry.fullName)) {
+      return undefined;
+    }
     const denial = this.findDenial(user, entry, 0, db);
     if (denial === undefined) return undefined;
     const { reason, index } = denial;

@@ -40,6 +40,11 @@ export type { Connect } from "./server.ts";
 export { count, duration, megabytes } from "./_words.ts";
 export { Cluster } from "./cluster/cluster.ts";
 export { ClusterMap, type ClusterNode } from "./cluster/cluster_map.ts";
+export {
+  define,
+  type Definition,
+  definitionsOf,
+} from "./cluster/definitions.ts";
 export { Pipeline } from "./cluster/links/pipeline.ts";
 export { isError, lineOf } from "./cluster/links/reply.ts";
 export { RdbCodec } from "./cluster/snapshot/codec.ts";

@@ -80,6 +80,7 @@ export const ftInspect: CommandSpec = {
   since: "2.10.0",
   complexity: "O(N) where N is the size of the reply.",
   arity: -4,
+  flags: ["readonly", "noscript"],
   docFlags: ["syscmd"],
   arguments: [
     string("scope"),

@@ -11,8 +11,9 @@ import {
   dropIndex,
 } from "../../catalog/changes.ts";
 import { applying } from "./_changes.ts";
-import { ftAliasadd, ftAliasdel } from "./aliases.ts";
+import { ftAliasadd, ftAliasdel, ftAliasupdate } from "./aliases.ts";
 import { ftAlter, ftCreate, ftDropindex } from "./indexes.ts";
+import { ftDictadd, ftDictdel, ftSynupdate } from "./words.ts";
 
 type IsDone = (catalog: Catalog, args: readonly string[]) => boolean;
 
@@ -25,6 +26,13 @@ const hasField: IsDone = (catalog, args) => {
   return fields.some((field) => field.name === name);
 };
 
+function internal(original: CommandSpec): CommandSpec {
+  const name = original.name.toUpperCase();
+  const summary =
+    `An internal command for replicating ${name} from RediSearch.`;
+  return { ...original, summary, docFlags: ["syscmd"] };
+}
+
 /** RediSearch 8 puts an underscore before the name. */
 function variants(
   name: string,
@@ -33,11 +41,8 @@ function variants(
   isDone: IsDone,
 ): CommandSpec[] {
   return [`ft.${name}`, `_ft.${name}`].map((fullName) => ({
-    ...original,
+    ...internal(original),
     name: fullName,
-    summary:
-      `An internal command for replicating ${original.name.toUpperCase()} from RediSearch.`,
-    docFlags: ["syscmd"],
     handler: applying((catalog, args, isReplay) =>
       isDone(catalog, args) ? catalog : change(catalog, args, isReplay)
     ),
@@ -56,4 +61,9 @@ export const REPLICATED_COMMANDS: readonly CommandSpec[] = [
     ({ aliases }, [alias, name]) => aliases.get(alias) === name,
   ),
   variants("_aliasdelifx", ftAliasdel, deleteAlias, isDropped),
+  // In a cluster, each shard replicates these under their internal names.
+  [ftAliasupdate, ftSynupdate, ftDictadd, ftDictdel].map((original) => ({
+    ...internal(original),
+    name: `_${original.name}`,
+  })),
 ].flat();

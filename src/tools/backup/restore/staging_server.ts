@@ -7,7 +7,13 @@ import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { RunningProgram } from "../../../base/interfaces.ts";
 import { RespClient } from "../../../base/resp_client.ts";
 import { sleep } from "../../../base/sleep.ts";
-import { type Info, Server, ServerError } from "../../follow/mod.ts";
+import {
+  type Definition,
+  definitionsOf,
+  type Info,
+  Server,
+  ServerError,
+} from "../../follow/mod.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { Refusal } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
@@ -31,6 +37,8 @@ const WARNING = /^\S+ \d+ \w+ \d+ \S+ # /;
 export interface Staged {
   /** The payload of `FUNCTION DUMP`. */
   readonly functions: Uint8Array;
+  /** The commands that create its search indexes and dictionaries. */
+  readonly definitions: readonly Definition[];
   /** The highest database with keys. */
   readonly lastDatabase: number;
 }
@@ -180,6 +188,7 @@ export class StagingServer {
     const databases = info.lines(/^db(\d+):/gm).map(([, db]) => Number(db));
     return {
       functions: await server.call("FUNCTION", "DUMP") as Uint8Array,
+      definitions: await definitionsOf(server) ?? [],
       lastDatabase: Math.max(0, ...databases),
     };
   }

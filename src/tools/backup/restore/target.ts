@@ -5,6 +5,7 @@ import {
   Cluster,
   type ClusterNode,
   count,
+  define,
   type Endpoint,
   RdbCodec,
   type Server,
@@ -113,6 +114,7 @@ export class Target {
       await link.drain(0);
     }
     await this.#loadKeys(parts);
+    await this.#define(parts);
     const evicted = await evictedKeys() - evictedBefore;
     if (evicted > 0) {
       throw new ServerError(
@@ -125,6 +127,17 @@ export class Target {
       totals.restored -= existingKeys;
     }
     return totals;
+  }
+
+  /** Creates the search indexes. The keys are worth having even if the target has no search. */
+  async #define(parts: readonly Part[]): Promise<void> {
+    const cluster = this.#cluster;
+    const commands = parts.flatMap(({ definitions }) => definitions);
+    await cluster.tell(cluster.map.masters.slice(0, 1), async (server) => {
+      for (const problem of new Set(await define(server, commands))) {
+        this.#parts.screen.line(`Warning: ${problem}`);
+      }
+    });
   }
 
   async #loadKeys(parts: readonly Part[]): Promise<void> {

@@ -11,6 +11,12 @@ import type { Endpoint } from "../options.ts";
 import { type Server, ServerError, textOf } from "../server.ts";
 import type { Cluster } from "./cluster.ts";
 import { CommandKinds, type KeyRange } from "./source/command_kinds.ts";
+import {
+  copyDefinitions,
+  define,
+  type Definition,
+  definitionsOf,
+} from "./definitions.ts";
 import { copyLibraries, librariesOf } from "./functions.ts";
 import type { Order } from "./orders.ts";
 import { Shards } from "./shards.ts";
@@ -51,10 +57,14 @@ export class ClusterCopy {
   #areFunctionsStale = true;
   /** Target masters that have the functions, by their ids. */
   readonly #haveFunctions = new Set<string>();
+  /** Search definitions from a Redis that the target has not been sent. */
+  readonly #definitions: Definition[] = [];
   #isClosed = false;
   #crash: unknown = undefined;
   /** The latest reason why something does not get on by itself. */
   problem: string | undefined = undefined;
+  /** Search definitions that the target has refused. The keys are copied all the same. */
+  readonly warnings = new Set<string>();
 
   private constructor(parts: CopyParts, kinds: CommandKinds) {
     this.#parts = parts;
@@ -91,6 +101,10 @@ export class ClusterCopy {
         this.#areFunctionsStale = true;
         this.#signal.notify();
       },
+      onDefinition: (command) => {
+        if (!parts.isAikv) this.#definitions.push(command);
+        this.#signal.notify();
+      },
       onConfusion: () => this.#signal.notify(),
       onProblem: (problem) => this.problem = problem,
       onCrash: (error) => {
@@ -119,6 +133,7 @@ export class ClusterCopy {
       this.shards.update();
       for (const follower of this.shards.followers) follower.cron();
       await this.#copyFunctions();
+      await this.#copyDefinitions();
       if (this.#crash !== undefined) throw this.#crash;
       await this.#signal.wait(PERIOD_MS);
       const restMs = PERIOD_MS_MIN - (clock.monotonicMs() - startMs);
@@ -141,6 +156,23 @@ export class ClusterCopy {
       (server) => copyLibraries(libraries, server),
     );
     for (const { id } of copied.keys()) have.add(id);
+  }
+
+  /** An AiKv is asked for its search definitions. Those of a Redis come in its snapshot and stream. */
+  async #copyDefinitions(): Promise<void> {
+    const { from, to, isAikv } = this.#parts;
+    const [wanted] = isAikv
+      ? (await from.ask(from.map.masters.slice(0, 1), definitionsOf)).values()
+      : [];
+    if (wanted === undefined && this.#definitions.length === 0) return;
+    await to.ask(to.map.masters.slice(0, 1), async (server) => {
+      const queued = [...this.#definitions];
+      const problems = wanted === undefined
+        ? await define(server, queued)
+        : await copyDefinitions(wanted, server);
+      this.#definitions.splice(0, queued.length);
+      for (const problem of problems) this.warnings.add(problem);
+    });
   }
 
   /** Nothing changes at the source at the moment. */

@@ -187,8 +187,13 @@ class ClusterMove {
     const figures = new ClusterFigures(this.#from, copy.shards, clock);
     const progress = new ClusterProgress();
     let wasInSync = false;
+    let shownWarnings = 0;
     for (; !isInterrupted(); await sleep(POLL_MS)) {
       if (copy.problem !== undefined) throw new ServerError(copy.problem);
+      for (const warning of [...copy.warnings].slice(shownWarnings)) {
+        screen.line(`Warning: ${warning}`);
+        shownWarnings++;
+      }
       const shards = await figures.ask();
       const isSettled = this.#from.map.movingSlots === 0 &&
         this.#to.map.movingSlots === 0;

@@ -3,6 +3,8 @@
  * target, or leaves them out where the target's keys are not as the source's were.
  */
 
+import { toText } from "../../../../base/byte_string.ts";
+import type { Definition } from "../definitions.ts";
 import {
   type CommandKind,
   type CommandKinds,
@@ -49,6 +51,7 @@ export interface DispatcherParts {
   /** All keys have changed, or nobody knows which. */
   onEverything(): void;
   onFunctions(): void;
+  onDefinition(command: Definition): void;
   /** Slots may have migrated at the source. */
   onMigration(): void;
   /** The master wants to know how far this replica is. */
@@ -110,6 +113,13 @@ export class Dispatcher {
         return parts.onEverything();
       case "functions":
         return parts.onFunctions();
+      case "definitions":
+        return parts.onDefinition(
+          Array.from(
+            { length: command.length },
+            (_, at) => toText(command.text(at)),
+          ),
+        );
       case "slots":
         for (const [first, last] of slotsInDoubt(command)) {
           for (let slot = first; slot <= last; slot++) {

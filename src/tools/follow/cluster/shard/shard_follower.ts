@@ -20,6 +20,7 @@ import { Doubts } from "./doubts.ts";
 import { bulkOf } from "../links/reply.ts";
 import { Signal } from "../links/signal.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
+import type { Definition } from "../definitions.ts";
 import { SnapshotLoader } from "../snapshot/snapshot_loader.ts";
 import type { SnapshotReader } from "../snapshot/snapshot_reader.ts";
 import { SourceReader } from "../source/source_reader.ts";
@@ -58,6 +59,8 @@ export interface FollowerParts {
   readonly hasDatabases: boolean;
   open(endpoint: Endpoint): Promise<Stream>;
   onFunctions(): void;
+  /** The source's snapshot or stream has a search definition. */
+  onDefinition(command: Definition): void;
   /** Slots may have moved at the source or the target. */
   onConfusion(): void;
   /** A follower has ended, as it should not. */
@@ -121,6 +124,7 @@ export class ShardFollower {
       times,
       onEverything: () => doubts.addAll(),
       onFunctions,
+      onDefinition: parts.onDefinition,
       onMigration: onConfusion,
       onQuestion: () => this.acknowledge(),
     });
@@ -236,6 +240,7 @@ export class ShardFollower {
         await this.#writes.makeRoom();
       }
       loader.finish();
+      reader.definitions.forEach(this.#parts.onDefinition);
     } catch (error) {
       this.doubts.restart(true);
       throw error;

@@ -16,11 +16,14 @@ import {
   EXTRACT_SKIPPED,
 } from "../../../../core/mod.ts";
 import {
+  decodeSearchData,
   lastProblemText,
   MAGIC_BYTES,
   parseMagic,
 } from "../../../../persistence/mod.ts";
+import { importedCommands } from "../../../../search/catalog/redisearch_rdb.ts";
 
+const OPCODE_MODULE_AUX = 247;
 const WINDOW_BYTES_MIN = 1024 * 1024;
 /** The window must fit into the core's heap of 4 GiB. */
 const WINDOW_BYTES_MAX = 3.5 * 1024 ** 3;
@@ -69,6 +72,8 @@ export class SnapshotReader {
   #isWithinValue = false;
   /** Whether the end of the snapshot has been read. */
   isOver = false;
+  /** The commands for the indexes and dictionaries of RediSearch that it has had, as texts. */
+  readonly definitions: string[][] = [];
 
   /**
    * @param core a core that is used for this snapshot and nothing else
@@ -100,12 +105,25 @@ export class SnapshotReader {
       );
       if (result === EXTRACT_MORE) break;
       if (result === EXTRACT_BAD) throw this.#problem();
-      this.#start += x.extractConsumed() >>> 0;
+      const consumed = x.extractConsumed() >>> 0;
+      if (result === EXTRACT_SKIPPED) this.#noteModuleData(consumed);
+      this.#start += consumed;
       if (result === EXTRACT_END) this.isOver = true;
       else if (result !== EXTRACT_SKIPPED) return this.#key(result);
     }
     assert(this.#start <= this.#end);
     return undefined;
+  }
+
+  #noteModuleData(recordBytes: number): void {
+    const core = this.#core;
+    const at = this.#window + this.#start;
+    if (recordBytes === 0 || core.u8[at] !== OPCODE_MODULE_AUX) return;
+    const data = decodeSearchData(core, core.bytes(at + 1, recordBytes - 1));
+    // Data in an unknown layout is left out, as is that of all other modules.
+    for (const words of data ? importedCommands(data, () => {}) : []) {
+      this.definitions.push(words.map(toText));
+    }
   }
 
   /** Moves the unread bytes to the front of the window, and grows it if necessary. */

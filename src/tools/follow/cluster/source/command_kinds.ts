@@ -24,6 +24,8 @@ export type Role =
   /** Changes the whole key space. */
   | "everything"
   | "functions"
+  /** Changes search indexes, aliases, synonyms or dictionaries. */
+  | "definitions"
   /** Belongs to a slot migration, or removes the keys of whole slots. */
   | "slots"
   /** Is for replicas only. */
@@ -126,7 +128,10 @@ export class CommandKinds {
   }
 
   #kindOf(name: string, spec: CommandSpec | undefined): CommandKind {
-    const role = ROLES[name] ?? (spec === undefined ? "foreign" : "write");
+    const isDefinition = /^_?ft\.(?!sug)/.test(name);
+    const role = isDefinition
+      ? "definitions"
+      : ROLES[name] ?? (spec === undefined ? "foreign" : "write");
     const entry = spec === undefined ? undefined : COMMAND_TABLE.find(name);
     const isSingle = entry !== undefined && entry.firstKey > 0 &&
       entry.firstKey === entry.lastKey && spec!.keys!.length === 1 &&

@@ -33,6 +33,7 @@ function start() {
     times: { monotonicMs: () => 0, targetMs: () => NOW_MS },
     onEverything: () => heard.push("everything"),
     onFunctions: () => heard.push("functions"),
+    onDefinition: (words) => heard.push(words.join(" ")),
     onMigration: () => heard.push("migration"),
     onQuestion: () => heard.push("question"),
   });

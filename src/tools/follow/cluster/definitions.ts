@@ -1,0 +1,78 @@
+/** Search indexes, aliases, synonyms and dictionaries, which any node takes for its whole cluster. */
+
+import type { RespReply } from "../../../base/resp_client.ts";
+import { type Server, ServerError, textOf } from "../server.ts";
+
+/** A command, as texts. */
+export type Definition = readonly string[];
+
+/** The commands that recreate an AiKv's definitions; undefined if it has no search. */
+export async function definitionsOf(
+  server: Server,
+): Promise<Definition[] | undefined> {
+  try {
+    const reply = await server.call("FT._DUMP");
+    return (reply as RespReply[][]).map((words) => words.map(textOf));
+  } catch (error) {
+    if (error instanceof ServerError && /unknown command/.test(error.message)) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/**
+ * Runs commands in order. Returns the problems with those that the server has refused,
+ * unless it had their index or alias already. Rejects if it has not answered.
+ */
+export async function define(
+  server: Server,
+  commands: readonly Definition[],
+): Promise<string[]> {
+  const problems: string[] = [];
+  for (const command of commands) {
+    try {
+      await server.call(...command);
+    } catch (error) {
+      if (!(error instanceof ServerError) || error.isAbsence) throw error;
+      if (/already exists/.test(error.message)) continue;
+      problems.push(`${command[0]} ${command[1]} failed: ${error.message}`);
+    }
+  }
+  return problems;
+}
+
+/** The command that undoes one of `definitionsOf`. Synonyms go only with their index. */
+function inverseOf([name, subject, ...rest]: Definition): Definition {
+  if (name === "FT.DICTADD") return ["FT.DICTDEL", subject, ...rest];
+  return name === "FT.ALIASADD"
+    ? ["FT._ALIASDELIFX", subject]
+    : ["FT._DROPINDEXIFX", subject];
+}
+
+function without(
+  commands: readonly Definition[],
+  others: readonly Definition[],
+): Definition[] {
+  const known = new Set(others.map((words) => JSON.stringify(words)));
+  return commands.filter((words) => !known.has(JSON.stringify(words)));
+}
+
+/** Gives an AiKv these definitions and no others. Returns the problems. */
+export async function copyDefinitions(
+  wanted: readonly Definition[],
+  server: Server,
+): Promise<string[]> {
+  let present = await definitionsOf(server);
+  if (present === undefined) {
+    return wanted.length === 0
+      ? []
+      : [`${server.name} takes no search indexes`];
+  }
+  const surplus = without(present, wanted);
+  if (surplus.length > 0) {
+    await define(server, surplus.map(inverseOf));
+    present = await definitionsOf(server) ?? [];
+  }
+  return await define(server, without(wanted, present));
+}

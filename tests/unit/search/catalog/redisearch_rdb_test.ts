@@ -1,0 +1,130 @@
+/** Snapshots with RediSearch's auxiliary data, built after docs/internals/formats/search.md. */
+
+import { strict as assert } from "node:assert";
+import { importedCommands } from "../../../../src/search/catalog/redisearch_rdb.ts";
+import { SeededRandom } from "../../../_support/mod.ts";
+import { startCodec } from "../../../_support/rdb_codec.ts";
+import {
+  doublePart,
+  file,
+  moduleData,
+  stringPart,
+  unsignedPart,
+} from "../../persistence/rdb/_format.ts";
+import { keysOf, run, serverTest } from "./_server.ts";
+
+type Value = number | string | { double: number };
+
+const text = (
+  name: string,
+  options = 0,
+): Value[] => [`${name}\0`, 0, 0x1, options, 0, 0, { double: 2 }];
+const HNSW_BEFORE_25 = [2, 1, 1024, 3, 4, 2, 0, 500, 8, 100, 20];
+const HNSW = [2, 1, 1024, 3, 4, 2, 0, 8, 100, 20, { double: 0 }];
+
+function index(version: number): Value[] {
+  return [
+    ...[1, "idx\0", 0x108, 4],
+    ...text("t", 0x2 | 0x1 | 0x8),
+    ...["tags\0", 1, "g\0", 0x8, 0x200, 0, 0x3, ";"],
+    ...["shape\0", 0, 0x20, 0, 0, 1],
+    ...["v\0", 0, 0x10, 0, 0, 8, ...version < 25 ? HNSW_BEFORE_25 : HNSW],
+    ...version >= 27 ? [1] : [],
+    ...[
+      "HASH\0",
+      1,
+      "d:\0",
+      1,
+      "@t!='x'\0",
+      0,
+      1,
+      "s\0",
+      0,
+      { double: 0.5 },
+      9,
+    ],
+    ...version >= 24 ? [0] : [],
+    ...[1, "the", 1, "boy\0", 1, "7\0", 0, 1, "alias\0"],
+  ];
+}
+
+function record(type: string, version: number, values: Value[]) {
+  const parts = values.map((value) =>
+    typeof value === "number"
+      ? unsignedPart(value)
+      : typeof value === "string"
+      ? stringPart(value)
+      : doublePart(value.double)
+  );
+  return [247, ...moduleData(type, version, unsignedPart(1), ...parts)];
+}
+
+const snapshot = (version: number) =>
+  file(
+    "REDIS0012",
+    record("ft_index0", version, index(version)),
+    record("scdtype00", 1, []),
+    record("scdtype00", 1, [1, "words\0", 1, "hello\0", { double: 1 }]),
+  );
+
+const COMMANDS = [
+  "FT.CREATE idx ON HASH PREFIX 1 d: FILTER @t!='x' SCORE_FIELD s SCORE 0.5 LANGUAGE german STOPWORDS 1 the" +
+  " SCHEMA t TEXT WEIGHT 2 NOSTEM SORTABLE g AS tags TAG CASESENSITIVE SEPARATOR ; INDEXMISSING" +
+  " v VECTOR HNSW 12 TYPE FLOAT16 DIM 4 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20",
+  "FT.SYNUPDATE idx 7 boy",
+  "FT.ALIASADD alias idx",
+  "FT.DICTADD words hello",
+];
+
+const joined = (commands: string[][]) =>
+  commands.map((words) => words.join(" "));
+
+serverTest(
+  "the definitions in a snapshot of RediSearch are loaded, with warnings for the rest",
+  async (server) => {
+    const load = async (version: number) => {
+      server.files.put("dump.rdb", snapshot(version));
+      await run(server, "DEBUG RELOAD NOSAVE");
+      return joined(await run(server, "FT._DUMP"));
+    };
+    for (const version of [23, 24, 25, 27]) {
+      assert.deepEqual(await load(version), COMMANDS);
+    }
+    await run(server, "HSET d:1 t boy");
+    assert.deepEqual(await keysOf(server, "alias", "boy"), ["d:1"]);
+    assert.match(
+      server.log.join("\n"),
+      /without PHONETIC on its field t.*\n.*without its GEOSHAPE field shape/,
+    );
+    assert.deepEqual(await load(28), COMMANDS.slice(-1));
+    assert.match(
+      server.log.join("\n"),
+      /'ft_index0' in an unknown layout \(encoding 28\)/,
+    );
+  },
+);
+
+Deno.test("aikv-follow finds the same definitions in a snapshot", async () => {
+  const reader = await (await startCodec()).openSnapshot();
+  reader.add(snapshot(25));
+  assert.equal(reader.next(), undefined);
+  assert.deepEqual(joined(reader.definitions), COMMANDS);
+});
+
+Deno.test("changed values give commands or a warning, never an exception", () => {
+  const random = new SeededRandom(1);
+  for (let round = 0; round < 2000; round++) {
+    const values = index(25).map((value) =>
+      typeof value === "object" ? value.double : value
+    );
+    const others = random.pick([[], [0], [2 ** 60], [-1], [NaN], ["x"]]);
+    values.splice(random.integer(0, values.length - 1), 1, ...others);
+    let warnings = 0;
+    const commands = importedCommands({
+      type: "ft_index0",
+      version: 25,
+      values,
+    }, () => warnings++);
+    assert(commands.length > 0 || warnings > 0);
+  }
+});
