@@ -24,6 +24,7 @@ export interface MemoryReleaseParts {
   readonly core: Core;
   readonly stats: { readonly commandsProcessed: number };
   readonly process: { collectGarbage(): void };
+  readonly search: { readonly heap: DecayingHeap | undefined };
   readonly engine:
     | { readonly keys: { readonly store: { readonly heap: DecayingHeap } } }
     | undefined;
@@ -81,8 +82,9 @@ export class MemoryRelease implements MemoryReleaseControl {
   }
 
   #heaps(): DecayingHeap[] {
-    const { core, engine } = this.#parts;
-    return engine === undefined ? [core] : [core, engine.keys.store.heap];
+    const { core, engine, search } = this.#parts;
+    return [core, engine?.keys.store.heap, search.heap]
+      .filter((heap) => heap !== undefined);
   }
 
   #decay(seconds: number): void {

@@ -1,15 +1,14 @@
 /** The options of search, under the names that Redis 8 has for them. */
 
-import { option, type OptionValues } from "../../config/mod.ts";
+import { LONG_MAX, option, type OptionValues } from "../../config/mod.ts";
 
-const INT32_MAX = 2n ** 31n - 1n;
 const SINCE = { since: "8" } as const;
 
 export const SEARCH_OPTIONS = [
   option.number(
     "search-timeout",
     10_000n,
-    [0n, INT32_MAX],
+    [0n, LONG_MAX],
     "Milliseconds that a query without `TIMEOUT` may take; 0 for no limit.",
     SINCE,
   ),
@@ -23,42 +22,42 @@ export const SEARCH_OPTIONS = [
   option.number(
     "search-default-dialect",
     1n,
-    [1n, 2n],
+    [1n, 4n],
     "The dialect of a query without `DIALECT`.",
     SINCE,
   ),
   option.number(
     "search-max-search-results",
     1_000_000n,
-    [0n, INT32_MAX],
+    [0n, LONG_MAX],
     "Maximum offset plus count in the `LIMIT` of `FT.SEARCH`.",
     SINCE,
   ),
   option.number(
     "search-max-aggregate-results",
-    INT32_MAX,
-    [0n, INT32_MAX],
+    2n ** 31n,
+    [0n, LONG_MAX],
     "Maximum offset plus count in the `LIMIT` of `FT.AGGREGATE`.",
     SINCE,
   ),
   option.number(
     "search-max-prefix-expansions",
     200n,
-    [1n, INT32_MAX],
+    [1n, LONG_MAX],
     "Maximum number of terms that a prefix, wildcard or fuzzy term expands to.",
     SINCE,
   ),
   option.number(
     "search-min-prefix",
     2n,
-    [1n, INT32_MAX],
+    [1n, LONG_MAX],
     "Minimum number of characters in a prefix, suffix or infix query.",
     SINCE,
   ),
   option.number(
     "search-cursor-max-idle",
     300_000n,
-    [1n, INT32_MAX],
+    [1n, LONG_MAX],
     "Milliseconds after which an idle cursor of `FT.AGGREGATE` is deleted.",
     SINCE,
   ),

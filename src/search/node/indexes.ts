@@ -53,6 +53,11 @@ export class Indexes implements IndexHost {
     return this.#searchCore = new SearchCore(this.parts.searchModule(), seed);
   }
 
+  /** The search module, if it has been loaded. */
+  get heap(): SearchCore | undefined {
+    return this.#searchCore;
+  }
+
   /** The catalog that snapshots save. */
   get latest(): Catalog {
     return this.#pending ?? this.catalog;

@@ -11,6 +11,7 @@ import type {
 } from "../../commands/services/search.ts";
 import { NOTHING } from "../../commands/translation.ts";
 import type { Config } from "../../config/mod.ts";
+import type { DecayingHeap } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import { commandsOf } from "../../persistence/ledger/resp.ts";
 import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
@@ -93,6 +94,10 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
 
   get catalog(): Catalog {
     return this.#indexes.catalog;
+  }
+
+  get heap(): DecayingHeap | undefined {
+    return this.#indexes.heap;
   }
 
   /** Whether a replica has to know the `FT.*` commands. */

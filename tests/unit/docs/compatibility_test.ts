@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import { COMMAND_OWNERS, COMMAND_TABLE } from "../../../src/commands/table.ts";
 import { GENERAL_GROUPS } from "../../../src/commands/spec.ts";
-import { DATA_TYPES } from "../../../src/types/registry.ts";
 
 const DOCUMENT = new URL(
   "../../../docs/reference/commands.md",
@@ -13,7 +12,7 @@ const END = "\n<!-- commands: end -->";
 /** The heading of each group of commands, in the order of the page. */
 const HEADINGS = new Map([
   ["generic", GENERAL_GROUPS.generic],
-  ...DATA_TYPES.flatMap(({ groups }) => Object.entries(groups)),
+  ...COMMAND_OWNERS.flatMap(({ groups }) => Object.entries(groups)),
   ...Object.entries(GENERAL_GROUPS),
 ]);
 

@@ -80,7 +80,9 @@ function setHandler(call: Call): void {
   const { client, reply, services: { config, persistence } } = call;
   const name = NAMES.get(upperCase(call.argText(2)));
   if (name === undefined) return reply.error("Invalid option");
-  const problem = config.set([[name, call.argText(3)]], {
+  const isUnlimited = name.endsWith("-results") && call.argIs(3, "-1");
+  const value = isUnlimited ? String(2 ** 31) : call.argText(3);
+  const problem = config.set([[name, value]], {
     isLocalClient: client.port.isLoopback,
     isLoading: persistence.isLoading,
   });

@@ -61,6 +61,8 @@ Deno.test("commands go on as they are, in the database that was selected", () =>
   take("REPLCONF GETACK *", "FUNCTION FLUSH", "FLUSHALL");
   assert.deepEqual(sent, ["SET a 1", "3: INCR a"]);
   assert.deepEqual(heard, ["question", "functions", "everything"]);
+  take("_FT._CREATEIFNX i SCHEMA t TEXT");
+  assert.equal(heard.at(-1), "_FT._CREATEIFNX i SCHEMA t TEXT");
 });
 
 Deno.test("a transaction is sent when it has ended, by slots", () => {
