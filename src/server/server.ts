@@ -123,7 +123,6 @@ export class Server implements Services, ServerFigures {
   readonly lifecycle: Lifecycle;
   readonly hasReactor: boolean;
   readonly afterWaitingEvents: (callback: () => void) => void;
-  readonly searchModule: () => WebAssembly.Module;
 
   // The data, and the record of what happens to them.
   readonly effects: Effects;
@@ -181,7 +180,7 @@ export class Server implements Services, ServerFigures {
   readonly blocking: BlockedKeys;
   readonly tracking: Tracking;
   readonly observers: Observers = new Observers(this);
-  readonly search: Search = new Search(this);
+  readonly search: Search;
 
   // Durability.
   readonly replyGate: ReplyGate;
@@ -230,7 +229,6 @@ export class Server implements Services, ServerFigures {
     this.process = parts.process;
     this.lifecycle = parts.lifecycle;
     this.afterWaitingEvents = parts.afterWaitingEvents;
-    this.searchModule = parts.searchModule;
     this.#wallClock = new WallClock(clock);
     this.trace = new Trace(clock);
     this.turns = new Turns(this);
@@ -259,6 +257,7 @@ export class Server implements Services, ServerFigures {
     this.hotKeys = new HotKeys(this);
     this.keySizes = new KeySizes(this);
     this.migration = new Migrations(this);
+    this.search = new Search(this, parts.searchModule);
     const updateLane = () => this.updateLane();
     this.touched = new TouchedKeys(core, () => this.lane.update());
     const retained = this.retained = new RetainedMemory(this);
@@ -274,9 +273,8 @@ export class Server implements Services, ServerFigures {
       retained,
     });
     this.keyspace.onDrop = (isDone) => this.tracking.dropping(isDone);
-    this.pubsub = new PubSub(core, () => {
-      if (this.notifications.update()) this.updateLane();
-    }, retained.add);
+    const onSubscribe = () => this.notifications.update() && updateLane();
+    this.pubsub = new PubSub(core, onSubscribe, retained.add);
     this.notifications = new Notifications(this.keyspace, this.pubsub);
     this.pause = new Pause(() => {
       this.updateLane();

@@ -136,6 +136,7 @@ const INTERFACES = [
 
 /** Layers of which a layer may import the types, which are gone once compiled. */
 export const MAY_IMPORT_TYPES: Record<string, readonly string[]> = {
+  search: ["types"],
   commands: INTERFACES,
   types: INTERFACES,
   ...Object.fromEntries(

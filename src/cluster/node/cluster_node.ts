@@ -178,7 +178,6 @@ export class ClusterNode implements ClusterControl {
   readonly #strayKeys: StrayKeys;
   readonly #voluntaryMoves: VoluntaryMoves;
   readonly #deleted: DeletedSlots;
-  readonly #followCatalog: () => void;
   #departure: Departure | undefined = undefined;
   #replies: ReadyReplies;
   #hasData = false;
@@ -368,14 +367,7 @@ export class ClusterNode implements ClusterControl {
       ...own,
       isMigrating: () => !this.moves.tasks.every(hasEnded),
     });
-    this.#followCatalog = parts.search.joinCluster({
-      mirror,
-      membership,
-      links: this.links,
-      view: () => this.view,
-      leads: () => shard.leadingEpoch !== undefined,
-      errands: (...args) => this.forwarding.errandsOf(...args),
-    });
+    parts.search.joinCluster(this.#keeper, this, shard);
   }
 
   /** In an outage of the shard: the error for commands that would be held up. */
@@ -480,7 +472,7 @@ export class ClusterNode implements ClusterControl {
     this.moves.follow(view);
     this.#reach(view);
     this.transactions.follow();
-    this.#followCatalog();
+    this.#parts.search.followCluster();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);
     this.#strayKeys.follow(view, before);

@@ -37,7 +37,7 @@ export interface SearchIndex {
   expire(): Work<void>;
 }
 
-/** What follows a computation. `Call` is not the one that began it, if it has yielded. */
+/** The limits and the end of a computation. `Call` is not the one that began it, if it has yielded. */
 export interface WorkOptions<Call, Result> {
   /** 0 for no limit. */
   readonly timeoutMs: number;

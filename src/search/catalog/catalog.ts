@@ -6,7 +6,7 @@
 import type { Synonyms } from "../text/mod.ts";
 import type { ParsedSchema } from "./parse_schema.ts";
 
-/** What a string takes besides its bytes, in memory or when saved. */
+/** The overhead of a string, in memory or when saved. */
 const STRING_BYTES = 16;
 
 export interface IndexDefinition extends ParsedSchema {

@@ -1,7 +1,7 @@
 /** Reads the keys that an index covers: hashes and JSON documents. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import { ENCODING_LISTPACK, TYPE_HASH, TYPE_JSON } from "../../core/mod.ts";
+import { ENCODING_LISTPACK } from "../../core/mod.ts";
 import type {
   FieldReader,
   FieldValue,
@@ -9,10 +9,15 @@ import type {
 } from "../../types/fields.ts";
 import {
   compileHashField,
+  HASH_TAG,
   hashPairs,
   hashValueView,
 } from "../../types/hash/fields.ts";
-import { compileJsonField, compileJsonTexts } from "../../types/json/fields.ts";
+import {
+  compileJsonField,
+  compileJsonTexts,
+  JSON_TAG,
+} from "../../types/json/fields.ts";
 import type { Schema, VectorField } from "../model/schema.ts";
 import { vectorBytesOf, vectorsOf } from "../text/field_values.ts";
 import { isClientError } from "./errors.ts";
@@ -41,7 +46,7 @@ export class DocumentReader {
 
   constructor(stores: ValueStores, on: Schema["on"]) {
     const isHash = on === "HASH";
-    this.type = isHash ? TYPE_HASH : TYPE_JSON;
+    this.type = isHash ? HASH_TAG : JSON_TAG;
     this.#stores = stores;
     this.#valuesOf = cached(isHash ? compileHashField : compileJsonField);
     this.#textsOf = isHash ? this.#valuesOf : cached(compileJsonTexts);
@@ -54,7 +59,7 @@ export class DocumentReader {
       values: (selector) => this.valuesOf(entry, selector),
       texts: (selector) => this.#textsOf(selector)(stores, entry) as string[],
       pairs: () =>
-        this.type === TYPE_HASH
+        this.type === HASH_TAG
           ? hashPairs(stores.core, entry, DOCUMENT_BYTES_MAX)
           : [["$", fromBytes(stores.json.text(entry))]],
     };
@@ -69,7 +74,7 @@ export class DocumentReader {
     const { core, core: { x } } = this.#stores;
     // Only hashes have such fields, and not in a plain listpack.
     if (
-      this.type !== TYPE_HASH || x.entryEncoding(entry) === ENCODING_LISTPACK
+      this.type !== HASH_TAG || x.entryEncoding(entry) === ENCODING_LISTPACK
     ) {
       return Infinity;
     }
@@ -80,7 +85,7 @@ export class DocumentReader {
 
   /** The vectors of a field, which may be views of the core; undefined if it has no valid ones. */
   vectorsOf(entry: number, field: VectorField): Uint8Array[] | undefined {
-    if (this.type === TYPE_HASH) {
+    if (this.type === HASH_TAG) {
       const view = hashValueView(this.#stores.core, entry, field.selector);
       return view?.length === vectorBytesOf(field) ? [view] : undefined;
     }

@@ -1,6 +1,8 @@
 /** The times at which indexed keys, or their indexed fields, expire. */
 
-/** What a key takes in the map and the heap, besides its name. */
+import { EXPIRING_KEYS_MAX } from "./limits.ts";
+
+/** The memory of a key in the map and the heap, besides its name. */
 const ENTRY_BYTES = 112;
 
 type Entry = readonly [key: string, dueMs: number];
@@ -16,12 +18,13 @@ export class ExpiryQueue {
     return [...this.#times];
   }
 
-  /** `Infinity` removes the key. */
+  /** `Infinity` removes the key. A full queue takes no new keys. */
   set(key: string, dueMs: number): void {
     const times = this.#times;
     if (dueMs === Infinity && times.size === 0) return;
     const oldMs = times.get(key) ?? Infinity;
     if (oldMs === dueMs) return;
+    if (oldMs === Infinity && times.size >= EXPIRING_KEYS_MAX) return;
     if (oldMs === Infinity) this.bytes += ENTRY_BYTES + key.length;
     if (dueMs === Infinity) {
       this.bytes -= ENTRY_BYTES + key.length;

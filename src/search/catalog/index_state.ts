@@ -12,7 +12,7 @@ const LENGTH_BYTES = 4;
 /** Documents that did not fit the schema, with the last reason and key. */
 export type Failures = readonly [count: number, reason: string, key: string];
 
-/** What an index knows besides the contents of its engine. */
+/** The state of an index besides the contents of its engine. */
 export interface IndexSummary {
   readonly expiries: readonly (readonly [key: string, dueMs: number])[];
   /** Those of each field by its position, and then those of the whole index. */

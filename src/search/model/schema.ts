@@ -1,6 +1,6 @@
 /** The definition of an index. All strings are byte strings. */
 
-/** What every field has. */
+/** The properties of every field. */
 interface FieldBase {
   /** The field's position in `Schema.fields`, which never changes. */
   readonly position: number;

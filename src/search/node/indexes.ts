@@ -1,7 +1,7 @@
 /** The catalog of a server, and the live indexes that follow from it. */
 
 import type { Random } from "../../base/interfaces.ts";
-import { SearchCore } from "../../core/search.ts";
+import { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Outcomes } from "../../server/changes/outcomes.ts";
 import {
@@ -21,8 +21,6 @@ export interface IndexesParts extends IndexParts {
   readonly random: Random;
   readonly outcomes: Outcomes;
   readonly keyspace: { indexBytes: number };
-  /** Compiles `wasm/aikv_search.wasm`. */
-  searchModule(): WebAssembly.Module;
   limitLane(bytes: number): void;
 }
 
@@ -43,14 +41,17 @@ export class Indexes implements IndexHost {
   #otherBytes = 0;
   #laneBytes = 0;
 
-  constructor(readonly parts: IndexesParts) {}
+  constructor(
+    readonly parts: IndexesParts,
+    readonly compile: () => WebAssembly.Module,
+  ) {}
 
   /** Created with the first index, so that a server without one does not load the module. */
   get searchCore(): SearchCore {
     if (this.#searchCore !== undefined) return this.#searchCore;
     const seed = new Uint8Array(16);
     this.parts.random.fill(seed);
-    return this.#searchCore = new SearchCore(this.parts.searchModule(), seed);
+    return this.#searchCore = new SearchCore(this.compile(), seed);
   }
 
   /** The search module, if it has been loaded. */

@@ -10,8 +10,7 @@ import type {
 import type { SearchIndex } from "../../commands/services/search.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
-import { EXPIRED } from "../../core/mod.ts";
-import type { SearchCore } from "../../core/search.ts";
+import { EXPIRED, type SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { ValueStores } from "../../types/fields.ts";
 import { definingCommands, type IndexDefinition } from "../catalog/catalog.ts";
@@ -49,7 +48,7 @@ export interface IndexParts extends ValueStores {
   readonly observers: ObserverControl;
 }
 
-/** What the indexes of a server share. */
+/** The parts that the indexes of a server share. */
 export interface IndexHost {
   readonly parts: IndexParts;
   readonly searchCore: SearchCore;

@@ -2,6 +2,7 @@
 
 import { READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
+import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Call } from "../../commands/call.ts";
 import type {
   CatalogChange,
@@ -13,8 +14,11 @@ import { NOTHING } from "../../commands/translation.ts";
 import type { Config } from "../../config/mod.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
-import { commandsOf } from "../../persistence/ledger/resp.ts";
-import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
+import {
+  type CatalogKeeper,
+  commandsOf,
+  type SavedCatalog,
+} from "../../persistence/mod.ts";
 import { REDIS_REPLICA_WARNING } from "../../replication/protocol/mod.ts";
 import { Cursors } from "../aggregate/cursors.ts";
 import { MemoryPool } from "../aggregate/memory.ts";
@@ -72,20 +76,36 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
   #shared: ClusterCatalog | undefined = undefined;
   #shards: Shards | undefined = undefined;
 
-  constructor(parts: SearchParts) {
+  /** `compile` gives `wasm/aikv_search.wasm`, when the first index needs it. */
+  constructor(parts: SearchParts, compile: () => WebAssembly.Module) {
     this.#parts = parts;
-    this.#indexes = new Indexes(parts);
+    this.#indexes = new Indexes(parts, compile);
   }
 
-  /** From now on the catalog is the cluster's. Returns what to call when the store has changed. */
-  joinCluster(node: ClusterNodeParts & ShardsNode): () => void {
+  /** From now on the catalog is the cluster's. The arguments are parts of the cluster node. */
+  joinCluster(
+    keeper: Pick<ClusterNodeParts, "mirror" | "membership"> & {
+      readonly view: ClusterView;
+    },
+    { links, forwarding }:
+      & Pick<ClusterNodeParts, "links">
+      & Pick<ShardsNode, "forwarding">,
+    shard: ShardsNode["shard"],
+  ): void {
+    const { mirror, membership } = keeper;
+    const view = (): ClusterView => keeper.view;
+    const node = { mirror, membership, view, links, forwarding, shard };
     const shards = this.#shards = new Shards(this.#parts, node);
-    const shared = this.#shared = new ClusterCatalog(this.#parts, node, {
+    this.#shared = new ClusterCatalog(this.#parts, node, {
       shards,
       indexes: this.#indexes,
       parse: (commands) => this.#catalogOf(commands),
     });
-    return () => shared.follow();
+  }
+
+  /** The cluster store has changed. */
+  followCluster(): void {
+    this.#shared?.follow();
   }
 
   get options(): SearchOptions {

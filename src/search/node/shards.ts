@@ -35,9 +35,10 @@ export interface ShardsParts extends UnfinishedParts {
 /** Parts of the cluster node that the requests use. */
 export interface ShardsNode {
   view(): ClusterView;
-  /** Whether this node may answer for its shard. */
-  leads(): boolean;
-  errands(client: Client, isRepeatable: boolean): Errands;
+  readonly shard: { readonly leadingEpoch: number | undefined };
+  readonly forwarding: {
+    errandsOf(client: Client, isRepeatable: boolean): Errands;
+  };
 }
 
 function scopeOf({ slots }: ShardView): string {
@@ -155,7 +156,7 @@ export class Shards {
     requests: readonly (readonly [slot: number, words: readonly string[]])[],
     isRepeatable: boolean,
   ): Promise<string[]> {
-    const errands = this.#node.errands(client, isRepeatable);
+    const errands = this.#node.forwarding.errandsOf(client, isRepeatable);
     try {
       return await Promise.all(
         requests.map(([slot, words]) =>
@@ -193,7 +194,7 @@ export class Shards {
     if (scope === undefined) return undefined;
     const isFiltered = this.#hasForeignKeys;
     return () => {
-      const isRight = this.#node.leads() &&
+      const isRight = this.#node.shard.leadingEpoch !== undefined &&
         scopeOf(this.#node.view().myShard) === scope &&
         (isFiltered || !this.#hasForeignKeys);
       return isRight ? undefined : OUT_OF_SCOPE;

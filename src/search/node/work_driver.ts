@@ -29,7 +29,7 @@ export interface DriverParts extends UnfinishedParts {
   afterWaitingEvents(callback: () => void): void;
 }
 
-/** What search adds to a command's options. */
+/** A command's options, and those that the server adds. */
 export interface DriverOptions<Result> extends WorkOptions<Call, Result> {
   /** If false, the work starts on an incomplete index after a moment. */
   readonly waitsForBackfill: boolean;

@@ -1,6 +1,6 @@
 /** One field's codes in the search module (`asm/search/vector`), and the calls that query them. */
 
-import type { SearchCore } from "../../core/search.ts";
+import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import type { VectorField } from "../model/schema.ts";

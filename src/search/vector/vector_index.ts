@@ -1,4 +1,4 @@
-import type { SearchCore } from "../../core/search.ts";
+import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Knn, VectorRangeNode } from "../model/query.ts";
 import type { VectorField } from "../model/schema.ts";

@@ -5,7 +5,7 @@
 
 /** See the top of the file. */
 export class Outcomes {
-  /** What is held back, and in between what a rollback has to undo. */
+  /** The outcomes that are held back, and between them the inverses for a rollback. */
   #waiting: ((() => void) | { undo(): void })[] = [];
   #isHeld = false;
 

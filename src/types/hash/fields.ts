@@ -1,8 +1,11 @@
 /** Reads the fields of hashes by name. */
 
-import { type Core, FIELD_FOUND } from "../../core/mod.ts";
+import { type Core, FIELD_FOUND, TYPE_HASH } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { FieldError, type FieldReader } from "../fields.ts";
+
+/** The type of the keys that these functions read. */
+export const HASH_TAG: number = TYPE_HASH;
 
 /** The heap that a field takes in a result, besides its texts. */
 const PAIR_BYTES = 100;

@@ -1,6 +1,7 @@
 /** Reads the fields of JSON documents by JSONPath. */
 
 import { fromBytes, fromText } from "../../base/byte_string.ts";
+import { TYPE_JSON } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { FieldError, type FieldReader, type FieldValue } from "../fields.ts";
 import {
@@ -15,6 +16,9 @@ import {
   type JsonWork,
   toDouble,
 } from "./documents/mod.ts";
+
+/** The type of the keys that these functions read. */
+export const JSON_TAG: number = TYPE_JSON;
 
 /** The heap that a value takes in a result, besides its text. */
 const VALUE_BYTES = 16;

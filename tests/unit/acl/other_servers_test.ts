@@ -40,7 +40,7 @@ Deno.test("@json is the category of the JSON commands", () => {
 
 Deno.test("rules for commands of other servers change nothing, and are kept", () => {
   const rules =
-    "+@search -ft.search +ft.config|get -_ft.debug +@timeseries -ts.add +@cuckoo -cf.add +@cms -cms.merge +@topk -topk.add +@tdigest -tdigest.add";
+    "-ft.add +ft.debug|help -_ft.debug +@timeseries -ts.add +@cuckoo -cf.add +@cms -cms.merge +@topk -topk.add +@tdigest -tdigest.add";
   assert.deepEqual(allowedBy(`+get ${rules}`), ["get"]);
   assert.deepEqual(allowedBy(`+@all ${rules}`), allowedBy("+@all"));
   const users = new Users(wholeContext());
@@ -50,14 +50,14 @@ Deno.test("rules for commands of other servers change nothing, and are kept", ()
     described(users, "u"),
     `off sanitize-payload resetchannels -@all ${all}`,
   );
-  assert.deepEqual(loadWarnings(userOf("+@search (-ft.search +get)")), [
-    "The ACL user 'u' has rules for commands that AiKv does not support: @search, ft.search. The rules are kept but have no effect.",
+  assert.deepEqual(loadWarnings(userOf("+@timeseries (-ts.add +get)")), [
+    "The ACL user 'u' has rules for commands that AiKv does not support: @timeseries, ts.add. The rules are kept but have no effect.",
   ]);
 });
 
 Deno.test("a later rule for an absent command replaces the earlier one", () => {
   const users = new Users(wholeContext());
-  users.set("u", ["+ft.config|get", "-ft.info", "+ft.info", "-ft.config"]);
+  users.set("u", ["+ft.debug|get", "-ts.info", "+ts.info", "-ft.debug"]);
   assert.match(described(users, "u"), / -@all \+ft\.info -ft\.config$/);
 });
 

@@ -1,4 +1,4 @@
-/** What the commands that change the catalog have in common. */
+/** The common parts of the commands that change the catalog. */
 
 import type { Call } from "../../../commands/call.ts";
 import type { CommandSpec, Handler } from "../../../commands/spec.ts";

@@ -3,7 +3,7 @@
 import { upperCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../commands/call.ts";
 import { type CommandSpec, string } from "../../../commands/spec.ts";
-import { camelCase } from "../../../config/option_types.ts";
+import { option as kinds } from "../../../config/mod.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../../catalog/options.ts";
 
 type Name = typeof SEARCH_OPTIONS[number]["name"];
@@ -72,7 +72,9 @@ function replyOptions(call: Call, isHelp: boolean): void {
       reply.simple(SEARCH_OPTIONS.find((one) => one.name === option)!.summary);
       reply.simple("Value");
     }
-    reply.text(`${search.options[camelCase(option) as keyof SearchOptions]}`);
+    reply.text(
+      `${search.options[kinds.camelCase(option) as keyof SearchOptions]}`,
+    );
   }
 }
 

@@ -66,7 +66,6 @@ export const ftTagvals: CommandSpec = {
   since: "1.0.0",
   complexity: "O(N) where N is the number of values.",
   arity: 3,
-  acl: ["dangerous"],
   arguments: [string("index"), string("field")],
   handler: withSearchErrors(tagvalsHandler),
 };

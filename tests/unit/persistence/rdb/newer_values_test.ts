@@ -347,10 +347,10 @@ Deno.test("data that modules keep beside values is skipped", async () => {
   const metadata = keyMetadata("DocI", true);
   const bytes = file(
     "REDIS0014",
-    ...[aux("scdtype00"), metadata, STRING, aux("ft_index0")],
+    ...[aux("graphdata"), metadata, STRING, aux("TSDB-TYPE")],
   );
   const log = load(test, bytes, 1);
-  assert.match(log.join("\n"), /type 'scdtype00'.*\n.*type 'ft_index0'/);
+  assert.match(log.join("\n"), /type 'graphdata'.*\n.*type 'TSDB-TYPE'/);
   assert.equal(await reply("GETDEL k"), "v");
   for (
     const one of [
