@@ -273,6 +273,26 @@ Deno.test("queries on one server", async (t) => {
   );
 });
 
+Deno.test("a query that the JavaScript heap has no room for is refused", async () => {
+  await using server = await startServer({
+    environment: { AIKV_V8_FLAGS: "--max-old-space-size=128" },
+  });
+  using client = await server.connect();
+  await fill(client);
+  const parts = Array.from({ length: 1000 }, (_, i) => i);
+  const groups = ENDLESS.replace("x,".repeat(1000), String(parts));
+  await assert.rejects(run(client, `${groups} TIMEOUT 0`), /OOM/);
+  await assert.rejects(
+    client.call("FT.SEARCH", "i", new Uint8Array(60 << 20)),
+    /OOM/,
+  );
+  await assert.rejects(
+    client.call("FT.SEARCH", "i", new Uint8Array(65 << 20)),
+    /bytes in all/,
+  );
+  assert.deepEqual(await run(client, "FT.SEARCH i hat NOCONTENT"), [1, "p:1"]);
+});
+
 Deno.test("any node of a cluster answers as one server does", async () => {
   await using server = await startServer();
   await using cluster = await TestCluster.create(2, {

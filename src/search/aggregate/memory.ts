@@ -6,6 +6,8 @@ import { SearchError } from "../model/errors.ts";
 export const QUERY_BYTES_MAX = 256 * 1024 * 1024;
 /** The most that all queries and cursors of a server hold together. */
 const POOL_BYTES_MAX = 2 * QUERY_BYTES_MAX;
+/** Less is not announced, so that small queries work while the heap is nearly full. */
+const RESERVATION_BYTES_MIN = 64 * 1024;
 
 /** The error of a query that needs more than its own limit. */
 export function queryTooLarge(): SearchError {
@@ -17,18 +19,31 @@ export function queryTooLarge(): SearchError {
 /** The memory that the queries of a server share. */
 export class MemoryPool {
   usedBytes = 0;
+  readonly #takeHeap: (bytes: number) => boolean;
+
+  /** `takeHeap` announces an allocation, and returns whether the heap has room for it. */
+  constructor(takeHeap: (bytes: number) => boolean) {
+    this.#takeHeap = takeHeap;
+  }
+
+  /** Announces memory that is not held for long. Throws `SearchError` if the heap is too full. */
+  reserve(bytes: number): void {
+    if (bytes < RESERVATION_BYTES_MIN || this.#takeHeap(bytes)) return;
+    throw new SearchError("OOM not enough JavaScript heap for the query");
+  }
 }
 
 /** One query's share of the pool. */
 export class Budget {
   readonly #pool: MemoryPool;
   #usedBytes = 0;
+  #unreservedBytes = 0;
 
   constructor(pool: MemoryPool) {
     this.#pool = pool;
   }
 
-  /** Throws `SearchError` at either limit, after which the query must be closed. */
+  /** Throws `SearchError` at either limit or if the heap is full, after which the query must be closed. */
   hold(bytes: number): void {
     this.#usedBytes += bytes;
     this.#pool.usedBytes += bytes;
@@ -37,6 +52,16 @@ export class Budget {
       throw new SearchError(
         `Queries and cursors together need more than ${POOL_BYTES_MAX} bytes of memory`,
       );
+    }
+    this.reserve(bytes);
+  }
+
+  /** See {@link MemoryPool.reserve}. */
+  reserve(bytes: number): void {
+    this.#unreservedBytes += Math.max(bytes, 0);
+    this.#pool.reserve(this.#unreservedBytes);
+    if (this.#unreservedBytes >= RESERVATION_BYTES_MIN) {
+      this.#unreservedBytes = 0;
     }
   }
 

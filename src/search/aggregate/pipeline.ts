@@ -1,6 +1,7 @@
 /** Runs the steps of a query over its rows, lazily. */
 
 import { type Expression, isTrue, type Value } from "../expression/mod.ts";
+import { EXPRESSION_BYTES_MAX } from "../expression/limits.ts";
 import type { Work } from "../model/work.ts";
 import { arranged } from "./arrange.ts";
 import { grouped } from "./group.ts";
@@ -48,12 +49,12 @@ function pipeStep(input: Rows, step: Step, context: Context): Rows {
       return filtered(
         input,
         context,
-        (row) => isTrue(valueOf(step, row)),
+        (row) => isTrue(valueOf(step, row, context)),
         step.expression.length,
       );
     case "apply":
       return filtered(input, context, (row) => {
-        row.set(step.name, valueOf(step, row));
+        row.set(step.name, valueOf(step, row, context));
         return true;
       }, step.expression.length);
     case "arrange":
@@ -63,7 +64,17 @@ function pipeStep(input: Rows, step: Step, context: Context): Rows {
   }
 }
 
-function valueOf({ expression }: { expression: Expression }, row: Row): Value {
+function valueOf(
+  { expression }: { expression: Expression },
+  row: Row,
+  { budget }: Resources,
+): Value {
+  // Each of its tokens could copy a property.
+  const bytesMax = Math.min(
+    row.bytes * expression.length,
+    EXPRESSION_BYTES_MAX,
+  );
+  if (bytesMax > BYTES_PER_PAUSE) budget.reserve(bytesMax);
   return expression.evaluate(
     expression.properties.map((name) => row.get(name)),
   );

@@ -46,6 +46,7 @@ import { type DriverParts, WorkDriver } from "./work_driver.ts";
 export type SearchParts = DriverParts & IndexesParts & ShardsParts & {
   readonly config: Config;
   readonly log: Logs;
+  readonly heapRoom: { take(bytes: number): boolean };
 };
 
 /** The commands for which a shard may be asked with `FT._SHARD`. */
@@ -69,7 +70,9 @@ function readableKeys(call: Call): ((key: string) => boolean) | undefined {
 /** The indexes and dictionaries of a server. */
 export class Search implements SearchControl<Call>, CatalogKeeper {
   readonly cursors: Cursors<Call> = new Cursors();
-  readonly memory: MemoryPool = new MemoryPool();
+  readonly memory: MemoryPool = new MemoryPool((bytes) =>
+    this.#parts.heapRoom.take(bytes)
+  );
   readonly #parts: SearchParts;
   readonly #indexes: Indexes;
   /** Both are present in a node of a cluster. */

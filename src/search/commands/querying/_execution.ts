@@ -115,6 +115,7 @@ export class Execution implements Context {
       }
       if (value === undefined) row.delete(load.name);
       else row.set(load.name, value);
+      if (typeof value === "string") this.budget.reserve(value.length);
     }
     return true;
   }

@@ -13,19 +13,26 @@ import type { QueryOptions } from "../../query/mod.ts";
 const DIALECT_MAX = 4;
 /** The most arguments of a querying command. */
 const ARGUMENTS_MAX = 1_000_000;
+/** Their total length. */
+const ARGUMENTS_BYTES_MAX = 64 * 1024 * 1024;
+/** The heap that an argument takes once it is parsed, besides two copies of its bytes. */
+const ARGUMENT_BYTES = 100;
 
 /** The options for the query's parser, and for running it. */
 export type CommonOptions =
   & { -readonly [Name in keyof QueryOptions]: QueryOptions[Name] }
   & { scorer: Scorer; timeoutMs: number };
 
-/** The arguments of a call from a position on. */
+/** The arguments of a call from a position on. Throws `SearchError` if the call is too large. */
 export function wordsOf(call: Call, first: number): string[] {
-  if (call.argc > ARGUMENTS_MAX) {
+  let bytes = 0;
+  for (let i = 0; i < call.argc; i++) bytes += call.argLength(i);
+  if (call.argc > ARGUMENTS_MAX || bytes > ARGUMENTS_BYTES_MAX) {
     throw new SearchError(
-      `A query may have at most ${ARGUMENTS_MAX} arguments`,
+      `A query may have at most ${ARGUMENTS_MAX} arguments of ${ARGUMENTS_BYTES_MAX} bytes in all`,
     );
   }
+  call.services.search.memory.reserve(2 * bytes + ARGUMENT_BYTES * call.argc);
   const words: string[] = [];
   for (let i = first; i < call.argc; i++) words.push(call.argText(i));
   return words;

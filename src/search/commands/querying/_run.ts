@@ -119,6 +119,9 @@ export function runShardPart(
     const warnings = [...execution.warnings];
     const profile = profiler?.report(warnings);
     const summary: Summary = { total, warnings, profile };
+    execution.budget.reserve(
+      lines.reduce((sum, { length }) => sum + length, 0),
+    );
     call.reply.text([JSON.stringify(summary), ...lines, ""].join("\n"));
   });
 }

@@ -69,7 +69,7 @@ function findCursor(call: Call): [number, Cursor<Call> | undefined] {
   const { search, clock } = call.services;
   const id = Number(call.argInteger(3));
   if (Number.isNaN(id)) throw new SearchError("Bad cursor ID");
-  const index = search.open(call, call.argText(2));
+  const index = search.open(call, wordsOf(call, 2)[0]);
   search.cursors.expire(clock.monotonicMs());
   const cursor = search.cursors.find(id);
   const isOwn = cursor?.index === index &&

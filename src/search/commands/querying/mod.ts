@@ -87,9 +87,10 @@ const TRAITS = {
 } as const;
 
 function handlerOf(kind: string): (call: Call) => void {
-  return withSearchErrors((call: Call) =>
-    runQuery(call, [kind, "off", call.argText(1), ...wordsOf(call, 2)])
-  );
+  return withSearchErrors((call: Call) => {
+    const words = wordsOf(call, 2);
+    runQuery(call, [kind, "off", call.argText(1), ...words]);
+  });
 }
 
 const search: CommandSpec = {
@@ -205,6 +206,7 @@ const profile: CommandSpec = {
     string("query", { ...MULTIPLE, token: "QUERY" }),
   ],
   handler: withSearchErrors((call: Call) => {
+    const words = wordsOf(call, 0);
     const kind = call.argWord(2);
     if (!isQueryKind(kind)) {
       throw new SearchError("No `SEARCH`, `AGGREGATE`, or `HYBRID` provided");
@@ -215,7 +217,7 @@ const profile: CommandSpec = {
       throw new SearchError("The QUERY keyword is expected");
     }
     const mode = isLimited ? "limited" : "full";
-    runQuery(call, [kind, mode, call.argText(1), ...wordsOf(call, at + 1)]);
+    runQuery(call, [kind, mode, words[1], ...words.slice(at + 1)]);
   }),
 };
 

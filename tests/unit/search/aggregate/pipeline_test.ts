@@ -49,7 +49,7 @@ function execute(
   steps: readonly Step[],
   input: Row[],
   documents: Document[],
-  pool = new MemoryPool(),
+  pool = new MemoryPool(() => true),
 ) {
   const random = new SeededRandom(1);
   const context: Context = {
@@ -182,7 +182,7 @@ Deno.test("memory is limited for one query and for all, but a top-k sort holds l
   const { page, pauseCount } = read("LOAD 1 g SORTBY 2 @n DESC");
   assert.equal(page.length, 10);
   assert(pauseCount >= 300);
-  const pool = new MemoryPool();
+  const pool = new MemoryPool(() => true);
   const hold = () => read("LOAD 1 g LIMIT 0 200", pool);
   hold();
   hold();
