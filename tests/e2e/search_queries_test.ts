@@ -279,7 +279,10 @@ Deno.test("a query that the JavaScript heap has no room for is refused", async (
   });
   using client = await server.connect();
   await fill(client);
-  const parts = Array.from({ length: 1000 }, (_, i) => i);
+  const parts = Array.from(
+    { length: 1000 },
+    (_, i) => String(i).padEnd(4000, "x"),
+  );
   const groups = ENDLESS.replace("x,".repeat(1000), String(parts));
   await assert.rejects(run(client, `${groups} TIMEOUT 0`), /OOM/);
   await assert.rejects(
