@@ -166,6 +166,10 @@ Deno.test("queries on one server", async (t) => {
       ),
       "[[price,10,near,0.5,all,3],[price,40,near,0.5,all,2]]",
     );
+    assert.equal(
+      await results("@brand:{bolt} VSIM @v $q KNN 2 K 1 COMBINE LINEAR 0"),
+      "[[__key,p:2,__score,0.7],[__key,p:1,__score,0]]",
+    );
   });
 
   await step("FT.PROFILE counts the rows of each step", async (client) => {

@@ -25,7 +25,7 @@ import {
   parseScorer,
   refusalOf,
 } from "./_options.ts";
-import { distanceNames } from "./_query_nodes.ts";
+import { distanceNames, withUnscoredTags } from "./_query_nodes.ts";
 import { replyProperties } from "./_replies.ts";
 import type { Page, RequestParser } from "./_request.ts";
 import { DISTANCE, parseScoreName, parseVsim, vectorQueryOf } from "./_vsim.ts";
@@ -60,8 +60,9 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
     isSorted = false;
   }
 
-  const textQuery = parseQuery(text, options);
-  if (textQuery.knn !== undefined || distanceNames(textQuery).length > 0) {
+  const parsed = parseQuery(text, options);
+  const textQuery = { ...parsed, root: withUnscoredTags(parsed.root) };
+  if (parsed.knn !== undefined || distanceNames(parsed).length > 0) {
     throw new SearchError(
       "Vector expressions are not allowed in FT.HYBRID SEARCH",
     );

@@ -17,3 +17,11 @@ export function distanceNames({ root, knn }: Query): string[] {
     name !== undefined
   );
 }
+
+/** The same query, in which tags only filter. */
+export function withUnscoredTags(node: QueryNode): QueryNode {
+  if (node.kind === "tag") return { ...node, weight: 0 };
+  if ("child" in node) return { ...node, child: withUnscoredTags(node.child) };
+  if (!("children" in node)) return node;
+  return { ...node, children: node.children.map(withUnscoredTags) };
+}
