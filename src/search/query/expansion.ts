@@ -15,7 +15,7 @@ import type { QueryOptions, Syntax, TermSyntax } from "./syntax.ts";
  */
 function expandWord(
   node: TermSyntax,
-  { synonyms }: QueryOptions,
+  { synonyms, noStems }: QueryOptions,
   stemmer: Stemmer,
 ): Syntax {
   const { pattern, fields, weight } = node;
@@ -28,7 +28,7 @@ function expandWord(
     add(SYNONYM_MARK + id, fields);
   }
   const stemmed = fields?.filter((field) => field.isStemmed);
-  if (stemmed?.length !== 0) {
+  if (stemmed?.length !== 0 && !noStems) {
     const term = stemmer.termOf(pattern.text);
     add(term || STEM_MARK + pattern.text, stemmed);
     if (term) add(term.slice(STEM_MARK.length), stemmed);

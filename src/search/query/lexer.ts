@@ -46,13 +46,12 @@ export interface Token {
 const ESCAPABLE = String.raw`[\t-\r -/:-@[-\x60{-~]`;
 const ESCAPE = new RegExp(String.raw`\\(${ESCAPABLE})`, "g");
 const WORD_BYTE = String.raw`[\w\x80-\xff]`;
-const WORD = String.raw`(?:${WORD_BYTE}+|\\${ESCAPABLE})+`;
 const NUMBER = String.raw`[+-]?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?`;
 const INFINITY = `[+-]?[iI][nN][fF](?!${WORD_BYTE})`;
 
 const sticky = (source: string): RegExp => new RegExp(source, "y");
 const PATTERNS = {
-  word: sticky(WORD),
+  wordPart: sticky(String.raw`${WORD_BYTE}+|\\${ESCAPABLE}`),
   wordByte: sticky(WORD_BYTE),
   number: sticky(`${NUMBER}|${INFINITY}`),
   comparison: sticky(
@@ -169,6 +168,13 @@ export class Lexer {
     return pattern.test(this.#query) ? pattern.lastIndex : 0;
   }
 
+  /** The same for a word. One pattern for all of it could overflow the stack of V8's matcher. */
+  #wordEnd(start: number): number {
+    let at = start;
+    for (let end; (end = this.#endOf(PATTERNS.wordPart, at)) !== 0;) at = end;
+    return at === start ? 0 : at;
+  }
+
   #comparison(previous: Token): Match | undefined {
     if (previous.kind !== "field" || this.#isLegacy) return undefined;
     if (!"!=<>".includes(this.#query[this.#at])) return undefined;
@@ -183,7 +189,7 @@ export class Lexer {
     if (first === " ") return undefined;
     if (first === "=" && query[at + 1] === ">") return ["=>", "", at + 2];
     if (first === "@") {
-      const end = this.#endOf(PATTERNS.word, at + 1);
+      const end = this.#wordEnd(at + 1);
       return end ? ["field", query.slice(at + 1, end), end] : undefined;
     }
     if (first === "w" && query[at + 1] === "'" && !this.#isLegacy) {
@@ -217,10 +223,10 @@ export class Lexer {
       return this.#isLegacy || isInWord ? undefined : this.#quoted(at);
     }
     if (first === "$") {
-      const end = this.#endOf(PATTERNS.word, at + 1);
+      const end = this.#wordEnd(at + 1);
       return end ? ["parameter", query.slice(at, end), end] : undefined;
     }
-    const wordEnd = this.#endOf(PATTERNS.word, at);
+    const wordEnd = this.#wordEnd(at);
     const numberEnd = this.#endOf(PATTERNS.number, at);
     const end = Math.max(wordEnd, numberEnd);
     if (end === 0) return undefined;

@@ -21,6 +21,8 @@ export interface QueryOptions {
   readonly params?: ReadonlyMap<string, string>;
   readonly language?: string;
   readonly verbatim?: boolean;
+  /** Words match their synonyms, but not their stems. */
+  readonly noStems?: boolean;
   readonly noStopWords?: boolean;
   readonly inFields?: readonly string[];
   readonly inKeys?: readonly string[];

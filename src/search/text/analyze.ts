@@ -5,6 +5,7 @@ import type { FieldValue } from "../../types/fields.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Field, Schema } from "../model/schema.ts";
 import {
+  DocumentSize,
   numbersOf,
   pointOf,
   stringsOf,
@@ -50,23 +51,29 @@ function addField(
   raw: readonly FieldValue[],
   isJson: boolean,
   terms: TextTerms,
+  size: DocumentSize,
 ): string | number | undefined {
   if (field.type === "VECTOR") {
     document.vectors.push({ field, values: vectorsOf(field, raw, isJson) });
     return undefined;
   }
   if (field.type === "NUMERIC") {
+    size.addTexts(field, raw);
     const values = numbersOf(field, raw, isJson);
+    size.addItems(field, values.length);
     if (field.isIndexed) document.numbers.push({ field, values });
     return values[0];
   }
   const texts = stringsOf(field, raw);
+  size.addTexts(field, texts);
   if (field.type === "GEO") {
+    size.addItems(field, texts.length);
     const values = texts.flatMap((text) => pointOf(field, text));
     if (field.isIndexed) document.points.push({ field, values });
   } else if (field.isIndexed) {
-    if (field.type === "TEXT") document.texts.push(terms.next(field, texts));
-    else document.tags.push({ field, values: tagsOf(field, texts) });
+    if (field.type === "TEXT") {
+      document.texts.push(terms.next(field, texts, size));
+    } else document.tags.push({ field, values: tagsOf(field, texts, size) });
   }
   return texts[0];
 }
@@ -88,12 +95,13 @@ export function analyze(
   };
   const stemmer = stemmerOf(languageOf(schema, read));
   const terms = new TextTerms(stopWordsOf(schema), stemmer, synonyms);
+  const size = new DocumentSize();
   const isJson = schema.on === "JSON";
   for (const field of schema.fields) {
     const raw = read(field.selector);
     let first = raw.length === 0
       ? undefined
-      : addField(document, field, raw, isJson, terms);
+      : addField(document, field, raw, isJson, terms, size);
     if (!field.isSortable) first = undefined;
     else if (typeof first === "string" && !field.isUnnormalized) {
       first = foldCase(first);

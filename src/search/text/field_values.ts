@@ -5,6 +5,7 @@ import type { FieldValue } from "../../types/fields.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Field, TagField, VectorField } from "../model/schema.ts";
 import { componentBytes, DOCUMENT_VECTORS_MAX } from "../vector/mod.ts";
+import { INDEXED_BYTES_MAX, INDEXED_ITEMS_MAX } from "./limits.ts";
 import { parseNumber } from "./numbers.ts";
 import { foldCase } from "./words.ts";
 
@@ -15,6 +16,29 @@ const LATITUDE_MAX = 85.05112878;
 export class IndexingFailure extends SearchError {
   constructor(readonly field: Field, reason: string) {
     super(reason);
+  }
+}
+
+/** Counts a document towards its limits, before the memory for its parts is taken. */
+export class DocumentSize {
+  #bytes = 0;
+  #itemCount = 0;
+
+  addTexts(field: Field, values: readonly FieldValue[]): void {
+    for (const value of values) {
+      if (typeof value === "string") this.#bytes += value.length;
+    }
+    if (this.#bytes <= INDEXED_BYTES_MAX) return;
+    const reason =
+      `The document has more than ${INDEXED_BYTES_MAX} bytes of text`;
+    throw new IndexingFailure(field, reason);
+  }
+
+  addItems(field: Field, count: number): void {
+    if ((this.#itemCount += count) <= INDEXED_ITEMS_MAX) return;
+    const reason =
+      `The document has more than ${INDEXED_ITEMS_MAX} terms and values`;
+    throw new IndexingFailure(field, reason);
   }
 }
 
@@ -49,7 +73,7 @@ function scalarsOf(
     if (Array.isArray(value)) items = value;
     else if (value !== null) throw wrongJsonType(field, value);
   }
-  items = items.filter((item) => item !== null);
+  if (items.includes(null)) items = items.filter((item) => item !== null);
   if (items.every((item) => (typeof item as string) === type)) return items;
   throw new IndexingFailure(
     field,
@@ -88,12 +112,20 @@ function trimmed(text: string): string {
   return text.slice(start, end);
 }
 
-export function tagsOf(field: TagField, texts: readonly string[]): string[] {
+export function tagsOf(
+  field: TagField,
+  texts: readonly string[],
+  size: DocumentSize,
+): string[] {
   const { separator } = field;
   const tags: string[] = [];
   for (const text of texts) {
     const isSplit = separator !== "" && text.includes(separator);
-    for (const piece of isSplit ? text.split(separator) : [text]) {
+    const pieces = isSplit
+      ? text.split(separator, INDEXED_ITEMS_MAX + 1)
+      : [text];
+    size.addItems(field, pieces.length);
+    for (const piece of pieces) {
       const tag = separator === "" ? piece : trimmed(piece);
       if (tag === "" && !field.indexesEmpty) continue;
       tags.push(field.isCaseSensitive ? tag : foldCase(tag));

@@ -2,6 +2,7 @@
 
 import { SYNONYM_MARK, type TextValue } from "../model/document.ts";
 import type { TextField } from "../model/schema.ts";
+import type { DocumentSize } from "./field_values.ts";
 import type { Stemmer } from "./stemmer.ts";
 import type { Synonyms } from "./synonyms.ts";
 import { Words } from "./words.ts";
@@ -42,12 +43,17 @@ export class TextTerms {
   }
 
   /** Analyzes the document's next text field. */
-  next(field: TextField, texts: readonly string[]): TextValue {
+  next(
+    field: TextField,
+    texts: readonly string[],
+    size: DocumentSize,
+  ): TextValue {
     const terms: string[] = [];
     const positions: number[] = [];
     for (let i = 0; i < texts.length; i++) {
       if (i > 0) this.#position += VALUE_GAP - 1;
       if (texts[i] === "" && field.indexesEmpty) {
+        size.addItems(field, 1);
         terms.push("");
         positions.push(++this.#position);
       }
@@ -55,6 +61,7 @@ export class TextTerms {
       for (let word; (word = words.next()) !== undefined;) {
         if (this.#stopWords.has(word)) continue;
         this.addTermsOf(word, field, terms);
+        size.addItems(field, terms.length - positions.length);
         this.#position++;
         while (positions.length < terms.length) positions.push(this.#position);
       }

@@ -161,6 +161,7 @@ Deno.test("a word is expanded to its synonyms and stems, in the fields that are 
     verbatim: false,
     language: "German",
   });
+  assertParsed({ kid: "or(kid ~young)" }, { verbatim: false, noStems: true });
   assertParsed({ x: "No such language" }, { language: "klingon" });
 });
 
@@ -303,7 +304,7 @@ Deno.test("queries beyond the limits are refused, and long flat ones are not", (
     const { root } = parseQuery(text, OPTIONS);
     assert.equal("children" in root && root.children.length, 20_000);
   }
-  assert.equal(parseQuery("\\-".repeat(2 ** 21), OPTIONS).root.kind, "term");
+  assert.equal(parseQuery("a\\-".repeat(1_398_000), OPTIONS).root.kind, "term");
 });
 
 Deno.test("any sequence of tokens and bytes is parsed or refused", () => {
