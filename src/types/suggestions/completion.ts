@@ -36,11 +36,13 @@ function matchStart(
   text: string,
   limit: number,
 ): StartMatch {
-  let row = Array.from({ length: prefix.length + 1 }, (_, index) => index);
+  let row = [0, ...prefix.map((_, index) => index + 1)];
   let distance = Math.min(prefix.length, limit + 1);
   let at = 0;
   while (Math.min(...row) < distance) {
-    const [character] = charactersOf(text.slice(at, at + 4));
+    const character = text[at] < "\x80"
+      ? text[at]
+      : charactersOf(text.slice(at, at + 4))[0];
     if (!character || !text.startsWith(character, at)) {
       return { distance, start: undefined };
     }
