@@ -91,6 +91,8 @@ Deno.test("queries on one server", async (t) => {
       assertReplies(client, {
         "FT.SEARCH i red NOCONTENT": "[2,p:1,p:0]",
         "FT.SEARCH i * LIMIT 0 0": "[4]",
+        "FT.SEARCH i hats EXPANDER SBSTEM NOCONTENT": "[1,p:1]",
+        "FT.SEARCH i hats EXPANDER SYNONYM": "[0]",
         "FT.SEARCH i * SORTBY price DESC LIMIT 1 2 RETURN 3 price AS p":
           "[4,p:0,[p,30],p:2,[p,20]]",
         "FT.SEARCH i * SORTBY title LIMIT 0 1 RETURN 1 nothing": "[4,p:2,[]]",

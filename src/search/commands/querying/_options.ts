@@ -60,6 +60,7 @@ export function parseCommonOption(
   if (parseRunOption(args, options)) return true;
   if (args.accept("dialect")) options.dialect = parseDialect(args);
   else if (args.accept("scorer")) options.scorer = parseScorer(args);
+  else if (args.accept("expander")) parseExpander(args, options);
   else if (args.accept("verbatim")) options.verbatim = true;
   else if (args.accept("nostopwords")) options.noStopWords = true;
   else if (args.accept("inorder")) options.inOrder = true;
@@ -98,6 +99,15 @@ export function parseScorer(args: Arguments): Scorer {
   const scorer = SCORERS.find((known) => known === upperCase(name));
   if (scorer !== undefined) return scorer;
   throw new SearchError(`No such scorer ${excerpt(name)}`);
+}
+
+/** Restricts the expansion of words to stems or to synonyms. */
+function parseExpander(args: Arguments, options: CommonOptions): void {
+  if (args.accept("sbstem")) options.synonyms = new Map();
+  else if (args.accept("synonym")) options.noStems = true;
+  else if (!args.accept("default")) {
+    throw new SearchError(`No such expander ${excerpt(args.text("EXPANDER"))}`);
+  }
 }
 
 function parseDialect(args: Arguments): number {
@@ -153,7 +163,7 @@ export function refusalOf(args: Arguments, command: string): SearchError {
 
 /** Options of RediSearch that some or all of the commands lack. */
 const KNOWN_OPTIONS = [
-  ...["ADDSCORES", "APPLY", "DIALECT", "EXPANDER", "EXPLAINSCORE", "GROUPBY"],
+  ...["ADDSCORES", "APPLY", "DIALECT", "EXPLAINSCORE", "GROUPBY"],
   ...["HIGHLIGHT", "LOAD", "NOCONTENT", "PAYLOAD", "RETURN", "SUMMARIZE"],
   ...["WITHCURSOR", "WITHPAYLOADS", "WITHSCORES", "WITHSORTKEYS"],
 ];

@@ -47,6 +47,7 @@ const RUN_OPTIONS = [
 ];
 const QUERY_OPTIONS = [
   ...["VERBATIM", "NOSTOPWORDS", "INORDER"].map(flag),
+  option("EXPANDER", string("expander")),
   option("SLOP", integer("slop")),
   option("LANGUAGE", string("language")),
   option("SCORER", string("scorer")),
