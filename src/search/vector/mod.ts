@@ -2,6 +2,7 @@
 
 export { componentBytes } from "./codes.ts";
 export type { Filter, Neighbor, VectorReader } from "./vector_search.ts";
+export { checkNeighborCount } from "./vector_search.ts";
 export { VectorIndex } from "./vector_index.ts";
 
 /** The most components of a vector. */

@@ -4,6 +4,7 @@
  * first, until no other can be in the result.
  */
 
+import { SearchError } from "../model/errors.ts";
 import type { Knn, VectorQuery } from "../model/query.ts";
 import type { Work } from "../model/work.ts";
 import type { Candidates, Codes, Slice } from "./codes.ts";
@@ -24,6 +25,16 @@ export interface Filter {
   all(): Work<Uint32Array>;
   /** Those of some ascending IDs that match. */
   among(ids: Uint32Array): Work<Uint32Array>;
+}
+
+/** The most documents that the vector clauses of a query may match. */
+const NEIGHBORS_MAX = 1_000_000;
+
+export function checkNeighborCount(count: number): void {
+  if (count <= NEIGHBORS_MAX) return;
+  throw new SearchError(
+    `The vector clauses match more than ${NEIGHBORS_MAX} documents`,
+  );
 }
 
 /** A traversal costs as much as a scan of this many vectors for each one that it keeps. */
@@ -52,7 +63,8 @@ export class VectorSearch {
   /** Whether `k` documents are within the limit. */
   #isFull = false;
   readonly #found: Neighbor[] = [];
-  readonly #rankedIds = new Set<number>();
+  /** The documents that were ranked after traversals, which a scan must skip. */
+  readonly #traversedIds = new Set<number>();
   /** The cost of an average document, in components. */
   readonly #documentCost: number;
   #costSinceYield = 0;
@@ -95,7 +107,7 @@ export class VectorSearch {
       const candidates = this.#codes.traverse(this.#query, ef);
       // Half of the candidates are out of reach, so that few within it are missed.
       if (candidates.bounds[candidates.bounds.length >> 1] > reach) {
-        yield* this.#rank(candidates);
+        yield* this.#rank(candidates, this.#traversedIds);
         break;
       }
       yield;
@@ -127,7 +139,11 @@ export class VectorSearch {
       const candidates = this.#codes.traverse(this.#query, ef);
       const matches = filter &&
         (yield* filter.among(Uint32Array.from(new Set(candidates.ids)).sort()));
-      yield* this.#rank(candidates, matches && new Set(matches));
+      yield* this.#rank(
+        candidates,
+        this.#traversedIds,
+        matches && new Set(matches),
+      );
       if (this.#isTooFar(candidates.bounds.at(-1)!)) return true;
       yield;
     }
@@ -153,11 +169,12 @@ export class VectorSearch {
     const codes = this.#codes;
     const isCertain = codes.field.algorithm === "FLAT";
     const few = Math.min(slice.length, 8 * (this.#k + SPARE_CANDIDATES));
+    const rankedIds = new Set<number>();
     for (const countMax of [few, slice.length]) {
       // The bounds are rounded to f32 too, and rounding keeps the order.
       const limit = Math.fround(this.#limit);
       const found = codes.scan(this.#query, slice, limit, isCertain, countMax);
-      yield* this.#rank(found);
+      yield* this.#rank(found, rankedIds);
       if (found.ids.length < countMax || countMax === slice.length) return;
       if (this.#isTooFar(found.bounds.at(-1)!)) return;
     }
@@ -170,12 +187,17 @@ export class VectorSearch {
   }
 
   /** Measures the exact distances of those candidates that may be in the result. */
-  *#rank(candidates: Candidates, matches?: Set<number>): Work<void> {
+  *#rank(
+    candidates: Candidates,
+    rankedIds: Set<number>,
+    matches?: Set<number>,
+  ): Work<void> {
     const { ids, bounds } = candidates;
     for (let i = 0; i < ids.length && !this.#isTooFar(bounds[i]); i++) {
       const id = ids[i];
-      if (this.#rankedIds.has(id) || matches?.has(id) === false) continue;
-      this.#rankedIds.add(id);
+      if (rankedIds.has(id) || this.#traversedIds.has(id)) continue;
+      if (matches?.has(id) === false) continue;
+      rankedIds.add(id);
       const vectors = this.#read(id);
       if (vectors?.length) {
         this.#offer(id, this.#codes.distance(this.#query, vectors));
@@ -190,6 +212,7 @@ export class VectorSearch {
   #offer(id: number, distance: number): void {
     if (distance > this.#limit) return;
     const count = this.#found.push({ id, distance });
+    if (!this.#isFull) checkNeighborCount(count);
     // For a large k, the limit is lowered in steps, so that sorting stays a small cost.
     if (count >= this.#k + (this.#isFull ? this.#k / 8 : 0)) this.#prune();
   }

@@ -282,3 +282,14 @@ Deno.test("when memory is full a write fails, and the index stays usable", () =>
     distance: 0,
   }]);
 });
+
+Deno.test("a range stops with an error after a million documents", () => {
+  const vectors = new Vectors({ algorithm: "FLAT", dimension: 1 });
+  const values = [vectors.bytes([0])];
+  for (let id = 0; id < 1_000_100; id++) vectors.index.put(id, values);
+  let readCount = 0;
+  const all = { vector: values[0], radius: 1 } as never;
+  const work = vectors.index.within(all, () => (readCount++, values));
+  assert.throws(() => finish(work), /more than 1000000 documents/);
+  assert.equal(readCount, 1_000_001);
+});
