@@ -22,7 +22,7 @@ const FENGARI = [
 const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
   ...["@logtape/logtape", "@opentelemetry/api", "preact", "uplot"],
-  ...["@aws-sdk/client-s3", "@orama/stemmers", "porter2"],
+  ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
 ];
 const COPIED = [
   ["npm/aikv.d.ts", "aikv.d.ts"],

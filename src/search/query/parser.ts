@@ -67,10 +67,10 @@ class Parser {
     return { root: root ?? { kind: knn ? "all" : "none" }, knn };
   }
 
-  /** A star, in any number of parentheses. */
+  /** A star, which dialect 2 allows in parentheses. */
   #everything(): Syntax {
     let depth = 0;
-    while (this.#tokens.takeIf("(")) depth++;
+    while (!this.#operands.isLegacy && this.#tokens.takeIf("(")) depth++;
     this.#tokens.expect("*");
     while (depth-- > 0) this.#tokens.expect(")");
     return { kind: "all" };

@@ -108,6 +108,8 @@ Deno.test("in dialect 1 adjacent words are one operand, and a bar binds tighter 
     '"x y the z"': "and0<(x y z)",
     '"the x"': "Syntax error at offset 1 near the",
     "@unknown:x | @t:[1 2]": "or(none none)",
+    "(*)": "Syntax error at offset 0 near ",
+    "@t:(@n:[0 10])": "[0,10]",
     "$w": "Syntax error at offset 0 near w",
     "*=>[KNN 1 @v $v]": "Syntax error at offset 1 near ",
   }, { dialect: 1 });
