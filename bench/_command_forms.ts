@@ -25,6 +25,8 @@ const ADMINISTRATIVE_GROUPS: ReadonlySet<string> = new Set([
 /** The names of the commands that need a form or a reason. */
 export const DATA_COMMANDS: readonly string[] = COMMANDS
   .filter(({ group }) => !ADMINISTRATIVE_GROUPS.has(group))
+  // Search has benchmarks of its own.
+  .filter(({ name }) => !/^_?ft\./.test(name))
   .map(({ name }) => name);
 
 /** Why a data command has no form. */

@@ -34,6 +34,7 @@ const MODULE_TYPES = DATA_TYPES.filter(({ module }) => module?.isOptional);
  */
 export const OTHER_GROUPS: readonly string[] = [
   ...MODULE_TYPES.flatMap(({ groups }) => Object.keys(groups)),
+  "search",
   "lsm",
   "archive",
 ];

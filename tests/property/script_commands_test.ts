@@ -16,8 +16,10 @@ Deno.test("every command that writes is among the random ones, unless it may wai
   for (let i = 0; i < DRAWS; i++) {
     drawn.add(randomCommand(random)[0].toLowerCase());
   }
-  const missing = COMMANDS.filter(({ name, flags }) =>
-    flags.includes("write") && !flags.includes("blocking") &&
+  // search_indexes_test.ts has the commands that change definitions.
+  const missing = COMMANDS.filter(({ name, flags, group }) =>
+    group !== "search" && flags.includes("write") &&
+    !flags.includes("blocking") &&
     !drawn.has(name) && !OTHERS.includes(name)
   ).map(({ name }) => name);
   assert.deepEqual(missing, []);

@@ -58,7 +58,7 @@ Deno.test("rules for commands of other servers change nothing, and are kept", ()
 Deno.test("a later rule for an absent command replaces the earlier one", () => {
   const users = new Users(wholeContext());
   users.set("u", ["+ft.debug|get", "-ts.info", "+ts.info", "-ft.debug"]);
-  assert.match(described(users, "u"), / -@all \+ft\.info -ft\.config$/);
+  assert.match(described(users, "u"), / -@all \+ts\.info -ft\.debug$/);
 });
 
 Deno.test("misspelt names, and those that would break a saved file, are errors", () => {

@@ -250,11 +250,12 @@ Deno.test("ACL DRYRUN names the database", async () => {
 Deno.test("every command is known whose arguments name a database of this server", () => {
   const names = (list: readonly ArgumentSpec[] = []): string[] =>
     list.flatMap((one) => [one.name, ...names(one.arguments)]);
-  // Commands with keys have indexes of elements.
+  // Commands with keys have indexes of elements, and search has its own.
   const found = COMMAND_TABLE.entries.filter(({ spec }) =>
     names(spec.arguments).some((name) =>
       /\bdb\b|database/.test(name) ||
-      spec.keys === undefined && name.startsWith("index")
+      spec.keys === undefined && spec.group !== "search" &&
+        name.startsWith("index")
     )
   ).map(({ fullName }) => fullName);
   // That of MIGRATE is the other server's.

@@ -61,7 +61,7 @@ export const cursor: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
-  subcommands: [read, del],
+  subcommands: [del, read],
 };
 
 /** The id in the arguments, and its cursor if that is idle and of this index and user. */
