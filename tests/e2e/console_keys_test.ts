@@ -326,6 +326,29 @@ browserTest(
 );
 
 browserTest(
+  "a suggestion dictionary is made, and completes a prefix",
+  (browser) =>
+    withKeys(
+      browser,
+      (client) => client.call("SET", "other", "1"),
+      async (page, client) => {
+        await page.getByRole("button", { name: /^Add (a )?key/ }).click();
+        const dialog = page.getByRole("dialog");
+        await dialog.getByLabel("Name").fill("titles");
+        await dialog.getByLabel("Type").selectOption("Suggestions");
+        await dialog.getByLabel("Suggestion", { exact: true }).fill("hello");
+        await dialog.getByRole("button", { name: "Add", exact: true }).click();
+        const completions = page.getByRole("list", { name: "Completions" });
+        await completions.getByText("hello").waitFor();
+        await client.call("FT.SUGADD", "titles", "world", "1");
+        await page.getByLabel("Prefix", { exact: true }).fill("wo");
+        await completions.getByText("world").waitFor();
+        assert.equal(await completions.getByRole("listitem").count(), 1);
+      },
+    ),
+);
+
+browserTest(
   "a Bloom filter is made, and its items are checked and added",
   (browser) =>
     withKeys(

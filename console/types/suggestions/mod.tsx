@@ -1,8 +1,10 @@
 /** Suggestion dictionaries: the completions of a prefix, as it is typed. */
 
 import { useEffect, useState } from "preact/hooks";
+import { showInLine, toBytes } from "../../keys/bytes.ts";
 import { Problem } from "../../screens/keys/string_value.tsx";
 import { useAction } from "../../screens/keys/use_action.ts";
+import type { Reply } from "../../session.ts";
 import type { KeyType, ValueProps } from "../key_type.ts";
 
 const SHOWN_COUNT = "20";
@@ -20,16 +22,16 @@ function SuggestionsValue({ session, name }: ValueProps) {
   const [prefix, setPrefix] = useState("");
   const [texts, setTexts] = useState<string[]>([]);
   const action = useAction();
-  const load = async () =>
-    setTexts(
-      await session.call(
-        "FT.SUGGET",
-        name,
-        prefix,
-        "MAX",
-        SHOWN_COUNT,
-      ) as string[],
+  const load = async () => {
+    const reply = await session.call(
+      "FT.SUGGET",
+      name,
+      prefix,
+      "MAX",
+      SHOWN_COUNT,
     );
+    setTexts((reply as Reply[]).map((text) => showInLine(toBytes(text))));
+  };
   useEffect(() => void action.run(load), [session, name, prefix]);
   return (
     <>
@@ -43,7 +45,7 @@ function SuggestionsValue({ session, name }: ValueProps) {
         />
       </div>
       <ol class="mono" aria-label="Completions">
-        {texts.map((text) => <li key={text}>{text}</li>)}
+        {texts.map((text, index) => <li key={index}>{text}</li>)}
       </ol>
       <Problem text={action.problem} />
     </>
