@@ -109,6 +109,8 @@ export class Query extends Scan {
   averageLength: f64;
   /** The weight of a document's length in the denominator of BM25STD. */
   lengthFactor: f64;
+  /** One bit for each 64 documents of the window, set if any of them may have been scored. */
+  scoredWords: u64;
   scorer: u32;
   /** The first document number of the current window. */
   base: u32;

@@ -119,9 +119,9 @@ function collectWindow(query: Query): void {
   query.matchCount += count;
   if (hits.rejectsWindow(query.base)) return;
   let threshold = hits.threshold;
-  if (!scoreWindow(query, threshold)) return;
-  addEffort(count << 1);
-  for (let at: u32 = 0; at < WINDOW_BYTES; at += 8) {
+  addEffort(count);
+  for (let words = scoreWindow(query, threshold); words != 0; words &= words - 1) {
+    const at = <u32>ctz(words) << 3;
     for (let word = load<u64>(bits + at); word != 0; word &= word - 1) {
       const offset = (at << 3) + <u32>ctz(word);
       const score = takeScore(query, offset, threshold);

@@ -82,21 +82,22 @@ function boundNode(query: Query, node: Node, factor: f64): f64 {
 }
 
 /**
- * Prepares `takeScore` for the root's matches, which must then be called for each of them.
- * Returns false instead if none can score above the threshold.
+ * Prepares `takeScore` for the root's matches. Returns one bit for each 64 documents: the
+ * matches among them may score above the threshold, and `takeScore` must be called for each.
  */
-export function scoreWindow(query: Query, threshold: f64): bool {
+export function scoreWindow(query: Query, threshold: f64): u64 {
   const scorer = query.scorer;
-  if (scorer == SCORER_NONE || scorer == SCORER_DISMAX || scorer == SCORER_DOCSCORE) return true;
+  if (scorer == SCORER_NONE || scorer == SCORER_DISMAX || scorer == SCORER_DOCSCORE) return u64.MAX_VALUE;
   let excess: f64 = Infinity;
+  query.scoredWords = threshold >= 0 ? 0 : u64.MAX_VALUE;
   if (scorer == SCORER_BM25STD && threshold >= 0) {
     const bound = boundNode(query, query.root, 1) * BOUND_MARGIN;
     const scoreMax = query.index.documents.scoreMax;
-    if (bound * scoreMax <= threshold) return false;
+    if (bound * scoreMax <= threshold) return 0;
     excess = bound - threshold / scoreMax;
   }
   addScores(query, query.root, 1, excess);
-  return true;
+  return query.scoredWords;
 }
 
 /** Adds a node's scores to the sums. Blocks whose bound is `excess` below the node's are skipped. */
@@ -107,6 +108,7 @@ function addScores(query: Query, node: Node, factor: f64, excess: f64): void {
   if (node.kind == PLAN_TERM) {
     addTermScores(query, changetype<TermNode>(node), factor, node.bound - excess);
   } else if (!node.firstChild) {
+    query.scoredWords = u64.MAX_VALUE;
     for (let offset = nextBit(bits, 0); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
       addToSum(offset, factor * leafScore(query, 1, query.base + offset));
     }
@@ -140,6 +142,7 @@ function addTermScores(query: Query, node: TermNode, factor: f64, boundMin: f64)
     const block = cursor.blockOf(base + offset);
     const last = cursor.lastOf(block) - base;
     if (boundMin < 0 || factor * blockBound(query, cursor.term, block) > boundMin) {
+      query.scoredWords |= u64.MAX_VALUE << (offset >> 6) & u64.MAX_VALUE >> 63 - (min(last, WINDOW - 1) >> 6);
       cursor.seek(base + offset);
       for (let at = cursor.at; at < cursor.count; at++) {
         const doc = cursor.doc(at);

@@ -187,3 +187,23 @@ Deno.test("when memory runs out, the key is left out and the index stays exact",
   index.free();
   assert.equal(core.usedBytes, 0);
 });
+
+Deno.test("skipping blocks never changes the best hits", () => {
+  const [random, index] = [new Random(13), newIndex()];
+  for (let i = 0; i < 20_000; i++) index.put(`k${i}`, random.document());
+  for (let i = 0; i < 120; i++) {
+    const root = random.query(random.below(3));
+    const options = {
+      scorer: "BM25STD",
+      limit: 5,
+      expansionsMax: 9999,
+    } as const;
+    const all = allMatches(index, root, "BM25STD").sort((a, b) =>
+      b.score - a.score
+    );
+    const { total, hits } = finish(
+      index.search({ root, knn: undefined }, options),
+    );
+    assert.deepEqual([total, hits], [all.length, all.slice(0, 5)]);
+  }
+});
