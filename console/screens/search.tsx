@@ -110,7 +110,7 @@ export function Search({ session }: { session: Session }) {
         />
       )}
       {chosen && (
-        <section key={idOf(chosen)}>
+        <section key={idOf(chosen)} class="search-index">
           <h2 class="long">{showInLine(chosen.name)}</h2>
           <SortableTable
             columns={FIELD_COLUMNS}
