@@ -4,7 +4,6 @@
  * mistakes a new key for a removed one whose id it has reused.
  */
 
-import { SearchError } from "../model/errors.ts";
 import type {
   Knn,
   Query,
@@ -13,7 +12,12 @@ import type {
   VectorRangeNode,
 } from "../model/query.ts";
 import type { Work } from "../model/work.ts";
-import type { Filter, Neighbor, VectorReader } from "../vector/mod.ts";
+import {
+  checkNeighborCount,
+  type Filter,
+  type Neighbor,
+  type VectorReader,
+} from "../vector/mod.ts";
 import { IdSet } from "./id_set.ts";
 import type {
   Hit,
@@ -27,8 +31,6 @@ import type { PlanContext, PlanNode } from "./planner.ts";
 import type { Store } from "./store.ts";
 
 const EXPANSIONS_DEFAULT = 200;
-/** The most documents that all vector clauses of a query may match together. */
-const NEIGHBORS_MAX = 1_000_000;
 /** Hits that are built between two yields. */
 const STEP_HITS = 2048;
 
@@ -254,11 +256,7 @@ export class Execution implements PlanContext {
 
   #keepDistances(query: VectorQuery, neighbors: readonly Neighbor[]): void {
     this.#neighborCount += neighbors.length;
-    if (this.#neighborCount > NEIGHBORS_MAX) {
-      throw new SearchError(
-        `The vector clauses match more than ${NEIGHBORS_MAX} documents`,
-      );
-    }
+    checkNeighborCount(this.#neighborCount);
     if (query.distanceName === undefined) return;
     const entries = neighbors.map(({ id, distance }) =>
       [id, distance] as const
