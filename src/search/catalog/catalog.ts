@@ -7,7 +7,9 @@ import type { Synonyms } from "../text/mod.ts";
 import type { ParsedSchema } from "./parse_schema.ts";
 
 /** The overhead of a string, in memory or when saved. */
-const STRING_BYTES = 16;
+export const STRING_BYTES = 16;
+/** The most terms of one saved command. */
+const COMMAND_TERMS_MAX = 1000;
 
 export interface IndexDefinition extends ParsedSchema {
   readonly synonyms: Synonyms;
@@ -43,6 +45,15 @@ export function findIndex(
   return target === undefined ? undefined : indexes.get(target);
 }
 
+/** As many commands with this beginning as the terms need. */
+function withTerms(head: Command, terms: readonly string[]): Command[] {
+  const commands: Command[] = [];
+  for (let at = 0; at < terms.length; at += COMMAND_TERMS_MAX) {
+    commands.push([...head, ...terms.slice(at, at + COMMAND_TERMS_MAX)]);
+  }
+  return commands;
+}
+
 /** The commands that recreate an index and its synonyms. */
 export function definingCommands(
   { schema, args, synonyms }: IndexDefinition,
@@ -55,7 +66,9 @@ export function definingCommands(
     }
   }
   const updates = [...groups].sort(([one], [other]) => one < other ? -1 : 1)
-    .map(([id, terms]) => ["FT.SYNUPDATE", schema.name, id, ...terms.sort()]);
+    .flatMap(([id, terms]) =>
+      withTerms(["FT.SYNUPDATE", schema.name, id], terms.sort())
+    );
   return [["FT.CREATE", ...args], ...updates];
 }
 
@@ -65,7 +78,7 @@ export function catalogCommands(catalog: Catalog): Command[] {
     ...[...catalog.indexes.values()].flatMap(definingCommands),
     ...[...catalog.aliases].map((pair) => ["FT.ALIASADD", ...pair]),
     ...[...catalog.dictionaries]
-      .map(([name, words]) => ["FT.DICTADD", name, ...words]),
+      .flatMap(([name, words]) => withTerms(["FT.DICTADD", name], [...words])),
   ];
 }
 

@@ -43,8 +43,13 @@ export function checkSize(
   bytesMax: number,
 ): void {
   const bytes = catalogBytes(after);
-  if (bytes <= bytesMax || bytes <= catalogBytes(before)) return;
-  throw new SearchError(
+  if (bytes > bytesMax && bytes > catalogBytes(before)) {
+    throw tooLarge(bytesMax);
+  }
+}
+
+export function tooLarge(bytesMax: number): SearchError {
+  return new SearchError(
     `Index definitions, synonyms and dictionaries are limited to ${bytesMax} bytes`,
   );
 }

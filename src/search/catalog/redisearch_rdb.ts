@@ -140,10 +140,12 @@ function readIndex(values: Values, warn: (message: string) => void): Command[] {
       ),
     );
   const fields = values.list(() => readField(values, omit)).flat();
-  const options = readRule(values, omit);
-  if (flags & INDEX.stopWords) {
-    options.push(...counted("STOPWORDS", values.list(() => values.text())));
-  }
+  const options = [
+    ...readRule(values, omit),
+    ...flags & INDEX.stopWords
+      ? counted("STOPWORDS", values.list(() => values.text()))
+      : [],
+  ];
   const synonyms = !(flags & INDEX.synonyms) ? [] : values.list(() => {
     const term = values.text();
     return values.list(() => ["FT.SYNUPDATE", name, values.text(), term]);

@@ -2,11 +2,16 @@
 
 import type { Call } from "../../../commands/call.ts";
 import type { CommandSpec, Handler } from "../../../commands/spec.ts";
-import type { Change } from "../../catalog/changes.ts";
+import { STRING_BYTES } from "../../catalog/catalog.ts";
+import { type Change, tooLarge } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
+import { CATALOG_BYTES_MAX } from "../../catalog/limits.ts";
 
-/** The arguments behind the command's name. */
+/** The arguments behind the command's name. Throws `SearchError` if no catalog could hold them. */
 export function argumentsOf(call: Call): string[] {
+  let bytes = call.argc * STRING_BYTES;
+  for (let at = 1; at < call.argc; at++) bytes += call.argLength(at);
+  if (bytes > CATALOG_BYTES_MAX) throw tooLarge(CATALOG_BYTES_MAX);
   return Array.from({ length: call.argc - 1 }, (_, at) => call.argText(at + 1));
 }
 

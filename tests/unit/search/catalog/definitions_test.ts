@@ -191,8 +191,12 @@ serverTest(
     assert.equal(await run(server, "FT.DICTADD d b a b"), 2);
     assert.equal(await run(server, "FT.DICTDEL d b c"), 1);
     assert.deepEqual(await run(server, "FT.DICTDUMP d"), ["a"]);
+    const words = Array.from({ length: 2500 }, (_, n) => `w${n}`);
+    await run(server, "FT.DICTADD d", ...words, "x".repeat(3 << 20));
+    await run(server, "DEBUG RELOAD");
+    assert.equal(await run(server, "FT.DICTDEL d", ...words), 2500);
     await assert.rejects(
-      run(server, "FT.DICTADD d", "x".repeat(5 << 20)),
+      run(server, "FT.DICTADD d", "y".repeat(2 << 20)),
       /limited to 4194304 bytes/,
     );
   },
