@@ -11,9 +11,8 @@ import type {
   Services,
 } from "../../../src/commands/services.ts";
 import type { CommandSpec } from "../../../src/commands/spec.ts";
-import { COMMANDS } from "../../../src/commands/table.ts";
+import { COMMAND_OWNERS, COMMANDS } from "../../../src/commands/table.ts";
 import { TYPE_HASH, TYPE_JSON } from "../../../src/core/mod.ts";
-import { DATA_TYPES } from "../../../src/types/registry.ts";
 import type { SimulatedServer, World } from "./mod.ts";
 
 /** Describes an entry, so that different values have different descriptions. */
@@ -188,7 +187,7 @@ const MIRROR_COMMANDS: readonly CommandSpec[] = [{
 const TABLE = new CommandTable(
   [...COMMANDS, ...MIRROR_COMMANDS],
   [],
-  DATA_TYPES,
+  COMMAND_OWNERS,
 );
 
 /** Gives every process of the world these mirrors before it loads, and the MIRROR commands. */

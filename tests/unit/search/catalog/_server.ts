@@ -1,3 +1,4 @@
+// deno-lint-ignore-file no-explicit-any
 import { strict as assert } from "node:assert";
 import type { Argument } from "../../../_support/mod.ts";
 import {
@@ -9,7 +10,6 @@ import {
 type Caller = { call(...command: Argument[]): Promise<unknown> };
 
 /** Runs a command whose words are separated by blanks. */
-// deno-lint-ignore no-explicit-any
 export function run(
   caller: Caller,
   text: string,
@@ -35,7 +35,6 @@ export async function keysOf(caller: Caller, index: string, query = "*") {
 }
 
 /** A flat array of names and values as an object. */
-// deno-lint-ignore no-explicit-any
 export function pairs(reply: any[]): Record<string, any> {
   return Object.fromEntries(
     reply.flatMap((name, at) => at % 2 === 0 ? [[name, reply[at + 1]]] : []),
