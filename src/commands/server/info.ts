@@ -84,10 +84,18 @@ const SECTIONS: readonly Section[] = [
   section("Cluster Info", false, clusterInfoLines, "cluster_info"),
   section("LSM", true, lsmLines),
   section("JSON", true, jsonLines),
+  section("Search", false, searchLines),
   section("Datatypes", false, datatypeLines),
   section("Keyspace", true, keyspaceLines),
   section("Keysizes", false, keySizeLines),
 ];
+
+function searchLines({ keyspace, search }: Services): string[] {
+  return [
+    `search_number_of_indexes:${search.catalog.indexes.size}`,
+    `search_used_memory_indexes:${keyspace.indexBytes}`,
+  ];
+}
 
 /** Figures of the LSM store; none without one. */
 function lsmLines({ lsm }: Services): string[] {
@@ -144,6 +152,8 @@ function sectionsOf(services: Services, wanted: readonly string[]): Section[] {
     (one.title !== "LSM" || services.lsm !== undefined) &&
     (one.title !== "Cluster Info" || services.cluster !== undefined) &&
     (one.title !== "Datatypes" || wanted.includes("datatypes")) &&
+    (one.title !== "Search" || wanted.includes("search") ||
+      services.search.catalog.indexes.size > 0) &&
     (one.title !== "JSON" || services.json.count > 0) &&
     (isAll || (isDefault && one.isDefault) ||
       one.names.some((name) => wanted.includes(name)))

@@ -24,6 +24,12 @@ export interface SearchIndex {
   readonly failures: readonly Failures[];
   readonly useCount: number;
   readonly indexingMs: number;
+  /** The garbage collection that the cron has done; writes do the rest. */
+  readonly collected: {
+    readonly bytes: number;
+    readonly totalMs: number;
+    readonly lastMs: number;
+  };
   /** Queries add their dialect, for `FT.INFO`. */
   readonly usedDialects: Set<number>;
   /**

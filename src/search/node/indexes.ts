@@ -157,8 +157,8 @@ export class Indexes implements IndexHost {
     if (this.#pending !== undefined) this.adopt(this.#pending);
     if (this.#searchCore === undefined) return false;
     let hasMore = false;
-    for (const { engine } of this.#live.values()) {
-      hasMore = engine.collectGarbage() || hasMore;
+    for (const index of this.#live.values()) {
+      hasMore = index.collectGarbage() || hasMore;
       if (hasMore && isTimeUp()) break;
     }
     this.noteMemory(0);

@@ -63,6 +63,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
   isDropped = false;
   useCount = 0;
   indexingMs = 0;
+  readonly collected = { bytes: 0, totalMs: 0, lastMs: 0 };
   failures: Failures[];
   readonly usedDialects = new Set<number>();
   readonly #host: IndexHost;
@@ -119,6 +120,20 @@ export class LiveIndex implements SearchIndex, KeyObserver {
   /** Analyzes all keys again, while queries still find them as they were. */
   rescan(): void {
     this.#subscription.rescan();
+  }
+
+  /** One step of garbage collection; true if there is more. */
+  collectGarbage(): boolean {
+    const { parts: { clock }, searchCore } = this.#host;
+    const [startMs, startBytes] = [clock.monotonicMs(), searchCore.usedBytes];
+    const hasMore = this.engine.collectGarbage();
+    const freedBytes = startBytes - searchCore.usedBytes;
+    if (!hasMore && freedBytes === 0) return false;
+    const { collected } = this;
+    collected.bytes += Math.max(0, freedBytes);
+    collected.lastMs = clock.monotonicMs() - startMs;
+    collected.totalMs += collected.lastMs;
+    return hasMore;
   }
 
   drop(): void {

@@ -12,6 +12,8 @@ const BACKFILL_MS = 5;
 export interface Figures {
   readonly sums: IndexStatistics & {
     readonly indexingMs: number;
+    readonly collectedBytes: number;
+    readonly collectionMs: number;
     /** Keys that found no memory or could not be read, and are tried again. */
     readonly failedKeys: number;
   };
@@ -25,7 +27,13 @@ export function figuresOf({ services }: Call, index: SearchIndex): Figures {
   for (const _ of index.backfill(services.clock.monotonicMs() + BACKFILL_MS));
   const { engine, failures, indexingMs, progress } = index;
   const { failedKeys, fraction } = progress;
-  const sums = { ...engine.statistics(), indexingMs, failedKeys };
+  const sums = {
+    ...engine.statistics(),
+    indexingMs,
+    failedKeys,
+    collectedBytes: index.collected.bytes,
+    collectionMs: index.collected.totalMs,
+  };
   return { sums, fraction, failures };
 }
 

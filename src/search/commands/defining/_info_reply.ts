@@ -118,6 +118,21 @@ function sizesOf({ sums }: Figures): Pairs {
   };
 }
 
+function collectionOf({ collected }: SearchIndex, { sums }: Figures): Pairs {
+  const { collectedBytes, collectionCount, collectionMs } = sums;
+  return {
+    bytes_collected: new Double(collectedBytes),
+    total_ms_run: new Double(collectionMs),
+    total_cycles: new Double(collectionCount),
+    average_cycle_time_ms: new Double(
+      collectionCount && collectionMs / collectionCount,
+    ),
+    last_run_time_ms: new Double(collected.lastMs),
+    gc_numeric_trees_missed: new Double(0),
+    gc_blocks_denied: new Double(0),
+  };
+}
+
 function errorsOf([count, reason, key]: Failures): Pairs {
   return {
     "indexing failures": count,
@@ -148,7 +163,7 @@ export function replyInfo(
     percent_indexed: new Double(fraction),
     number_of_uses: index.useCount,
     cleaning: 0,
-    gc_stats: { total_cycles: new Double(sums.collectionCount) },
+    gc_stats: collectionOf(index, figures),
     cursor_stats: {
       global_idle: cursors.idleCount,
       global_total: cursors.count(),

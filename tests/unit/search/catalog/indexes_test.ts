@@ -109,6 +109,10 @@ serverTest(
     await keysOf(server, "i", "a1");
     const withIndex = await usedMemory(server);
     assert(withIndex > withoutIndex + 100_000);
+    assert.match(
+      await run(server, "INFO search"),
+      /indexes:1\r\nsearch_used_memory_indexes:\d{6}/,
+    );
     await run(server, `CONFIG SET maxmemory ${withIndex - 50_000}`);
     await refuses(server, "HSET new t x", /^OOM/);
     await run(server, "CONFIG SET maxmemory-policy allkeys-random");
