@@ -14,7 +14,7 @@ import { COSINE, dotProduct, IP, normalize, padded, sumOfLanes } from "./exact";
 import { codeOf, Field } from "./layout";
 
 @unmanaged
-class Code {
+export class Code {
   /** The value of a component of 1. */
   scale: f32;
   /** At least the Euclidean distance from the vector; infinite if the code says nothing. */

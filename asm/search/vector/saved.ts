@@ -21,7 +21,7 @@ import { enlist, reserveId } from "./field";
 import { codeOf, Field } from "./layout";
 
 @unmanaged
-class SavedNode {
+export class SavedNode {
   id: u32;
   level: u32;
 }
