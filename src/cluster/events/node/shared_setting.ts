@@ -1,7 +1,6 @@
 /** Applies a forwarding client's `CONFIG SET notify-keyspace-events` on the other nodes. */
 
-import { formatKeyspaceEvents } from "../../../config/keyspace_events.ts";
-import type { Config } from "../../../config/mod.ts";
+import { type Config, formatKeyspaceEvents } from "../../../config/mod.ts";
 import type { FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
 
