@@ -69,7 +69,7 @@ export class ViewKeeper {
   readonly #copy: ClusterCopy;
   /** Facts about nodes that the store no longer has, or not yet. */
   #remembered: Remembered["facts"];
-  /** What each node of the view has published, and the text that it was parsed from. */
+  /** The record that each node of the view has published, and its text. */
   readonly #published = new Map<string, { text: string; facts: NodeFacts }>();
   /** When nodes have left the cluster, by their ids. */
   readonly #left = new Map<string, number>();
