@@ -82,9 +82,10 @@ Deno.test("ioredis in a cluster", async (context) => {
       const told = new Promise((resolve) =>
         redis.once("smessage", (...heard) => resolve(heard.slice(0, 2)))
       );
-      await redis.ssubscribe("{user}:news");
-      assert.equal(await redis.spublish("{user}:news", "hello"), 1);
-      assert.deepEqual(await told, ["{user}:news", "hello"]);
+      // Not the slot that has moved: ioredis's subscribers do not follow MOVED.
+      await redis.ssubscribe("{shop}:news");
+      assert.equal(await redis.spublish("{shop}:news", "hello"), 1);
+      assert.deepEqual(await told, ["{shop}:news", "hello"]);
     });
   } finally {
     redis.disconnect();
