@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { TestCluster } from "../_support/cluster.ts";
+import { until } from "../_support/contents.ts";
+import { slotOfKey } from "../_support/slots.ts";
 import {
   type Argument,
   type RespClient,
@@ -279,6 +281,44 @@ Deno.test("queries on one server", async (t) => {
   );
 });
 
+Deno.test("a key that is written between matching and loading is checked again", async () => {
+  await using server = await startServer();
+  using client = await server.connect();
+  const products = Array.from({ length: 4 }, (_, i) => ["shoe", "Acme", i]);
+  const cases = {
+    "@brand:{Acme}": "[[price,7],[price,2],[price,3]]",
+    "@brand:{Acme}=>[KNN\t5\t@v\t$q\tAS\td]":
+      "[[d,1,price,7],[d,81,price,2],[d,4,price,3]]",
+    "@brand:{Acme}\t@v:[VECTOR_RANGE\t20\t$q]": "[[price,7],[price,3]]",
+  };
+  for (const [query, expected] of Object.entries(cases)) {
+    await fill(client, [["shoe", "Acme", -1], ...products]);
+    const [, id] = await run(
+      client,
+      `FT.AGGREGATE i ${query} LOAD 1 price WITHCURSOR COUNT 1 PARAMS 2 q 0 DIALECT 2`,
+    );
+    await run(client, "HSET p:1 price 7");
+    await run(client, "HSET p:2 brand Bolt");
+    await client.call("HSET", "p:3", "v", vector(9));
+    await client.call("HSET", "p:4", "v", vector(2));
+    const [[, ...rows]] = await run(client, `FT.CURSOR READ i ${id} COUNT 9`);
+    assert.equal(shown(rows), expected, query);
+  }
+});
+
+Deno.test("matches of a JSONPath that exceed the limit of a query are refused", async () => {
+  await using server = await startServer();
+  using client = await server.connect();
+  await run(client, "FT.CREATE j ON JSON SCHEMA $.t AS t TEXT");
+  const document = { t: "hello", b: "\x01".repeat(2 ** 20) };
+  await client.call("JSON.SET", "j", "$", JSON.stringify(document));
+  const path = `$[${Array(100).fill('"b"')}]`;
+  await assert.rejects(
+    run(client, `FT.SEARCH j hello RETURN 1 ${path} DIALECT 3 TIMEOUT 0`),
+    /needs more than/,
+  );
+});
+
 Deno.test("a query that the JavaScript heap has no room for is refused", async () => {
   await using server = await startServer({
     environment: { AIKV_V8_FLAGS: "--max-old-space-size=128" },
@@ -339,4 +379,48 @@ Deno.test("any node of a cluster answers as one server does", async () => {
   assert.equal(page.length + rest.length - 2, products.length);
   const [, profile] = await run(second, "FT.PROFILE i SEARCH QUERY odd");
   assert.equal(profile[1].length, 2);
+});
+
+Deno.test("a slot that moves key by key is searched once, and its keys are deleted", async () => {
+  await using cluster = await TestCluster.create(2);
+  const slot = slotOfKey("b");
+  const owner = await cluster.masterOf(slot);
+  const other = cluster.nodes.find((node) => node !== owner)!;
+  using source = await owner.connect();
+  using target = await other.connect();
+  const [from, to] = [
+    await run(source, "CLUSTER MYID"),
+    await run(target, "CLUSTER MYID"),
+  ];
+  const count = async () => (await run(target, "FT.SEARCH i * LIMIT 0 0"))[0];
+  await run(source, "FT.CREATE i SCHEMA t TEXT");
+  for (let i = 0; i < 4; i++) await run(source, `HSET {b}${i} t x`);
+  await run(target, `CLUSTER SETSLOT ${slot} IMPORTING ${from}`);
+  await run(source, `CLUSTER SETSLOT ${slot} MIGRATING ${to}`);
+  await run(source, `MIGRATE 127.0.0.1 ${other.port} {b}0 0 5000`);
+  await until("4 matches", async () => await count() === 4);
+  // The key at the target is out of every client's reach now.
+  await run(source, `CLUSTER SETSLOT ${slot} STABLE`);
+  await until("3 matches", async () => await count() === 3);
+  await run(source, `CLUSTER SETSLOT ${slot} MIGRATING ${to}`);
+  await until("4 matches", async () => await count() === 4);
+  await run(target, "FT.DROPINDEX i DD");
+  for (const client of [source, target]) {
+    assert.equal(await run(client, `CLUSTER COUNTKEYSINSLOT ${slot}`), 0);
+  }
+});
+
+Deno.test("a query's time limit holds while a shard is stalled", async () => {
+  await using cluster = await TestCluster.create(2, {
+    options: ["--cluster-node-timeout", "60000"],
+  });
+  using client = await cluster.nodes[0].connect();
+  await run(client, "FT.CREATE i SCHEMA t TEXT");
+  cluster.nodes[1].signal("SIGSTOP");
+  try {
+    await assert.rejects(run(client, "FT.SEARCH i * TIMEOUT 100"), /Timeout/);
+  } finally {
+    cluster.nodes[1].signal("SIGCONT");
+  }
+  assert.deepEqual(await run(client, "FT.SEARCH i *"), [0]);
 });

@@ -32,6 +32,12 @@ export interface SearchIndex {
   };
   /** Queries add their dialect, for `FT.INFO`. */
   readonly usedDialects: Set<number>;
+  readonly writes: {
+    /** The stamp of the present. */
+    now(): number;
+    /** False only if the key has not been written since. */
+    mayHaveChanged(key: string, stamp: number): boolean;
+  };
   /**
    * The value of a key; undefined if it is gone, expired or of another type. It is valid
    * until the next `read` or yield. Throws `OutOfMemory` and `StoreUnreadable`.
@@ -98,12 +104,14 @@ export interface SearchControl<Call> {
    * Runs `name scope ...args` at the leader of every shard, as the client's user. Each
    * must reply with one bulk string; an error is passed on to the client. If slots move
    * meanwhile, all are asked again. Throws `SearchError` if the client cannot be blocked.
+   * `timeoutMs` is the shards' own time limit, soon after which the client gets an error.
    */
   askShards(
     call: Call,
     name: string,
     args: readonly string[],
     onDone: (call: Call, replies: string[]) => void,
+    timeoutMs?: number,
   ): void;
   /** Changes the catalog, and replies. Throws `SearchError` and `OutOfMemory`. */
   change(call: Call, change: CatalogChange<Call>): void;

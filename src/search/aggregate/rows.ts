@@ -15,6 +15,8 @@ export class Row {
   sortValues: readonly Value[] = [];
   /** An estimate of its heap, which never decreases. */
   bytes: number;
+  /** For a match of this node: whether its key, as it is now, passes the query. */
+  stillMatches: ((row: Row) => boolean) | undefined = undefined;
   readonly #properties = new Map<string, Value>();
 
   constructor(key = "", score = 0) {

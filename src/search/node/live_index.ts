@@ -33,6 +33,7 @@ import {
   type Synonyms,
   type ValueReader,
 } from "../text/mod.ts";
+import { WriteStamps } from "./write_stamps.ts";
 
 /** As in RediSearch, only this database has indexes. */
 export const INDEXED_DB = 0;
@@ -66,6 +67,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
   readonly collected = { bytes: 0, totalMs: 0, lastMs: 0 };
   failures: Failures[];
   readonly usedDialects = new Set<number>();
+  readonly writes = new WriteStamps();
   readonly #host: IndexHost;
   readonly #reader: DocumentReader;
   readonly #filter: IndexFilter;
@@ -170,6 +172,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
   changed(key: string, entry: number): void {
     const expiries = this.#expiries;
     const { bytes } = expiries;
+    this.writes.note(key);
     try {
       if (entry === 0) this.engine.remove(key);
       expiries.set(key, entry === 0 ? Infinity : this.#put(key, entry));

@@ -179,9 +179,11 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     name: string,
     args: readonly string[],
     onDone: (call: Call, replies: string[]) => void,
+    timeoutMs = 0,
   ): void {
     const shards = this.#shards!;
-    shards.finishLater(call, () => shards.ask(call.client, name, args), onDone);
+    const ask = () => shards.ask(call.client, name, args, timeoutMs);
+    shards.finishLater(call, ask, onDone);
   }
 
   // ----------------------------------------------------------------- changes

@@ -18,11 +18,16 @@ import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import { SearchError } from "../model/errors.ts";
 import { NOT_WRITABLE } from "./delete_keys.ts";
 import { INDEXED_DB } from "./live_index.ts";
+import { TIMED_OUT } from "./work_driver.ts";
 
 /** Not `TRYAGAIN`, which forwarding would repeat with the same scope. */
 const OUT_OF_SCOPE = "SEARCHSCOPE The shard's slots have changed";
 const RETRY_MS = 50;
 const ATTEMPTS_MAX = 100;
+/** The time that a shard has for its reply after a query's time limit. */
+const REPLY_MS = 1000;
+/** The longest delay of a timer. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 /** `DEL` commands that are under way at once, and the keys of each. */
 const DELETIONS_MAX = 16;
 const DELETED_KEYS_MAX = 1000;
@@ -43,6 +48,10 @@ export interface ShardsNode {
 
 function scopeOf({ slots }: ShardView): string {
   return slots.map(({ first, last }) => `${first}-${last}`).join();
+}
+
+function isMigrating(view: ClusterView, slot: number): boolean {
+  return view.ownerOf(slot)?.migrating.has(slot) === true;
 }
 
 /** The text of a bulk string or an integer. Throws the error that a reply is. */
@@ -94,11 +103,12 @@ export class Shards {
     });
   }
 
-  /** Resolves to the reply of each shard. Rejects with `SearchError`. */
+  /** Resolves to the reply of each shard. Rejects with `SearchError`. A `timeoutMs` of 0 is no limit. */
   async ask(
     client: Client,
     name: string,
     args: readonly string[],
+    timeoutMs = 0,
   ): Promise<string[]> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       if (client.isClosed) break;
@@ -109,7 +119,7 @@ export class Shards {
           [one.slots[0].first, [name, scopeOf(one), ...args]] as const
         );
       try {
-        return await this.#runAll(client, requests, true);
+        return await this.#runAll(client, requests, true, timeoutMs);
       } catch (error) {
         if (!isClientError(error) || error.message !== OUT_OF_SCOPE) {
           throw error;
@@ -135,7 +145,11 @@ export class Shards {
       for (const key of JSON.parse(reply) as string[]) {
         if (!isWritable(key)) throw new SearchError(NOT_WRITABLE);
         const slot = core.x.keySlot(core.putText(key), key.length);
-        if ((bySlot.get(slot)?.length ?? Infinity) > DELETED_KEYS_MAX) {
+        // Keys of a slot that moves key by key can be in two shards.
+        const keysMax = isMigrating(this.#node.view(), slot)
+          ? 1
+          : DELETED_KEYS_MAX;
+        if ((bySlot.get(slot)?.length ?? Infinity) > keysMax) {
           bySlot.set(slot, ["DEL"]);
           deletions.push([slot, bySlot.get(slot)!]);
         }
@@ -155,18 +169,24 @@ export class Shards {
     client: Client,
     requests: readonly (readonly [slot: number, words: readonly string[]])[],
     isRepeatable: boolean,
+    timeoutMs = 0,
   ): Promise<string[]> {
     const errands = this.#node.forwarding.errandsOf(client, isRepeatable);
+    const late = Promise.withResolvers<never>();
+    const timer = timeoutMs === 0 ? undefined : setTimeout(
+      () => late.reject(new SearchError(TIMED_OUT)),
+      Math.min(timeoutMs + REPLY_MS, TIMER_MS_MAX),
+    );
     try {
-      return await Promise.all(
-        requests.map(([slot, words]) =>
-          errands.run(slot, words.map(toBytes)).then(textOf)
-        ),
+      const replies = requests.map(([slot, words]) =>
+        errands.run(slot, words.map(toBytes)).then(textOf)
       );
+      return await Promise.race([Promise.all(replies), late.promise]);
     } catch (error) {
       if (!(error instanceof ErrandLost)) throw error;
       throw new SearchError("TRYAGAIN The connection to a shard was lost");
     } finally {
+      clearTimeout(timer);
       errands.close();
     }
   }
@@ -174,7 +194,8 @@ export class Shards {
   // --------------------------------------------------------------- answering
 
   get #hasForeignKeys(): boolean {
-    return this.#parts.core.x.hiddenKeys(INDEXED_DB) > 0;
+    return this.#node.view().myShard.importing.size > 0 ||
+      this.#parts.core.x.hiddenKeys(INDEXED_DB) > 0;
   }
 
   /** Hides the keys of slots that are arriving or have left; undefined if there are none. */
@@ -185,7 +206,7 @@ export class Shards {
     return (key) => {
       const slot = core.x.keySlot(core.putText(key), key.length);
       return view.ownerOf(slot) === view.myShard ||
-        view.myShard.importing.has(slot);
+        view.myShard.importing.has(slot) && isMigrating(view, slot);
     };
   }
 

@@ -15,7 +15,7 @@ import {
 import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import type { Work } from "../model/work.ts";
 
-const TIMED_OUT = "Timeout limit was reached";
+export const TIMED_OUT = "Timeout limit was reached";
 /** How long a query that may return partial results waits for a backfill. */
 const BACKFILL_WAIT_MS = 100;
 const DROPPED = "The index was dropped before the query could be executed";

@@ -2,7 +2,11 @@
 
 import type { Call } from "../../../commands/call.ts";
 import type { SearchIndex } from "../../../commands/services/search.ts";
-import { Budget } from "../../aggregate/memory.ts";
+import {
+  Budget,
+  QUERY_BYTES_MAX,
+  queryTooLarge,
+} from "../../aggregate/memory.ts";
 import type { Context } from "../../aggregate/pipeline.ts";
 import { paced, Row, type Rows } from "../../aggregate/rows.ts";
 import type { Load, LoadStep, Step } from "../../aggregate/steps.ts";
@@ -11,6 +15,8 @@ import type { Hit, MatchOptions, Scorer, SortOrder } from "../../engine/mod.ts";
 import { toNumber, type Value } from "../../expression/value.ts";
 import type { Query } from "../../model/query.ts";
 import type { Profiler } from "./_profile.ts";
+import { hasVectorRange } from "./_query_nodes.ts";
+import { recheck } from "./_recheck.ts";
 
 /** It may outlive the call from which it is made. */
 export class Execution implements Context {
@@ -61,14 +67,16 @@ export class Execution implements Context {
       scorer,
     });
     try {
-      for (;;) {
+      for (let stillMatches = this.#checker(query);;) {
         const hits = yield* matches.next();
         if (hits.length === 0) return;
-        for (const row of paced(rowsOf(hits))) {
+        for (const row of paced(rowsOf(hits, stillMatches))) {
           if (row !== undefined) this.total++;
           yield row;
         }
         yield;
+        // Vector ranges are evaluated once, for all batches.
+        if (!hasVectorRange(query.root)) stillMatches = this.#checker(query);
       }
     } finally {
       matches.close();
@@ -82,16 +90,28 @@ export class Execution implements Context {
     sort?: SortOrder,
   ): Rows {
     const options = { ...this.#options, scorer, limit, sort };
+    const stillMatches = this.#checker(query);
     const search = this.index.engine.search(query, options);
     const { total, hits, isTruncated } = yield* search;
     if (isTruncated) {
       this.warnings.add("Max prefix expansions limit was reached");
     }
     this.total += total;
-    yield* paced(rowsOf(hits));
+    yield* paced(rowsOf(hits, stillMatches));
+  }
+
+  /** The test for rows that match from now on. Other clients may write before they are loaded. */
+  #checker(query: Query): Row["stillMatches"] {
+    const { index } = this;
+    const stamp = index.writes.now();
+    const options = { ...this.#options, scorer: undefined };
+    return (row) =>
+      !index.writes.mayHaveChanged(row.key, stamp) ||
+      recheck(index.engine, query, options, row);
   }
 
   load(row: Row, { loads, allExcept }: LoadStep): boolean {
+    if (row.stillMatches?.(row) === false) return false;
     const { index } = this;
     const { on, scoreField, languageField } = index.schema;
     let document: StoredDocument | undefined;
@@ -111,7 +131,9 @@ export class Execution implements Context {
       } else {
         document ??= index.read(row.key);
         if (document === undefined) return false;
-        value = (on === "HASH" ? hashValue : jsonValue)(document, load);
+        value = on === "HASH"
+          ? hashValue(document, load)
+          : jsonValue(document, load, this.budget);
       }
       if (value === undefined) row.delete(load.name);
       else row.set(load.name, value);
@@ -121,9 +143,13 @@ export class Execution implements Context {
   }
 }
 
-function* rowsOf(hits: readonly Hit[]): Generator<Row> {
+function* rowsOf(
+  hits: readonly Hit[],
+  stillMatches: Row["stillMatches"],
+): Generator<Row> {
   for (const { key, score, distances } of hits) {
     const row = new Row(key, score);
+    row.stillMatches = stillMatches;
     distances?.forEach((distance, name) => row.set(name, distance));
     yield row;
   }
@@ -135,19 +161,42 @@ function hashValue(document: StoredDocument, load: Load): Value | undefined {
 }
 
 /** Booleans become 0 and 1, and arrays and objects their text. */
-function jsonValue(document: StoredDocument, load: Load): Value | undefined {
+function jsonValue(
+  document: StoredDocument,
+  load: Load,
+  budget: Budget,
+): Value | undefined {
   const { selector } = load;
   if (selector[0] !== "$") return undefined;
   const values = document.values(selector);
   if (values.length === 0) return undefined;
   if (load.form === "all matches") {
-    const texts = document.texts(selector).map((text, i) =>
-      typeof values[i] === "string" ? JSON.stringify(text) : text
+    const texts = document.texts(selector);
+    const isString = (at: number) => typeof values[at] === "string";
+    let bytes = 0;
+    for (const [at, text] of texts.entries()) {
+      bytes += 1 + (isString(at) ? quotedBytesMax(text) : text.length);
+      if (bytes > QUERY_BYTES_MAX) throw queryTooLarge();
+    }
+    budget.reserve(2 * bytes);
+    const quoted = texts.map((text, at) =>
+      isString(at) ? JSON.stringify(text) : text
     );
-    return `[${texts.join(",")}]`;
+    return `[${quoted.join(",")}]`;
   }
   const [first] = values;
   if (typeof first === "boolean") return Number(first);
   if (typeof first !== "object" || first === null) return first;
   return "json" in first ? first.json : document.texts(selector)[0];
+}
+
+/** The most bytes of a string as JSON, which spells a control byte with up to six. */
+function quotedBytesMax(text: string): number {
+  let bytes = text.length + 2;
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at];
+    if (char < " ") bytes += 5;
+    else if (char === '"' || char === "\\") bytes++;
+  }
+  return bytes;
 }

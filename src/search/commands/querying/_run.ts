@@ -90,7 +90,7 @@ export function runQuery(call: Call, words: QueryWords): void {
       call,
       () => plan.mergedRows(execution, paced(rowsOf(parts, execution.budget))),
     );
-  });
+  }, request.timeoutMs);
 }
 
 function* rowsOf(parts: readonly string[], budget: Budget): Generator<Row> {
