@@ -355,7 +355,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     rule: "R22",
     text: "an answer to an earlier question counts",
-    edits: [[CANVASS, "if (question !== this.#question) return;", ""]],
+    edits: [[CANVASS, "if (question !== this.#question) {", "if (false) {"]],
   },
   {
     rule: "R22",
