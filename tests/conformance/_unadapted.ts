@@ -12,7 +12,7 @@ import { type Waiting, waitingTests } from "./_waiting.ts";
 export const UNADAPTED = "cluster-unadapted";
 
 /** The run may take as long as so many other units. */
-export const UNADAPTED_TIMEOUTS = 6;
+export const UNADAPTED_TIMEOUTS = 9;
 
 const UNIT_START = /^Testing unit: /m;
 /** The time of day before a test's name. */

@@ -50,7 +50,7 @@ const USAGE = `deno task conformance [options] [unit …]
   --baseport N        first port for the suite's servers (21200)
   --portcount N       how many ports it may use (200)
   --unit-timeout S    limit for a unit, in seconds (600);
-                      cluster-unadapted has six times as long
+                      cluster-unadapted has nine times as long
   --summary PATH      where to write the results as JSON
                       (.work/conformance/summary.json)
   --keep              leave the servers' files in .work/conformance/tree-PID
