@@ -7,8 +7,8 @@ import { findNode } from "../_support/node.ts";
 import { checkBusyShard } from "./_busy_shard.ts";
 import { checkPrograms } from "./_installed.ts";
 
-/** The S3 client of aikv-backup takes about a tenth of this. */
-const INSTALLED_BYTES_MAX = 6_000_000;
+/** The S3 client of aikv-backup takes about a tenth of this, and so does search. */
+const INSTALLED_BYTES_MAX = 6_500_000;
 /** Clients of the examples, with the versions of deno.json, and their test runner. */
 const CLIENTS = ["ioredis", "redis", "bullmq"];
 const VITEST = "vitest@5.1.2";
