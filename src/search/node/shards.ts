@@ -5,6 +5,7 @@
  */
 
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
 import { ErrandLost, type Errands } from "../../cluster/forwarding/errands.ts";
 import type { ClusterView, ShardView } from "../../cluster/topology/view.ts";
@@ -26,8 +27,6 @@ const RETRY_MS = 50;
 const ATTEMPTS_MAX = 100;
 /** The time that a shard has for its reply after a query's time limit. */
 const REPLY_MS = 1000;
-/** The longest delay of a timer. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 /** `DEL` commands that are under way at once, and the keys of each. */
 const DELETIONS_MAX = 16;
 const DELETED_KEYS_MAX = 1000;
