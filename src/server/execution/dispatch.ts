@@ -3,6 +3,7 @@
  * queued in a transaction, or passed to the executor.
  */
 
+import { blockingTimeoutMs } from "../../commands/blocking_timeouts.ts";
 import type { Client } from "../../commands/client.ts";
 import {
   type CommandEntry,
@@ -174,16 +175,33 @@ export class Dispatcher {
       cluster?.routing.holds.isAny &&
       cluster.routing.isHeldUp(client, entry, refusals.flagsOf(client, entry))
     ) {
-      this.postpone(client, entry, cluster.routing.holds);
+      this.#postponeForSlot(client, entry, cluster.routing.holds);
     } else if (this.#isLocked(client, entry)) {
       const { guard } = cluster!.routing;
       const overdue = guard.refusal(client);
-      if (overdue === undefined) this.postpone(client, entry, guard);
+      if (overdue === undefined) this.#postponeForSlot(client, entry, guard);
       else this.#rejections.reject(client, entry, overdue);
     } else if (
       !engine?.prefetch.isWanted || !this.#waitForKeys(client, entry)
     ) {
       this.#executor.execute(client, entry);
+    }
+  }
+
+  /**
+   * Postpones a command whose slot is changing hands or is locked. One server has no
+   * such wait, so it counts towards the timeout of a blocking command.
+   */
+  #postponeForSlot(
+    client: Client,
+    entry: CommandEntry,
+    until: { add(client: Client): void },
+  ): void {
+    const { clock, core } = this.#services;
+    const timeoutMs = blockingTimeoutMs(core, entry);
+    this.postpone(client, entry, until);
+    if (timeoutMs !== undefined && client.isPaused) {
+      client.waitsUntilMs ??= clock.nowMs() + timeoutMs;
     }
   }
 
