@@ -9,6 +9,7 @@
 
 import { latin1FromBytes } from "../base/latin1.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
+import { fastExports } from "./fast_exports.ts";
 import { kernelsOf } from "./kernels.ts";
 import { SecondTier } from "./second_tier.ts";
 
@@ -192,7 +193,7 @@ export class Core {
         },
       },
     });
-    const x = instance.exports as unknown as Exports;
+    const x = fastExports<Exports>(instance);
     const core = new Core(memory, x, hasSlots);
     started.core = core;
     const words = new DataView(seed.buffer, seed.byteOffset);

@@ -141,7 +141,7 @@ Deno.test("a value that trickles in is read once", async () => {
     steps++;
     return x.loadStep(ptr, length, limit, segments);
   };
-  Object.assign(core, { x: { ...x, loadStep } });
+  Object.assign(core, { x: Object.assign(Object.create(x), { loadStep }) });
   const load = loadOf(other.test, new PieceSource(sink.bytes, () => 100));
   while (load.step(() => false));
   load.close();
