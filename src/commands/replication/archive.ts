@@ -116,14 +116,15 @@ function releaseHandler(call: Call): void {
 }
 
 function readHandler(call: Call): void {
-  const { reply, services: { replication: { archiving } } } = call;
+  const { reply, services: { replication: { archiving }, search } } = call;
   const offset = needCount(call, 3);
   if (offset === undefined) return;
   const timeMs = needCount(call, 4);
   if (timeMs === undefined || !needMaster(call)) return;
   const read = archiving.read({ id: call.argText(2), offset, timeMs });
   if (typeof read === "string") return reply.text(read);
-  reply.array(5);
+  const catalogs = search.catalogsBetween(call, timeMs, read.end.timeMs);
+  reply.array(catalogs.length === 0 ? 5 : 6);
   replyPosition(call, read.end);
   reply.integer(read.remainingBytes);
   replyBytes(call, ...read.pieces);
@@ -131,6 +132,13 @@ function readHandler(call: Call): void {
   reply.array(read.slots.length);
   for (const { timeMs, offset, owned, importing, unassigned } of read.slots) {
     reply.texts([`${timeMs}`, `${offset}`, owned, importing, unassigned]);
+  }
+  if (catalogs.length === 0) return;
+  reply.array(catalogs.length);
+  for (const { timeMs, commands } of catalogs) {
+    reply.array(1 + commands.length);
+    reply.integer(timeMs);
+    for (const words of commands) reply.texts(words);
   }
 }
 

@@ -84,6 +84,11 @@ export interface SearchControl<Call> {
   readonly spansShards: boolean;
   /** The index with this name or alias, with all writes so far. Throws `SearchError` outside database 0. */
   open(call: Call, name: string): SearchIndex | undefined;
+  /**
+   * A cluster's catalogs after one time and up to another. The first call for a client
+   * also returns the one in force at `afterMs`. Empty outside a cluster.
+   */
+  catalogsBetween(call: Call, afterMs: number, untilMs: number): DatedCatalog[];
   dictionary(name: string): ReadonlySet<string> | undefined;
   /** Tests whether the client may see a key, by ACL and slot; undefined if it may see all. */
   keyFilter(call: Call): ((key: string) => boolean) | undefined;
@@ -117,4 +122,10 @@ export interface SearchControl<Call> {
   change(call: Call, change: CatalogChange<Call>): void;
   /** Database 0 has been flushed, which empties the catalog as in RediSearch. */
   flushed(call: Call): void;
+}
+
+/** The commands that recreate a catalog, and the Unix time from which a node had it. */
+export interface DatedCatalog {
+  readonly timeMs: number;
+  readonly commands: readonly (readonly string[])[];
 }

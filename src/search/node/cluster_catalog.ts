@@ -28,6 +28,7 @@ import { checkSize } from "../catalog/changes.ts";
 import { isClientError } from "../catalog/errors.ts";
 import { CLUSTER_CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SearchError } from "../model/errors.ts";
+import { CatalogHistory } from "./catalog_history.ts";
 import type { Indexes } from "./indexes.ts";
 import type { Shards } from "./shards.ts";
 
@@ -49,6 +50,7 @@ export interface ClusterNodeParts {
 
 interface ServerParts {
   readonly log: Logs;
+  readonly clock: { nowMs(): number };
   whenSettled(callback: () => void): void;
 }
 
@@ -79,6 +81,7 @@ function isCommands(value: unknown): value is Command[] {
 
 /** Keeps this node's catalog in step with the store. */
 export class ClusterCatalog {
+  readonly history: CatalogHistory = new CatalogHistory();
   readonly #server: ServerParts;
   readonly #node: ClusterNodeParts;
   readonly #search: SearchParts;
@@ -126,7 +129,9 @@ export class ClusterCatalog {
       if (typeof stored === "string") this.#server.log.cluster.warning(stored);
       else {
         this.#server.whenSettled(() => {
-          if (stored === this.#stored) indexes.adopt(stored);
+          if (stored !== this.#stored) return;
+          indexes.adopt(stored);
+          this.history.add(this.#server.clock.nowMs(), catalogCommands(stored));
         });
       }
     }

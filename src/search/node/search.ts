@@ -6,6 +6,7 @@ import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Call } from "../../commands/call.ts";
 import type {
   CatalogChange,
+  DatedCatalog,
   SearchControl,
   SearchIndex,
   WorkOptions,
@@ -150,6 +151,14 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     return index;
   }
 
+  catalogsBetween(
+    call: Call,
+    afterMs: number,
+    untilMs: number,
+  ): DatedCatalog[] {
+    return this.#shared?.history.between(call.client, afterMs, untilMs) ?? [];
+  }
+
   dictionary(name: string): ReadonlySet<string> | undefined {
     return this.catalog.dictionaries.get(name);
   }
@@ -190,7 +199,8 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
 
   change(call: Call, change: CatalogChange<Call>): void {
     if (call.db !== INDEXED_DB && !call.isReplay) {
-      throw new SearchError("Cannot create index on db != 0");
+      const verb = call.entry.fullName.includes("create") ? "create" : "use";
+      throw new SearchError(`Cannot ${verb} index on db != 0`);
     }
     if (this.#shared !== undefined && !call.isReplay) {
       return this.#shared.change(call, change);

@@ -77,13 +77,15 @@ export class Archive {
   }
 
   writeSegment(segment: Segment): Promise<void> {
-    const { id, marks, slots, reason, sightings, stream } = segment;
+    const { id, marks, slots, reason, sightings, definitions, stream } =
+      segment;
     const header: SegmentHeader = {
       id,
       markCount: marks.length,
       slots,
       reason,
       sightings,
+      definitions,
     };
     const body = concatenated([encodeMarks(marks), stream]);
     return this.#write(segmentName(segment), header, body);

@@ -20,12 +20,18 @@ export interface Slots extends Point {
   readonly unassigned: string;
 }
 
+/** A cluster's search definitions from a time on, as the commands that create them. */
+export interface Definitions {
+  readonly timeMs: number;
+  readonly commands: readonly (readonly string[])[];
+}
+
 /** A part of the log, as far as its name describes it. */
 export interface SegmentName {
   readonly chain: string;
   readonly start: Point;
   readonly end: Point;
-  /** It is the first of its chain, or the shard's slots change in it. */
+  /** It is the first of its chain, or the shard's slots or definitions change in it. */
   readonly hasChanges: boolean;
 }
 
@@ -40,6 +46,8 @@ export interface SegmentHeader {
   readonly reason?: string;
   /** The last one before the segment, and those within it. Optional. */
   readonly sightings?: readonly Sighting[];
+  /** The changes within the segment, oldest first. Optional. */
+  readonly definitions?: readonly Definitions[];
 }
 
 /** A part of the log with its contents. */

@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { concatenated } from "../../../base/byte_string.ts";
 import {
+  type Definitions,
   type Point,
   type Segment,
   type SegmentName,
@@ -39,6 +40,7 @@ export class Chain {
   #marks: Point[] = [];
   #slots: Slots[] = [];
   #sightings: Sighting[] = [];
+  #definitions: Definitions[] = [];
   #storedSlots: readonly Slots[] = [];
 
   /** @param reason why the shard's previous chain could not be continued */
@@ -88,6 +90,10 @@ export class Chain {
       if (last !== undefined && haveSameSlots(last, change)) continue;
       this.#slots.push({ ...change, ...last ? clamped(change) : this.#start });
     }
+    for (const change of piece.definitions ?? []) {
+      const changeMs = Math.max(change.timeMs, before.timeMs);
+      this.#definitions.push({ ...change, timeMs: changeMs });
+    }
     addSighting(this.#sightings, {
       offset: end.offset,
       reachedMs: Math.ceil(answeredMs),
@@ -109,11 +115,13 @@ export class Chain {
       chain: this.name,
       start: { offset: start.offset, timeMs: start.timeMs },
       end: { offset, timeMs },
-      hasChanges: this.#isFirst || this.#slots.length > 1,
+      hasChanges: this.#isFirst || this.#slots.length > 1 ||
+        this.#definitions.length > 0,
       id,
       slots: this.#slots,
       reason: this.#reason,
       sightings: this.#sightings,
+      ...this.#definitions.length > 0 && { definitions: this.#definitions },
       marks: this.#marks,
       stream: concatenated(this.#pieces),
     };
@@ -122,6 +130,7 @@ export class Chain {
     this.#reason = undefined;
     this.#slots = this.#slots.slice(-1);
     this.#sightings = this.#sightings.slice(-1);
+    this.#definitions = [];
     this.#marks = [];
     this.#pieces = [];
     this.openBytes = 0;

@@ -11,6 +11,7 @@ import {
 } from "../../follow/mod.ts";
 import {
   decodeMarks,
+  type Definitions,
   type Point,
   type Slots,
   type SnapshotFile,
@@ -43,6 +44,8 @@ export interface Piece {
   readonly marks: readonly Point[];
   /** The slots at its start, and their changes. */
   readonly slots: readonly Slots[];
+  /** The changes of a cluster's search definitions. */
+  readonly definitions?: readonly Definitions[];
 }
 
 /** The reply to `ARCHIVE CHECKPOINT`. */
@@ -73,6 +76,11 @@ function slotsOf(reply: RespReply): Slots {
   const [timeMs, offset, owned, importing, unassigned] = textsOf(reply);
   const point = { timeMs: Number(timeMs), offset: Number(offset) };
   return { ...point, owned, importing, unassigned };
+}
+
+function definitionsIn(reply: RespReply): Definitions {
+  const [timeMs, ...commands] = reply as Replies;
+  return { timeMs: Number(timeMs), commands: commands.map(textsOf) };
 }
 
 /** One connection to a node, for one call at a time. Methods reject with `ServerError`. */
@@ -132,7 +140,8 @@ export class SourceNode {
   async read({ id, offset, timeMs }: Position): Promise<Piece | string> {
     const reply = await this.#call("READ", id, offset, timeMs);
     if (reply instanceof Uint8Array) return textOf(reply);
-    const [end, remainingBytes, stream, marks, slots] = reply as Replies;
+    const [end, remainingBytes, stream, marks, slots, definitions = []] =
+      reply as Replies;
     if (stream instanceof RespError || marks instanceof RespError) {
       throw new ServerError(`${this.server.name} is out of memory`);
     }
@@ -143,6 +152,7 @@ export class SourceNode {
       stream: stream as Uint8Array,
       marks: decodeMarks(marks as Uint8Array),
       slots: changes.length === 0 ? [ALL_SLOTS] : changes,
+      definitions: (definitions as Replies).map(definitionsIn),
     };
   }
 

@@ -3,7 +3,7 @@
 import { concatenated } from "../../../base/byte_string.ts";
 import { CommandSplitter } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
-import type { Point, SegmentName } from "../archive/objects.ts";
+import type { Definitions, Point, SegmentName } from "../archive/objects.ts";
 import type { Source } from "../archive/plan.ts";
 
 /** The segments that hold the writes to replay. */
@@ -14,6 +14,24 @@ export function segmentsOf({ track, snapshot, until }: Source): SegmentName[] {
       ? start.timeMs < until.timeMs
       : start.offset < until.offset)
   );
+}
+
+/** The search definitions at a time, if they have changed since the snapshot. Only a cluster records them. */
+export async function definitionsAt(
+  archive: Archive,
+  { track, snapshot }: Source,
+  timeMs: number,
+): Promise<Definitions["commands"] | undefined> {
+  const names = track.segments.filter(({ hasChanges, start, end }) =>
+    hasChanges && end.timeMs >= snapshot.timeMs && start.timeMs <= timeMs
+  );
+  for (const name of names.reverse()) {
+    const { definitions = [] } = await archive.readSegment(name);
+    const last = definitions.findLast((one) => one.timeMs <= timeMs);
+    if (last === undefined) continue;
+    return last.timeMs >= snapshot.timeMs ? last.commands : undefined;
+  }
+  return undefined;
 }
 
 /** The length of the complete commands and transactions at the start of `bytes`. */

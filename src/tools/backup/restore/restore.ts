@@ -62,7 +62,7 @@ export async function restore(
   try {
     const staged: Part[] = [];
     for (const source of point?.sources ?? []) {
-      staged.push(await staging.addSource(archive!, source));
+      staged.push(await staging.addSource(archive!, source, point!.timeMs));
     }
     for (const path of options.rdbFiles) {
       staged.push(await staging.addFile(path));

@@ -15,7 +15,7 @@ import { OWNED, SECONDARY, type Source } from "../archive/plan.ts";
 import { Damage } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { progressText, shardText, timeText } from "../words.ts";
-import { replay, segmentsOf } from "./replay.ts";
+import { definitionsAt, replay, segmentsOf } from "./replay.ts";
 import {
   LSM_FOLDER,
   SOCKET_FILE,
@@ -83,7 +83,11 @@ export class Staging {
   }
 
   /** Stages a shard. If its snapshot is damaged, an earlier one and a longer log serve. */
-  async addSource(archive: Archive, planned: Source): Promise<Part> {
+  async addSource(
+    archive: Archive,
+    planned: Source,
+    pointMs: number,
+  ): Promise<Part> {
     const subject = shardText(planned.track.shard);
     const snapshots = planned.track.snapshots
       .filter(({ timeMs }) => timeMs <= planned.snapshot.timeMs);
@@ -103,17 +107,24 @@ export class Staging {
     );
     const totalBytes = segmentsOf(source)
       .reduce((sum, { start, end }) => sum + end.offset - start.offset, 0);
-    return await this.#stage(subject, header, source.roles, async (server) => {
-      const label = `Replaying the log of ${subject}`;
-      let doneBytes = 0;
-      for await (const bytes of replay(archive, source)) {
-        await server.apply(bytes);
-        doneBytes += bytes.length;
-        const text = progressText(label, doneBytes, totalBytes);
-        this.#parts.screen.status(label, text);
-      }
-      for (const redo of source.redo ?? []) await server.apply(redo);
-    });
+    const changed = await definitionsAt(archive, source, pointMs);
+    const part = await this.#stage(
+      subject,
+      header,
+      source.roles,
+      async (server) => {
+        const label = `Replaying the log of ${subject}`;
+        let doneBytes = 0;
+        for await (const bytes of replay(archive, source)) {
+          await server.apply(bytes);
+          doneBytes += bytes.length;
+          const text = progressText(label, doneBytes, totalBytes);
+          this.#parts.screen.status(label, text);
+        }
+        for (const redo of source.redo ?? []) await server.apply(redo);
+      },
+    );
+    return { ...part, definitions: changed ?? part.definitions };
   }
 
   async #download(
