@@ -22,3 +22,4 @@ export const SEARCH_DONE: u32 = 0;
 export const SEARCH_MORE: u32 = 1;
 export const SEARCH_OUT_OF_MEMORY: u32 = 2;
 export const SEARCH_CORRUPT: u32 = 3;
+export const SEARCH_TOO_MANY_POSITIONS: u32 = 4;

@@ -122,6 +122,8 @@ export class Query extends Scan {
   /** Whether the host is asked about every match, or only about those from `startLimit` on. */
   asksHost: bool;
   isOutOfMemory: bool;
+  /** The memory was refused because one document has too many positions to compare. */
+  hasTooManyPositions: bool;
   hits: TopK;
 }
 

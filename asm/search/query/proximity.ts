@@ -10,7 +10,7 @@ import { PLAN_AND, PLAN_NOT, PLAN_OR } from "../constants";
 import { addEffort } from "../cursor";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
 
-/** A query that needs more for the positions in one document fails for lack of memory. */
+/** A query that needs more for the positions in one document fails. */
 const POSITION_BYTES_MAX: u64 = 256 << 20;
 
 /** The ascending positions of a child that have not been passed, as offsets into the scratch area. */
@@ -59,6 +59,7 @@ function reserve(query: Query, bytes: u64): bool {
   if (bytes <= <u64>query.index.scratchBytes) return true;
   if (bytes <= POSITION_BYTES_MAX && query.index.reserveScratch(bytes)) return true;
   query.isOutOfMemory = true;
+  if (bytes > POSITION_BYTES_MAX) query.hasTooManyPositions = true;
   return false;
 }
 

@@ -1,7 +1,7 @@
 /** Runs a query in steps of about a millisecond, between which its index may change. */
 import { free } from "../../base/memory";
 import { allocZeroed, wordAt } from "../arrays";
-import { SEARCH_DONE, SEARCH_MORE, SEARCH_OUT_OF_MEMORY } from "../constants";
+import { SEARCH_DONE, SEARCH_MORE, SEARCH_OUT_OF_MEMORY, SEARCH_TOO_MANY_POSITIONS } from "../constants";
 import { addEffort, effort, resetEffort } from "../cursor";
 import { Scan, SearchIndex } from "../search_index";
 import { clearBit, nextBit, WINDOW, WINDOW_BYTES, windowCopy, windowCount } from "../window";
@@ -72,7 +72,7 @@ export function queryHasPassed(handle: u32, id: u32): bool {
   return wordAt(query.index.documents.numbers, id) < query.position;
 }
 
-/** Evaluates further windows. Returns SEARCH_DONE, SEARCH_MORE or SEARCH_OUT_OF_MEMORY. */
+/** Evaluates further windows. Returns SEARCH_DONE, SEARCH_MORE or the reason for a failure. */
 export function queryStep(handle: u32, root: u32): u32 {
   const query = changetype<Query>(handle);
   const documents = query.index.documents;
@@ -88,6 +88,7 @@ export function queryStep(handle: u32, root: u32): u32 {
   }
   resetEffort();
   query.index.releaseScratch();
+  if (query.hasTooManyPositions) return SEARCH_TOO_MANY_POSITIONS;
   if (query.isOutOfMemory) return SEARCH_OUT_OF_MEMORY;
   return query.position < documents.limit ? SEARCH_MORE : SEARCH_DONE;
 }

@@ -105,9 +105,10 @@ function parseOption(args: DefinitionArguments, schema: Draft<Schema>): void {
   } else if (args.take("STOPWORDS")) {
     schema.stopWords = args.counted("STOPWORDS");
   } else if (args.take("INDEXALL")) {
-    // Every index has the list of all documents, and room for the most text fields.
-    args.oneOf("INDEXALL", "ENABLE", "DISABLE");
-  } else if (!args.take("MAXTEXTFIELDS")) {
+    schema.indexesAll =
+      args.oneOf("INDEXALL", "ENABLE", "DISABLE") === "ENABLE";
+  } else if (args.take("MAXTEXTFIELDS")) schema.hasMaxTextFields = true;
+  else {
     throw new SearchError(`Unknown argument \`${args.text("FT.CREATE")}\``);
   }
 }

@@ -10,8 +10,10 @@ import {
   SCORER_TFIDF_DOCNORM,
   SEARCH_MORE,
   SEARCH_OUT_OF_MEMORY,
+  SEARCH_TOO_MANY_POSITIONS,
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import { SearchError } from "../model/errors.ts";
 import type { Field } from "../model/schema.ts";
 import type { Work } from "../model/work.ts";
 import { IdSet } from "./id_set.ts";
@@ -92,6 +94,11 @@ export class Pass {
     core.accepts = this.#accepts;
     const status = x.queryStep(this.#query, this.#root);
     if (status === SEARCH_OUT_OF_MEMORY) throw new OutOfMemory();
+    if (status === SEARCH_TOO_MANY_POSITIONS) {
+      throw new SearchError(
+        "Query is too large: it compares too many word positions in one document",
+      );
+    }
     return status !== SEARCH_MORE;
   }
 

@@ -76,5 +76,9 @@ export interface Schema {
   readonly scoreField: string | undefined;
   /** Undefined for the default list. */
   readonly stopWords: readonly string[] | undefined;
+  /** Whether `MAXTEXTFIELDS` was given. Every index has room for the most text fields. */
+  readonly hasMaxTextFields?: boolean;
+  /** The value of `INDEXALL`, if it was given. Every index has the list of all documents. */
+  readonly indexesAll?: boolean;
   readonly fields: readonly Field[];
 }

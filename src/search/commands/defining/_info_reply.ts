@@ -52,6 +52,7 @@ function definitionOf(schema: Schema): Pairs {
     language_field: schema.languageField,
     default_score: schema.score === 0 ? undefined : new Double(schema.score),
     score_field: schema.scoreField,
+    indexes_all: schema.indexesAll?.toString(),
   };
 }
 
@@ -153,7 +154,7 @@ export function replyInfo(
   const ofIndex = failures.at(-1)!;
   write(call.reply, {
     index_name: schema.name,
-    index_options: [],
+    index_options: schema.hasMaxTextFields ? ["MAXTEXTFIELDS"] : [],
     index_definition: definitionOf(schema),
     attributes: schema.fields.map((field) => attributeOf(field, hasMaps)),
     ...sizesOf(figures),

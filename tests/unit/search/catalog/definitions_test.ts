@@ -63,7 +63,9 @@ serverTest(
       "FT.CREATE j SCHEMA a TAG",
       "Cannot create index on db != 0",
     );
-    await refuses(server, "FT.SEARCH i *", "Cannot use index on db != 0");
+    for (const text of ["FT.SEARCH i *", "FT.DROPINDEX i", "FT.ALIASADD a i"]) {
+      await refuses(server, text, "Cannot use index on db != 0");
+    }
   },
 );
 
@@ -258,5 +260,25 @@ serverTest(
       await run(server, `${name}._DROPINDEXIFX i _FORCEKEEPDOCS`);
     }
     assert.deepEqual(await run(server, "FT._DUMP"), []);
+  },
+);
+
+serverTest(
+  "options that tune RediSearch's structures change no result, and FT.INFO shows them",
+  async (server) => {
+    await run(server, "HSET k t hello");
+    await run(server, "FT.CREATE plain SCHEMA t TEXT");
+    await run(
+      server,
+      "FT.CREATE tuned MAXTEXTFIELDS INDEXALL ENABLE SCHEMA t TEXT WITHSUFFIXTRIE",
+    );
+    for (const query of ["*", "*llo", "*ell*", "-bye"]) {
+      assert.deepEqual(await keysOf(server, "plain", query), ["k"]);
+      assert.deepEqual(await keysOf(server, "tuned", query), ["k"]);
+    }
+    const info = await infoOf(server, "tuned");
+    assert.deepEqual(info.index_options, ["MAXTEXTFIELDS"]);
+    assert.deepEqual(info.index_definition.slice(-2), ["indexes_all", "true"]);
+    assert.equal(info.attributes[0].at(-1), "WITHSUFFIXTRIE");
   },
 );

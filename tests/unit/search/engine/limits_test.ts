@@ -159,3 +159,14 @@ Deno.test("a full module answers queries, and takes documents again after remova
   for (let i = 0; i < count / 2; i++) put(i);
   assert.equal(search(index, termOf("word")).total, Math.ceil(count / 2) + 10);
 });
+
+Deno.test("a phrase that compares too many positions is refused as too large, not for memory", () => {
+  const index = newIndex();
+  const words = new Array(70_000).fill("a");
+  index.put("k", documentOf({ texts: [textOf(body, words)] }));
+  assert.throws(
+    () => search(index, phraseOf(...words.slice(0, 2000))),
+    /Query is too large: it compares too many word positions/,
+  );
+  assert.deepEqual(keysOf(index, phraseOf("a", "a")), ["k"]);
+});
