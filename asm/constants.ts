@@ -159,6 +159,7 @@ export {
 } from "./structures/hnsw/layout";
 export {
   OBSERVED_HEAD_BYTES,
+  OBSERVED_UNDONE,
   RESET_NONE,
   RESET_RESCAN,
 } from "./keyspace/observed";

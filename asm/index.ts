@@ -286,8 +286,8 @@ export {
   subscriptionNew, subscriptionsLink,
 } from "./keyspace/subscriptions";
 export {
-  observedAppend, observedBegin, observedHasResets, observedNext,
-  observedPending, observedTakeReset, observedTrim,
+  observedAppend, observedBegin, observedHasResets, observedIsTentative,
+  observedNext, observedPending, observedTakeReset, observedTrim,
 } from "./keyspace/observed";
 export {
   observedAppendEmitted, observedAppendStored, observedRead, observedRelease,

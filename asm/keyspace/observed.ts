@@ -8,6 +8,8 @@
  * Records that are read while an undo log is open stay in the log, and a rollback
  * makes them unread again. A change of a whole database needs no memory: it sets
  * `Subscription.reset`, and so does a record that cannot be written.
+ *
+ * A complete rollback sets the flag OBSERVED_UNDONE in the IDs of its records.
  */
 import {
   bufferData,
@@ -33,12 +35,17 @@ export const RESET_EMPTIED: u32 = 1;
 export const RESET_RESCAN: u32 = 2;
 
 export const OBSERVED_HEAD_BYTES: u32 = 8;
+/** The change was rolled back, so the key is as it was before. */
+export const OBSERVED_UNDONE: u32 = 1 << 30;
+const NO_OFFSET: u32 = u32.MAX_VALUE;
 /** The most bytes that changes may add to the log between two drains. */
 const LOG_BYTES_MAX: u32 = 64 << 20;
 
 let log: u32 = 0;
 /** Offset of the first unread record. */
 let readAt: u32 = 0;
+/** Offset of the first record of a change in the open undo log. */
+let tentativeAt: u32 = NO_OFFSET;
 /** Bytes that have been trimmed. With an offset added, a position that is never reused. */
 let trimmedBytes: i64 = 0;
 /** Whether any subscription has `wasReset` set. */
@@ -61,7 +68,7 @@ function isRepeated(subscription: Subscription, key: u32, length: u32): bool {
   if (offset < <i64>readAt) return false;
   const record = bufferData(log) + <u32>offset;
   const name = record + OBSERVED_HEAD_BYTES;
-  return bytesCompare(name, load<u32>(record, 4), key, length) == 0;
+  return load<u32>(record) == subscription.id && bytesCompare(name, load<u32>(record, 4), key, length) == 0;
 }
 
 /** Logs a key for a subscription, without filtering; false when out of memory. */
@@ -85,6 +92,7 @@ function reset(subscription: Subscription, kind: u32): void {
 }
 
 function note(subscription: Subscription, key: u32, length: u32): void {
+  if (undoOpen && tentativeAt == NO_OFFSET) tentativeAt = bufferLength(log);
   const isLogged = bufferLength(log) - readAt < LOG_BYTES_MAX &&
     observedAppend(changetype<u32>(subscription), key, length);
   if (!isLogged) reset(subscription, RESET_RESCAN);
@@ -130,6 +138,16 @@ export function observedBegin(address: u32): void {
   reset(changetype<Subscription>(address), RESET_RESCAN);
 }
 
+/** The undo log has ended: its changes stay, or all of them have been rolled back. */
+export function observedSettle(isUndone: bool): void {
+  for (let at = tentativeAt; isUndone && at < bufferLength(log);) {
+    const record = bufferData(log) + at;
+    store<u32>(record, load<u32>(record) | OBSERVED_UNDONE);
+    at += recordBytes(load<u32>(record, 4));
+  }
+  tentativeAt = NO_OFFSET;
+}
+
 /** After a rollback: everything that was reported since the last trim is reported again. */
 export function observedRewind(): void {
   readAt = 0;
@@ -168,12 +186,18 @@ export function observedNext(): u32 {
   return record;
 }
 
+/** Whether the record that was read last may still be rolled back. */
+export function observedIsTentative(): bool {
+  return readAt > tentativeAt;
+}
+
 /** Empties the log, unless a rollback may need it. The resets must have been taken. */
 export function observedTrim(): void {
   readAt = bufferLength(log);
   if (undoOpen) return;
   trimmedBytes += <i64>readAt;
   readAt = 0;
+  tentativeAt = NO_OFFSET;
   bufferReset(log);
   if (!wasAnyReset) return;
   wasAnyReset = false;

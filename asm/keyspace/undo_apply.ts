@@ -52,7 +52,7 @@ import { entryFree } from "./entry_value";
 import { expiresUpdate } from "./expires";
 import { fieldExpiresReserve, fieldExpiresSchedule } from "./field_expires";
 import { blessedDrop, databaseRetire } from "./flush";
-import { observedRewind } from "./observed";
+import { observedRewind, observedSettle } from "./observed";
 import {
   UNDO_ADDED,
   UNDO_BYTES,
@@ -90,6 +90,7 @@ import {
 /** Keeps what was done: frees what only the log still held. */
 export function undoCommit(): void {
   undoClose();
+  observedSettle(false);
   const end = bufferLength(undoLog);
   for (let offset: u32 = 0; offset < end; offset += UNDO_RECORD_BYTES) {
     const at = bufferData(undoLog) + offset;
@@ -290,6 +291,7 @@ export function undoRollback(mark: u32): bool {
     if (!undoOne(bufferData(undoLog) + offset)) ok = false;
   }
   memoryUseReserve(false);
+  if (mark == 0) observedSettle(true);
   observedRewind();
   bufferSetLength(undoLog, end);
   undoSetLatestMark(end + 1);

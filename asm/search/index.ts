@@ -21,6 +21,17 @@ export { geoEncode } from "../types/zset/geo/hash";
 export { indexFree, indexInput, indexNew } from "./search_index";
 export { indexCollect } from "./collector";
 export { documentRemove, putAbort, putBegin, putBox, putEnd, putNumber, putTokens } from "./indexer";
+export {
+  expiriesCount,
+  expiriesFree,
+  expiriesHas,
+  expiriesKey,
+  expiriesKeyLength,
+  expiriesNew,
+  expiriesRemove,
+  expiriesSet,
+  expiriesTime,
+} from "./expiries";
 export * from "./inspect";
 export { indexLoad, indexSave } from "./state";
 export {

@@ -30,6 +30,11 @@ import { bitmapBytes, setBit } from "./window";
 @external("host", "write")
 declare function hostWrite(ptr: u32, length: u32): void;
 
+/** Has the host put the next piece of the state in its block. Returns its length, and 0 at the end. */
+// @ts-ignore: declared by the host
+@external("host", "read")
+declare function hostRead(): u32;
+
 const CELL_ABSENT: u32 = 0;
 const CELL_NUMBER: u32 = 1;
 const CELL_BOX: u32 = 2;
@@ -118,11 +123,16 @@ function saveDocuments(documents: Documents): void {
   }
 }
 
-/** Reads saved bytes. After the first failure, numbers read as 0 and strings as empty. */
+/**
+ * Reads saved bytes. After the first failure, numbers read as 0 and strings as empty.
+ * No number or string spans two pieces, and a string is valid until the next read.
+ */
 @unmanaged
 export class Reader {
   at: u32;
   end: u32;
+  /** The block in which the host puts each piece; 0 if there are no further pieces. */
+  block: u32;
   status: u32;
   /** The length of the last string. */
   length: u32;
@@ -137,7 +147,15 @@ export class Reader {
     return this.isValid;
   }
 
+  /** Moves on to the next piece if this one is used up. */
+  @inline refill(): void {
+    if (this.at != this.end || this.block == 0) return;
+    this.at = this.block;
+    this.end = this.block + hostRead();
+  }
+
   number(greatest: u32 = u32.MAX_VALUE): u32 {
+    this.refill();
     const next = varintRead(this.at, this.end);
     if (!this.check(next != 0 && varintValue <= greatest)) return 0;
     this.at = next;
@@ -147,6 +165,7 @@ export class Reader {
   /** The address of a string. */
   bytes(): u32 {
     const length = this.number();
+    if (length != 0) this.refill();
     this.length = this.check(length <= this.end - this.at) ? length : 0;
     this.at += this.length;
     return this.at - this.length;
@@ -164,24 +183,25 @@ export class Reader {
 const reader = changetype<Reader>(memory.data(offsetof<Reader>(), 4));
 const tailReader = changetype<Reader>(memory.data(offsetof<Reader>(), 4));
 
-/** Fills a new index. Unless the result is SEARCH_DONE, the index may only be freed. */
-export function indexLoad(handle: u32, ptr: u32, length: u32): u32 {
+/** Fills a new index from the pieces that the host puts in `block`. Unless the result is SEARCH_DONE, the index may only be freed. */
+export function indexLoad(handle: u32, block: u32): u32 {
   const index = changetype<SearchIndex>(handle);
-  reader.at = ptr;
-  reader.end = ptr + length;
+  reader.at = reader.end = reader.block = block;
   reader.status = SEARCH_DONE;
-  loadDocuments(index.documents);
+  reader.bytes();
+  const live = reader.copy();
+  loadDocuments(index.documents, live, reader.length);
+  free(live);
   if (reader.isValid) loadCollection(index);
   const usedBefore = usedBytes();
   loadTerms(index);
   index.postingBytes = usedBytes() - usedBefore;
+  reader.refill();
   reader.check(reader.at == reader.end);
   return reader.status;
 }
 
-function loadDocuments(documents: Documents): void {
-  const live = reader.bytes();
-  const liveBytes = reader.length;
+function loadDocuments(documents: Documents, live: u32, liveBytes: u32): void {
   const limit = reader.number(1 << 30);
   reader.check(limit != 0 && limit + 7 >> 3 == liveBytes && reader.number() == documents.columnCount);
   while (documents.limit < limit && reader.isValid) reader.check(documents.addNumber(), SEARCH_OUT_OF_MEMORY);

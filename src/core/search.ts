@@ -19,6 +19,8 @@ export class SearchCore {
   accepts: (id: number) => boolean = () => true;
   /** Receives a view of the next bytes of the index that is being saved. */
   write: (bytes: Uint8Array) => void = () => {};
+  /** Supplies the next piece of the index that is being loaded, and returns its length. */
+  read: () => number = () => 0;
 
   readonly #memory = new WebAssembly.Memory({
     initial: INITIAL_PAGES,
@@ -37,6 +39,7 @@ export class SearchCore {
       host: {
         grown: () => this.#refreshViews(),
         accepts: (id: number) => this.accepts(id),
+        read: () => this.read(),
         write: (ptr: number, length: number) =>
           this.write(this.view(ptr, length)),
       },

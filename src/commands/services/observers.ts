@@ -3,6 +3,8 @@
  * (docs/internals/decisions/0060-key-observers.md).
  */
 
+import type { Pieces } from "../../base/pieces.ts";
+
 /** The keys that a subscription covers. */
 export interface KeySelection {
   readonly db: number;
@@ -25,6 +27,8 @@ export interface KeyObserver {
    * the key is reported again later. Any other exception ends the server.
    */
   changed(key: string, entry: number): void;
+  /** Whether it holds anything of a key. With `skipsBackfill`, a rollback then adds no old key. */
+  has?(key: string): boolean;
   /** Forgets all keys. Those that still exist are reported again. */
   reset(): void;
   /** Absent if the observer is rebuilt by a backfill after every load. */
@@ -36,9 +40,9 @@ export interface ObserverState {
   /** The format, and whatever else the data depends on. State of another version is not loaded. */
   readonly version: string;
   /** The data as it is at this moment. May throw `OutOfMemory`. */
-  save(): Uint8Array;
+  save(): Pieces;
   /** Fills the empty observer; false if the bytes are invalid. May throw `OutOfMemory`. */
-  load(bytes: Uint8Array): boolean;
+  load(bytes: Pieces): boolean;
 }
 
 /** How much of the database an observer has seen. */

@@ -18,6 +18,7 @@
  */
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import type { Pieces } from "../../base/pieces.ts";
 import { SIGNATURE } from "../../base/semantics.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { piecesOf } from "../snapshots/observer_state.ts";
@@ -103,6 +104,8 @@ export function parseSignatureLine(line: string): Signature | undefined {
 const STATE_PREFIX = "#STATE:";
 /** In Base64, with the prefix and the line's end, a piece fits an annotation. */
 const STATE_PIECE_BYTES = 750;
+/** An array for each line of a large state would fill the heap. */
+const STATE_LINES_JOINED = 32;
 
 /** The lines of a state of key observers, with their ends. */
 export function stateLines(state: Uint8Array): string {
@@ -116,19 +119,25 @@ export function stateLines(state: Uint8Array): string {
 /** Puts a state of key observers together from the annotations of a log. */
 export class StateLines {
   readonly #pieces: Uint8Array[] = [];
+  /** The latest lines, which have not been joined into a piece yet. */
+  readonly #lines: Uint8Array[] = [];
 
   /**
    * Takes any annotation. Returns the state at the checksum behind it, unless that
    * guards nothing: a repair may then have dropped commands.
    */
-  read(line: string): Uint8Array | undefined {
-    if (!line.startsWith(STATE_PREFIX)) {
+  read(line: string): Pieces | undefined {
+    const isOver = !line.startsWith(STATE_PREFIX);
+    if (this.#lines.length >= (isOver ? 1 : STATE_LINES_JOINED)) {
+      this.#pieces.push(concatenated(this.#lines.splice(0)));
+    }
+    if (isOver) {
       const pieces = this.#pieces.splice(0);
       const isGuarded = pieces.length > 0 && parseChecksumLine(line)?.bytes;
-      return isGuarded ? concatenated(pieces) : undefined;
+      return isGuarded ? pieces : undefined;
     }
     try {
-      this.#pieces.push(toBytes(atob(line.slice(STATE_PREFIX.length))));
+      this.#lines.push(toBytes(atob(line.slice(STATE_PREFIX.length))));
     } catch {
       // Without this piece the state's lengths do not add up, and it is not used.
     }

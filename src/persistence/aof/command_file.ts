@@ -6,6 +6,7 @@
 
 import { toBytes } from "../../base/byte_string.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
+import { evenPieces, type Pieces } from "../../base/pieces.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
@@ -38,7 +39,7 @@ export interface CommandFileOptions {
   /** Code of libraries of functions. */
   readonly libraries: readonly Uint8Array[];
   /** The state of key observers, asked at the point in time of the keys. */
-  observerState(): Uint8Array;
+  observerState(): Pieces;
   /** The commands that recreate the ledger of transactions, asked at the same time. */
   ledger(): Uint8Array;
   /** Those that define search indexes, likewise. */
@@ -63,7 +64,9 @@ export class CommandFile implements SnapshotFile {
   readonly #file: OpenFile;
   /** Commands that bless keys, as it was at the point in time of the keys. */
   #blessed: Uint8Array | undefined = undefined;
-  #observerState: Uint8Array = new Uint8Array(0);
+  #observerState: Pieces = [];
+  /** The part of the end that `finish` or `finishLater` has yet to write. */
+  #rest: Iterable<Uint8Array<ArrayBuffer>> = [];
   #crc = 0;
   #bytes = 0;
   readonly #copy = new CopyBuffer();
@@ -101,12 +104,16 @@ export class CommandFile implements SnapshotFile {
   }
 
   #write(bytes: Uint8Array): void {
+    this.#count(bytes);
+    this.#file.write(bytes);
+  }
+
+  #count(bytes: Uint8Array): void {
     const core = this.#core;
     const ptr = core.putBytes(bytes);
     if (ptr === 0) throw new OutOfMemory();
     this.#crc = core.x.crc32c(this.#crc, ptr, bytes.length);
     this.#bytes += bytes.length;
-    this.#file.write(bytes);
   }
 
   takePending(snapshot: Snapshot, all: boolean): void {
@@ -151,19 +158,32 @@ export class CommandFile implements SnapshotFile {
 
   writeEnd(): void {
     if (this.#blessed!.length > 0) this.#write(this.#blessed!);
-    for (const part of piecesOf(this.#observerState, STATE_WRITE_BYTES)) {
-      this.#write(toBytes(stateLines(part)));
+    const end = this.#rest = this.#endLines();
+    this.#file.write(end.next().value!);
+  }
+
+  /** The state of key observers and the checksum, counted as they are taken. */
+  *#endLines(): Generator<Uint8Array<ArrayBuffer>> {
+    for (const part of evenPieces(this.#observerState, STATE_WRITE_BYTES)) {
+      const lines = toBytes(stateLines(part));
+      this.#count(lines);
+      yield lines;
     }
-    const crc = this.#crc;
-    this.#file.write(toBytes(checksumLine({ crc, bytes: this.#bytes })));
+    yield toBytes(checksumLine({ crc: this.#crc, bytes: this.#bytes }));
   }
 
   finish(): void {
+    for (const bytes of this.#rest) this.#file.write(bytes);
     this.#file.sync();
     this.#moveIntoPlace();
   }
 
   async finishLater(): Promise<void> {
+    for (const bytes of this.#rest) {
+      await this.#file.writeInBackground(bytes);
+      if (this.#isClosed) return;
+      this.#noteWritten(bytes.length);
+    }
     await this.#syncing;
     if (this.#syncError !== undefined) throw this.#syncError;
     await this.#file.syncInBackground();

@@ -5,6 +5,7 @@
  */
 
 import { FileError } from "../../base/file_error.ts";
+import type { Pieces } from "../../base/pieces.ts";
 import {
   type ColdStore,
   type Core,
@@ -68,7 +69,7 @@ export interface KeyStoreParts {
   /** The commands that define search indexes. */
   savedCatalog(): Uint8Array;
   /** The state of key observers at this moment. */
-  observerState(): Uint8Array;
+  observerState(): Pieces;
   /** The ledger of transactions at this moment. */
   savedLedger(): Uint8Array;
   /** Number of the log's file that is being written. */
@@ -457,7 +458,7 @@ export class KeyStore implements ColdStore {
     batch.put(BLESSED, blessedKeys(this.#core, "rdb"));
     this.#slotCounts?.addTo(batch, this.#databasesWithKeys());
     const isWhole = !this.isImporting && !this.isReplacing;
-    const state = isWhole ? this.#parts.observerState() : new Uint8Array(0);
+    const state = isWhole ? this.#parts.observerState() : [];
     this.observerState.addTo(batch, state);
     const ledger = isWhole ? this.#parts.savedLedger() : new Uint8Array(0);
     return { ledger: this.#ledgerWriter.addTo(batch, ledger) };

@@ -1,5 +1,6 @@
 /** The parts of an RDB file that are not keys (docs/internals/formats/rdb.md). */
 
+import { evenPieces, type Pieces } from "../../base/pieces.ts";
 import {
   OPCODE_AUX,
   OPCODE_EOF,
@@ -151,10 +152,10 @@ const OBSERVER_STATE_PIECE_BYTES = 32 * 1024;
 
 /** The state of key observers as AUX fields, one for each piece. */
 export function* observerStateFields(
-  state: Uint8Array,
+  state: Pieces,
 ): Generator<Uint8Array<ArrayBuffer>> {
   const name = new TextEncoder().encode(OBSERVER_STATE_AUX);
-  for (const piece of piecesOf(state, OBSERVER_STATE_PIECE_BYTES)) {
+  for (const piece of evenPieces(state, OBSERVER_STATE_PIECE_BYTES)) {
     yield new Bytes().add(OPCODE_AUX).string(name).string(piece).join();
   }
 }

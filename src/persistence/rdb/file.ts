@@ -70,6 +70,8 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   readonly #file: OpenFile;
   readonly #frame: RdbFrame;
   readonly #copy = new CopyBuffer();
+  /** The part of the end that is not written yet. */
+  #rest: Iterable<Uint8Array<ArrayBuffer>> = [];
   #unsyncedBytes = 0;
   #syncing: Promise<void> | undefined = undefined;
   #syncError: unknown = undefined;
@@ -149,14 +151,16 @@ export class RdbFile implements SnapshotFile, RecordOutput {
     );
   }
 
-  /** Writes the end of the file. */
+  /** Writes the end of the file. Of a long one, `finish` or `finishLater` writes the rest. */
   writeEnd(): void {
-    this.#file.write(this.#frame.end());
+    const end = this.#rest = this.#frame.end();
+    this.#file.write(end.next().value!);
   }
 
   /** Returns when the file is on the disk and where it is to be. */
   finish(): void {
     const { temporaryPath, path } = this.#options;
+    for (const bytes of this.#rest) this.#file.write(bytes);
     this.#file.sync();
     this.#close();
     this.#files.rename(temporaryPath, path);
@@ -166,6 +170,11 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   /** `finish` while the process goes on; nothing more happens once it was discarded. */
   async finishLater(): Promise<void> {
     const { temporaryPath, path } = this.#options;
+    for (const bytes of this.#rest) {
+      await this.#file.writeInBackground(bytes);
+      if (this.#isClosed) return;
+      this.#noteWritten(bytes.length);
+    }
     await this.#syncing;
     if (this.#syncError !== undefined) throw this.#syncError;
     await this.#file.syncInBackground();

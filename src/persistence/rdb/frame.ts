@@ -4,6 +4,7 @@
  */
 
 import { concatenated } from "../../base/byte_string.ts";
+import type { Pieces } from "../../base/pieces.ts";
 import type { Core } from "../../core/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
 import { piecesOf } from "../snapshots/observer_state.ts";
@@ -19,6 +20,8 @@ import {
 
 /** Pending bytes that are worth a write. */
 const WRITE_BYTES_MIN = 64 * 1024;
+/** Fields of the state of key observers for one write. */
+const END_PARTS_MAX = 8;
 
 /** Keys there are in each database, and those of them that expire. */
 export type KeyCounts = Pick<RdbHeader, "databaseKeys" | "volatileKeys">;
@@ -35,7 +38,7 @@ export interface FrameOptions {
   /** Asked once, at the point in time that the data are of. */
   position(): ReplicationPosition | undefined;
   /** The state of key observers, asked at the same time; absent if none is written. */
-  readonly observerState?: () => Uint8Array;
+  readonly observerState?: () => Pieces;
   /** The ledger of transactions, likewise. */
   readonly ledger?: () => Uint8Array;
   /** The definitions of search indexes, likewise. */
@@ -88,7 +91,7 @@ export async function takePieces(
 interface FixedMoment {
   readonly position: ReplicationPosition | undefined;
   readonly blessed: Uint8Array<ArrayBuffer>;
-  readonly observerState: Uint8Array;
+  readonly observerState: Pieces;
   readonly ledger: Uint8Array | undefined;
   readonly catalog: Uint8Array | undefined;
 }
@@ -110,7 +113,7 @@ export class RdbFrame {
     this.#fixed = {
       position: this.#options.position(),
       blessed: blessedKeys(this.#core, "rdb"),
-      observerState: this.#options.observerState?.() ?? new Uint8Array(0),
+      observerState: this.#options.observerState?.() ?? [],
       ledger: this.#options.ledger?.(),
       catalog: this.#options.catalog?.(),
     };
@@ -147,12 +150,17 @@ export class RdbFrame {
     this.#crc = this.#core.x.crc64(this.#crc, ptr, length);
   }
 
-  /** The last bytes. */
-  end(): Uint8Array<ArrayBuffer> {
+  /** The last bytes, in pieces that count for the checksum as they are taken. */
+  *end(): Generator<Uint8Array<ArrayBuffer>> {
     const { blessed, observerState } = this.#fixed!;
-    const parts = [blessed, ...observerStateFields(observerState), END_BYTES];
-    for (const part of parts) this.own(part);
+    let parts = [blessed];
+    for (const field of observerStateFields(observerState)) {
+      if (parts.push(field) < END_PARTS_MAX) continue;
+      yield this.own(concatenated(parts));
+      parts = [];
+    }
+    const last = this.own(concatenated([...parts, END_BYTES]));
     const checksum = checksumBytes(this.#options.hasChecksum ? this.#crc : 0n);
-    return concatenated([...parts, checksum]);
+    yield concatenated([last, checksum]);
   }
 }

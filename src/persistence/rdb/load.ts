@@ -5,6 +5,7 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
+import type { Pieces } from "../../base/pieces.ts";
 import { type ModuleData, moduleTypeName } from "../../base/rdb_names.ts";
 import {
   type Core,
@@ -198,8 +199,8 @@ export class RdbLoad {
   }
 
   /** After the last step: the state of key observers; empty if the file has none. */
-  takeObserverState(): Uint8Array {
-    return concatenated(this.#observerPieces.splice(0));
+  takeObserverState(): Pieces {
+    return this.#observerPieces.splice(0);
   }
 
   /** After the last step: the records of the file's ledger. */

@@ -38,6 +38,8 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
   readonly #copy = new CopyBuffer();
   /** Bytes of our own making that go in front of what comes next. */
   #front: Uint8Array<ArrayBuffer>[] = [];
+  /** The last bytes, which are made as the sink takes them. */
+  #end: Iterable<Uint8Array<ArrayBuffer>> = [];
   #isDiscarded = false;
 
   constructor(core: Core, sink: RdbSink, options: FrameOptions) {
@@ -79,11 +81,15 @@ export class RdbStream implements SnapshotOutput, RecordOutput {
   }
 
   writeEnd(): void {
-    this.#front.push(this.#frame.end());
+    this.#end = this.#frame.end();
   }
 
   async finishLater(): Promise<void> {
     await this.#sendFront();
+    for (const bytes of this.#end) {
+      if (this.#isDiscarded) return;
+      await this.#sink.write(bytes);
+    }
   }
 
   discard(): void {

@@ -83,6 +83,22 @@ export class DocumentReader {
     return whenMs > 0 ? whenMs : Infinity;
   }
 
+  /** A time up to which the key has a field; undefined if all have expired before `nowMs`. */
+  lastsUntil(entry: number, nowMs: number): number | undefined {
+    const { x } = this.#stores.core;
+    if (
+      this.type !== HASH_TAG || x.entryEncoding(entry) === ENCODING_LISTPACK
+    ) {
+      return Infinity;
+    }
+    x.hashEachBegin(entry);
+    while (x.hashEachNext()) {
+      const whenMs = Number(x.hashEachWhen()) || Infinity;
+      if (whenMs >= nowMs) return whenMs;
+    }
+    return undefined;
+  }
+
   /** The vectors of a field, which may be views of the core; undefined if it has no valid ones. */
   vectorsOf(entry: number, field: VectorField): Uint8Array[] | undefined {
     if (this.type === HASH_TAG) {

@@ -1,76 +1,136 @@
-/** The times at which indexed keys, or their indexed fields, expire. */
+/**
+ * The times at which indexed keys, or their indexed fields, expire. They are kept in the
+ * search module (`asm/search/expiries.ts`), and saved as a row of records:
+ *
+ *   f64 Unix milliseconds   u32 length   the key        (big-endian)
+ */
 
-import { EXPIRING_KEYS_MAX } from "./limits.ts";
+import { concatenated, fromBytes } from "../../base/byte_string.ts";
+import { PieceReader, type Pieces } from "../../base/pieces.ts";
+import { CAP_DATA, CAP_NONE, type SearchCore } from "../../core/mod.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 
-/** The memory of a key in the map and the heap, besides its name. */
-const ENTRY_BYTES = 112;
+const TIME_BYTES = 8;
+const HEAD_BYTES = TIME_BYTES + 4;
+const PIECE_BYTES = 64 * 1024;
 
-type Entry = readonly [key: string, dueMs: number];
-
-/** A binary min-heap with lazy deletion: an entry is stale if the map has another time. */
+/** A priority queue of keys by time. It takes no memory until it has a key. */
 export class ExpiryQueue {
-  /** An estimate of its memory. */
-  bytes = 0;
-  readonly #times = new Map<string, number>();
-  #heap: Entry[] = [];
+  readonly #core: SearchCore;
+  #handle = 0;
+  /** A block of the module with room for the longest key that was added. */
+  #input = 0;
+  #inputBytes = -1;
 
-  entries(): Entry[] {
-    return [...this.#times];
+  constructor(core: SearchCore) {
+    this.#core = core;
   }
 
-  /** `Infinity` removes the key. A full queue takes no new keys. */
+  get size(): number {
+    return this.#handle === 0 ? 0 : this.#core.x.expiriesCount(this.#handle);
+  }
+
+  /** Empties the queue and frees its memory. */
+  clear(): void {
+    const { x } = this.#core;
+    if (this.#handle !== 0) x.expiriesFree(this.#handle);
+    x.free(this.#input);
+    [this.#handle, this.#input, this.#inputBytes] = [0, 0, -1];
+  }
+
+  #mayHave(key: string): boolean {
+    return this.#handle !== 0 && key.length <= this.#inputBytes;
+  }
+
+  #write(key: string): number {
+    const [{ u8 }, input] = [this.#core, this.#input];
+    for (let at = 0; at < key.length; at++) u8[input + at] = key.charCodeAt(at);
+    return input;
+  }
+
+  has(key: string): boolean {
+    return this.#mayHave(key) &&
+      !!this.#core.x.expiriesHas(this.#handle, this.#write(key), key.length);
+  }
+
+  /** `Infinity` removes the key. Only a new key can throw `OutOfMemory`. */
   set(key: string, dueMs: number): void {
-    const times = this.#times;
-    if (dueMs === Infinity && times.size === 0) return;
-    const oldMs = times.get(key) ?? Infinity;
-    if (oldMs === dueMs) return;
-    if (oldMs === Infinity && times.size >= EXPIRING_KEYS_MAX) return;
-    if (oldMs === Infinity) this.bytes += ENTRY_BYTES + key.length;
+    const { x } = this.#core;
     if (dueMs === Infinity) {
-      this.bytes -= ENTRY_BYTES + key.length;
-      times.delete(key);
-    } else {
-      times.set(key, dueMs);
-      this.#push([key, dueMs]);
+      if (!this.#mayHave(key)) return;
+      return x.expiriesRemove(this.#handle, this.#write(key), key.length);
     }
-    if (this.#heap.length <= 2 * times.size) return;
-    this.#heap = [];
-    for (const entry of times) this.#push(entry);
+    // Like documents, it leaves headroom in the module for queries.
+    x.memoryCap(CAP_DATA);
+    const isSet = this.#reserve(key.length) &&
+      x.expiriesSet(this.#handle, this.#write(key), key.length, dueMs);
+    x.memoryCap(CAP_NONE);
+    if (!isSet) throw new OutOfMemory();
+  }
+
+  #reserve(keyBytes: number): boolean {
+    const { x } = this.#core;
+    if ((this.#handle ||= x.expiriesNew()) === 0) return false;
+    if (keyBytes <= this.#inputBytes) return true;
+    const input = x.alloc(keyBytes + 1) >>> 0;
+    if (input === 0) return false;
+    x.free(this.#input);
+    [this.#input, this.#inputBytes] = [input, keyBytes];
+    return true;
   }
 
   /** The key with the earliest time, if that is before `nowMs`. It stays until it is `set`. */
   due(nowMs: number): string | undefined {
-    while (this.#heap.length > 0 && this.#heap[0][1] < nowMs) {
-      const [key, dueMs] = this.#heap[0];
-      if (this.#times.get(key) === dueMs) return key;
-      this.#pop();
-    }
-    return undefined;
+    const [core, handle] = [this.#core, this.#handle];
+    const { x } = core;
+    if (this.size === 0 || x.expiriesTime(handle, 0) >= nowMs) return undefined;
+    return core.text(x.expiriesKey(handle, 0), x.expiriesKeyLength(handle, 0));
   }
 
-  #push(entry: Entry): void {
-    const heap = this.#heap;
-    let at = heap.length;
-    while (at > 0 && heap[(at - 1) >> 1][1] > entry[1]) {
-      heap[at] = heap[(at - 1) >> 1];
-      at = (at - 1) >> 1;
-    }
-    heap[at] = entry;
-  }
-
-  #pop(): void {
-    const heap = this.#heap;
-    const last = heap.pop()!;
-    if (heap.length === 0) return;
-    let at = 0;
-    for (let child = 1; child < heap.length; child = 2 * at + 1) {
-      if (child + 1 < heap.length && heap[child + 1][1] < heap[child][1]) {
-        child++;
+  save(): Pieces {
+    const [{ x, u8 }, handle, { size }] = [this.#core, this.#handle, this];
+    const pieces: Uint8Array[] = [];
+    let piece = new Uint8Array(0);
+    let view = new DataView(piece.buffer);
+    let end = 0;
+    for (let place = 0; place < size; place++) {
+      const key = x.expiriesKey(handle, place) >>> 0;
+      const length = x.expiriesKeyLength(handle, place);
+      if (end + HEAD_BYTES + length > piece.length) {
+        pieces.push(piece.subarray(0, end));
+        piece = new Uint8Array(Math.max(PIECE_BYTES, HEAD_BYTES + length));
+        view = new DataView(piece.buffer);
+        end = 0;
       }
-      if (heap[child][1] >= last[1]) break;
-      heap[at] = heap[child];
-      at = child;
+      view.setFloat64(end, x.expiriesTime(handle, place));
+      view.setUint32(end + TIME_BYTES, length);
+      end += HEAD_BYTES;
+      for (let at = 0; at < length; at++) piece[end++] = u8[key + at];
     }
-    heap[at] = last;
+    return [...pieces, piece.subarray(0, end)];
+  }
+
+  /** Adds the keys that `save` returned; false if the bytes are corrupt. Throws `OutOfMemory`. */
+  load(saved: Pieces): boolean {
+    const reader = new PieceReader(saved);
+    let rest: Uint8Array = new Uint8Array(0);
+    while (reader.remainingBytes > 0) {
+      // Doubling keeps a key that spans many pieces from being copied for each.
+      const wanted = Math.max(PIECE_BYTES, rest.length);
+      const next = reader.take(Math.min(wanted, reader.remainingBytes))!;
+      const bytes = concatenated([rest, ...next]);
+      const view = new DataView(bytes.buffer);
+      let at = 0;
+      while (at + HEAD_BYTES <= bytes.length) {
+        const dueMs = view.getFloat64(at);
+        const end = at + HEAD_BYTES + view.getUint32(at + TIME_BYTES);
+        if (!Number.isFinite(dueMs)) return false;
+        if (end > bytes.length) break;
+        this.set(fromBytes(bytes.subarray(at + HEAD_BYTES, end)), dueMs);
+        at = end;
+      }
+      rest = bytes.subarray(at);
+    }
+    return rest.length === 0;
   }
 }

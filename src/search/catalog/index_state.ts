@@ -1,53 +1,57 @@
 /**
- * The saved state of an index (docs/internals/formats/search.md).
+ * The saved state of an index (docs/internals/formats/search.md). Lengths are big-endian.
  *
- *   u32 length, big-endian   the summary as JSON, a byte a character   the engine's state
+ *   u32 length, the failures as JSON   u32 length, the expiry times   the engine's state
  */
 
-import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import {
+  lengthOf,
+  PieceReader,
+  type Pieces,
+  u32Bytes,
+} from "../../base/pieces.ts";
 
-export const SUMMARY_VERSION = 1;
-const LENGTH_BYTES = 4;
+/** The version of the parts before the engine's state. */
+export const SUMMARY_VERSION = 2;
 
 /** Documents that did not fit the schema, with the last reason and key. */
 export type Failures = readonly [count: number, reason: string, key: string];
 
-/** The state of an index besides the contents of its engine. */
-export interface IndexSummary {
-  readonly expiries: readonly (readonly [key: string, dueMs: number])[];
+/** The parts of an index's state. */
+export interface IndexState {
   /** Those of each field by its position, and then those of the whole index. */
   readonly failures: readonly Failures[];
+  readonly expiries: Pieces;
+  readonly engine: Pieces;
 }
 
-export function encodeIndexState(
-  summary: IndexSummary,
-  engine: Uint8Array,
-): Uint8Array {
-  const text = toBytes(JSON.stringify(summary));
-  const length = new Uint8Array(LENGTH_BYTES);
-  new DataView(length.buffer).setUint32(0, text.length);
-  return concatenated([length, text, engine]);
+export function encodeIndexState(state: IndexState): Pieces {
+  const failures = toBytes(JSON.stringify(state.failures));
+  return [
+    ...[u32Bytes(failures.length), failures],
+    ...[u32Bytes(lengthOf(state.expiries)), ...state.expiries],
+    ...state.engine,
+  ];
 }
 
-function isTuples(value: unknown, types: string): boolean {
+function isFailures(value: unknown): value is Failures {
   return Array.isArray(value) &&
-    value.every((one) =>
-      Array.isArray(one) && one.map((part) => typeof part).join() === types
-    );
+    value.map((part) => typeof part).join() === "number,string,string";
 }
 
 /** Undefined if the bytes are corrupt. */
-export function decodeIndexState(
-  bytes: Uint8Array,
-): { summary: IndexSummary; engine: Uint8Array } | undefined {
+export function decodeIndexState(bytes: Pieces): IndexState | undefined {
+  const reader = new PieceReader(bytes);
+  const text = reader.bytes(reader.u32());
+  const expiries = reader.take(reader.u32());
+  if (text === undefined || expiries === undefined) return undefined;
+  let failures: unknown;
   try {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    const end = LENGTH_BYTES + view.getUint32(0);
-    const summary = JSON.parse(fromBytes(bytes.subarray(LENGTH_BYTES, end)));
-    const isValid = isTuples(summary.expiries, "string,number") &&
-      isTuples(summary.failures, "number,string,string");
-    return isValid ? { summary, engine: bytes.subarray(end) } : undefined;
+    failures = JSON.parse(fromBytes(text));
   } catch {
     return undefined;
   }
+  if (!Array.isArray(failures) || !failures.every(isFailures)) return undefined;
+  return { failures, expiries, engine: reader.take(reader.remainingBytes)! };
 }

@@ -10,5 +10,3 @@ export const CATALOG_BYTES_MAX = 4 * 1024 * 1024;
 export const CLUSTER_CATALOG_BYTES_MAX = 512 * 1024;
 /** A hash that a query returns whole. */
 export const DOCUMENT_BYTES_MAX = 256 * 1024 * 1024;
-/** Keys whose expiry one index tracks. The times are in V8's heap. */
-export const EXPIRING_KEYS_MAX = 2_000_000;

@@ -3,6 +3,7 @@
  * Methods throw `OutOfMemory`, and work that is resumed after `free` throws `SearchError`.
  */
 
+import type { Pieces } from "../../base/pieces.ts";
 import { CAP_DATA, CAP_NONE, type SearchCore } from "../../core/mod.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
@@ -188,12 +189,12 @@ export class Index {
     return x.indexCollect(handle, COLLECTION_STEP_POSTINGS) !== 0;
   }
 
-  save(): Uint8Array {
+  save(): Pieces {
     return saveState(this.#store);
   }
 
   /** Replaces the contents with a saved state. If that is corrupt, returns false and changes nothing. */
-  load(bytes: Uint8Array): boolean {
+  load(bytes: Pieces): boolean {
     const store = new Store(this.#store.core, this.#store.schema);
     try {
       if (!loadState(store, bytes)) return false;

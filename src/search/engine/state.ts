@@ -1,6 +1,12 @@
 /** The saved state of an index (docs/internals/formats/search-index.md). */
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import {
+  lengthOf,
+  PieceReader,
+  type Pieces,
+  u32Bytes,
+} from "../../base/pieces.ts";
 import { SEARCH_CORRUPT, SEARCH_DONE } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Schema } from "../model/schema.ts";
@@ -9,13 +15,10 @@ import { allocated, type Store } from "./store.ts";
 /** The version of the format. A state of another version is not loaded. */
 export const STATE_VERSION = 1;
 
-const WORD_BYTES = 4;
 const CHECKSUM_STEP_BYTES = 16384;
 
 function word(value: number): Uint8Array {
-  const bytes = new Uint8Array(WORD_BYTES);
-  new DataView(bytes.buffer).setUint32(0, value, true);
-  return bytes;
+  return u32Bytes(value, true);
 }
 
 /** The properties of the fields that decide where their values are. */
@@ -25,13 +28,15 @@ function signatureOf({ fields }: Schema): string {
   ).join();
 }
 
-function checksumOf(store: Store, bytes: Uint8Array): number {
+function checksumOf(store: Store, pieces: Pieces): number {
   const input = store.input(CHECKSUM_STEP_BYTES);
   let crc = 0;
-  for (let at = 0; at < bytes.length; at += CHECKSUM_STEP_BYTES) {
-    const piece = bytes.subarray(at, at + CHECKSUM_STEP_BYTES);
-    store.core.u8.set(piece, input);
-    crc = store.x.crc32c(crc, input, piece.length);
+  for (const bytes of pieces) {
+    for (let at = 0; at < bytes.length; at += CHECKSUM_STEP_BYTES) {
+      const step = bytes.subarray(at, at + CHECKSUM_STEP_BYTES);
+      store.core.u8.set(step, input);
+      crc = store.x.crc32c(crc, input, step.length);
+    }
   }
   return crc >>> 0;
 }
@@ -48,7 +53,7 @@ function keyBytesMax(store: Store): number {
   return longest;
 }
 
-export function saveState(store: Store): Uint8Array {
+export function saveState(store: Store): Pieces {
   const { core } = store;
   const main: Uint8Array[] = [];
   core.write = (bytes) => main.push(bytes.slice());
@@ -59,51 +64,50 @@ export function saveState(store: Store): Uint8Array {
     main,
     ...[...store.vectors.values()].map((index) => [...index.save()]),
   ];
-  const bytes = concatenated([
-    word(0),
+  const bytes = [
     word(STATE_VERSION),
     ...sections.flatMap((pieces) => [
       word(pieces.length),
       ...pieces.flatMap((piece) => [word(piece.length), piece]),
     ]),
-  ]);
-  bytes.set(word(checksumOf(store, bytes.subarray(WORD_BYTES))));
-  return bytes;
+  ];
+  return [word(checksumOf(store, bytes)), ...bytes];
 }
 
-/** The pieces of each section; undefined if the bytes are corrupt or of another version. */
-function sectionsOf(
-  store: Store,
-  bytes: Uint8Array,
-): Uint8Array[][] | undefined {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let at = 0;
-  const nextWord = () =>
-    (at += WORD_BYTES) > bytes.length
-      ? NaN
-      : view.getUint32(at - WORD_BYTES, true);
-  if (nextWord() !== checksumOf(store, bytes.subarray(WORD_BYTES))) {
-    return undefined;
-  }
-  if (nextWord() !== STATE_VERSION) return undefined;
-  const sections: Uint8Array[][] = [];
-  while (at < bytes.length) {
-    const pieces: Uint8Array[] = [];
-    for (let left = nextWord(); left > 0 && at <= bytes.length; left--) {
-      const length = nextWord();
-      pieces.push(bytes.subarray(at, at += length));
+/** The pieces of a section as they were saved, each of which may have been cut since. */
+type Section = readonly Pieces[];
+
+/** Undefined if the bytes are corrupt or of another version. */
+function sectionsOf(store: Store, bytes: Pieces): Section[] | undefined {
+  const whole = new PieceReader(bytes);
+  const checksum = whole.u32(true);
+  const checked = whole.take(whole.remainingBytes)!;
+  if (checksum !== checksumOf(store, checked)) return undefined;
+  const reader = new PieceReader(checked);
+  if (reader.u32(true) !== STATE_VERSION) return undefined;
+  const sections: Section[] = [];
+  while (reader.remainingBytes > 0) {
+    const section: Pieces[] = [];
+    for (let left = reader.u32(true); left !== 0; left--) {
+      const piece = reader.take(reader.u32(true));
+      if (piece === undefined) return undefined;
+      section.push(piece);
     }
-    sections.push(pieces);
+    sections.push(section);
   }
-  return at === bytes.length ? sections : undefined;
+  return sections;
+}
+
+function* joined(section: Section): Generator<Uint8Array, undefined> {
+  for (const piece of section) yield concatenated(piece);
 }
 
 /** Fills a new store; false if the bytes are corrupt. Unless it succeeds, the store must be freed. */
-export function loadState(store: Store, bytes: Uint8Array): boolean {
+export function loadState(store: Store, bytes: Pieces): boolean {
   const sections = sectionsOf(store, bytes);
   if (sections?.length !== 2 + store.vectors.size) return false;
   const [signature, main, ...vectors] = sections;
-  if (fromBytes(concatenated(signature)) !== signatureOf(store.schema)) {
+  if (fromBytes(concatenated(signature.flat())) !== signatureOf(store.schema)) {
     return false;
   }
   if (!loadMain(store, main)) return false;
@@ -111,19 +115,24 @@ export function loadState(store: Store, bytes: Uint8Array): boolean {
   const isDocument = (id: number) =>
     store.x.documentKey(store.handle, id) !== 0;
   return [...store.vectors.values()]
-    .every((index, at) => index.load(vectors[at], isDocument));
+    .every((index, at) => index.load(joined(vectors[at]), isDocument));
 }
 
-function loadMain(store: Store, pieces: readonly Uint8Array[]): boolean {
+/** The module holds one piece at a time, so an index loads in the memory that it had. */
+function loadMain(store: Store, section: Section): boolean {
   const { core, x } = store;
-  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
-  const block = allocated(x.alloc(length)) >>> 0;
-  let at = block;
-  for (const piece of pieces) {
-    core.u8.set(piece, at);
-    at += piece.length;
-  }
-  const status = x.indexLoad(store.handle, block, length);
+  const filled = section.filter((piece) => lengthOf(piece) > 0);
+  const bytesMax = filled
+    .reduce((longest, piece) => Math.max(longest, lengthOf(piece)), 1);
+  const block = allocated(x.alloc(bytesMax)) >>> 0;
+  const pieces = joined(filled);
+  core.read = () => {
+    const piece = pieces.next().value ?? [];
+    core.u8.set(piece, block);
+    return piece.length;
+  };
+  const status = x.indexLoad(store.handle, block);
+  core.read = () => 0;
   x.free(block);
   if (status === SEARCH_CORRUPT) return false;
   if (status !== SEARCH_DONE) throw new OutOfMemory();

@@ -37,8 +37,6 @@ export class Indexes implements IndexHost {
   /** The observer names of the live indexes, and of those that a rollback would bring back. */
   readonly #observerNames = new Set<string>();
   #searchCore: SearchCore | undefined = undefined;
-  /** Memory of the indexes outside the search module. */
-  #otherBytes = 0;
   #laneBytes = 0;
 
   constructor(
@@ -69,10 +67,9 @@ export class Indexes implements IndexHost {
     return definition && this.#live.get(definition.schema.name);
   }
 
-  noteMemory(bytes: number): void {
+  noteMemory(): void {
     const { parts } = this;
-    this.#otherBytes += bytes;
-    const total = (this.#searchCore?.usedBytes ?? 0) + this.#otherBytes;
+    const total = this.#searchCore?.usedBytes ?? 0;
     parts.keyspace.indexBytes = total;
     if (Math.abs(total - this.#laneBytes) < LANE_STEP_BYTES) return;
     this.#laneBytes = total;
@@ -102,7 +99,7 @@ export class Indexes implements IndexHost {
       use(oldCatalog, old, true);
       this.#dropAllBut(live, old);
     });
-    this.noteMemory(0);
+    this.noteMemory();
   }
 
   /** `change` for a catalog from a file or the cluster store. It is retried if memory is short. */
@@ -161,7 +158,7 @@ export class Indexes implements IndexHost {
       hasMore = index.collectGarbage() || hasMore;
       if (hasMore && isTimeUp()) break;
     }
-    this.noteMemory(0);
+    this.noteMemory();
     return hasMore;
   }
 }

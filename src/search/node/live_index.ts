@@ -10,6 +10,7 @@ import type {
 import type { SearchIndex } from "../../commands/services/search.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
+import type { Pieces } from "../../base/pieces.ts";
 import { EXPIRED, type SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { ValueStores } from "../../types/fields.ts";
@@ -53,8 +54,8 @@ export interface IndexParts extends ValueStores {
 export interface IndexHost {
   readonly parts: IndexParts;
   readonly searchCore: SearchCore;
-  /** The engines' memory has changed, and memory outside them by `bytes`. */
-  noteMemory(bytes: number): void;
+  /** The memory of the search module has changed. */
+  noteMemory(): void;
 }
 
 /** An index with its subscription. */
@@ -72,7 +73,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
   readonly #reader: DocumentReader;
   readonly #filter: IndexFilter;
   readonly #subscription: KeySubscription;
-  #expiries = new ExpiryQueue();
+  readonly #expiries: ExpiryQueue;
 
   /** `observerName` is unique in the server. Throws `OutOfMemory`. */
   constructor(
@@ -84,6 +85,7 @@ export class LiveIndex implements SearchIndex, KeyObserver {
     this.#host = host;
     this.#reader = new DocumentReader(host.parts, schema.on);
     this.#filter = compileFilter(schema);
+    this.#expiries = new ExpiryQueue(host.searchCore);
     this.failures = new Array(schema.fields.length + 1).fill(NO_FAILURES);
     this.engine = this.#newEngine();
     try {
@@ -142,7 +144,8 @@ export class LiveIndex implements SearchIndex, KeyObserver {
     this.isDropped = true;
     this.#subscription.close();
     this.engine.free();
-    this.#host.noteMemory(-this.#expiries.bytes);
+    this.#expiries.clear();
+    this.#host.noteMemory();
   }
 
   // ----------------------------------------------------------------- reading
@@ -169,31 +172,35 @@ export class LiveIndex implements SearchIndex, KeyObserver {
 
   // ----------------------------------------------------------------- writing
 
+  has(key: string): boolean {
+    return this.engine.has(key) || this.#expiries.has(key);
+  }
+
   changed(key: string, entry: number): void {
-    const expiries = this.#expiries;
-    const { bytes } = expiries;
     this.writes.note(key);
     try {
       if (entry === 0) this.engine.remove(key);
-      expiries.set(key, entry === 0 ? Infinity : this.#put(key, entry));
+      this.#expiries.set(key, entry === 0 ? Infinity : this.#put(key, entry));
     } catch (error) {
       // The key is reported again. Until then it must not match by its old value.
       this.engine.remove(key);
       throw error;
     } finally {
-      this.#host.noteMemory(expiries.bytes - bytes);
+      this.#host.noteMemory();
     }
   }
 
   /** Indexes a key if it belongs in the index. Returns the time at which to read it again. */
   #put(key: string, entry: number): number {
-    const { clock, core } = this.#host.parts;
+    const { clock, core, turns } = this.#host.parts;
     const startMs = clock.monotonicMs();
     const expiryMs = Number(core.x.expiryOf(entry));
     let dueMs = expiryMs > 0 ? expiryMs : Infinity;
+    let hasValues = false;
     const read: ValueReader = (selector) => {
       const values = this.#reader.valuesOf(entry, selector);
       if (values.length === 0) return values;
+      hasValues = true;
       dueMs = Math.min(dueMs, this.#reader.expiryOf(entry, selector));
       return values;
     };
@@ -206,7 +213,12 @@ export class LiveIndex implements SearchIndex, KeyObserver {
       this.#noteFailure(key, error);
     }
     this.indexingMs += clock.monotonicMs() - startMs;
-    return dueMs;
+    if (hasValues) return dueMs;
+    // A hash ends with its last field, which then is none that the index has read.
+    const lastsMs = this.#reader.lastsUntil(entry, turns.nowMs);
+    if (lastsMs !== undefined) return Math.min(dueMs, lastsMs);
+    this.engine.remove(key);
+    return Infinity;
   }
 
   #noteFailure(key: string, error: Error): void {
@@ -225,8 +237,8 @@ export class LiveIndex implements SearchIndex, KeyObserver {
     this.engine.free();
     this.engine = this.#newEngine();
     this.failures.fill(NO_FAILURES);
-    this.#host.noteMemory(-this.#expiries.bytes);
-    this.#expiries = new ExpiryQueue();
+    this.#expiries.clear();
+    this.#host.noteMemory();
   }
 
   // ------------------------------------------------------------- catching up
@@ -266,22 +278,22 @@ export class LiveIndex implements SearchIndex, KeyObserver {
     return {
       version: JSON.stringify([SUMMARY_VERSION, STATE_VERSION, commands]),
       save: () =>
-        encodeIndexState(
-          { expiries: this.#expiries.entries(), failures: this.failures },
-          this.engine.save(),
-        ),
+        encodeIndexState({
+          failures: this.failures,
+          expiries: this.#expiries.save(),
+          engine: this.engine.save(),
+        }),
       load: (bytes) => this.#load(bytes),
     };
   }
 
-  #load(bytes: Uint8Array): boolean {
+  #load(bytes: Pieces): boolean {
     const state = decodeIndexState(bytes);
-    if (state?.summary.failures.length !== this.failures.length) return false;
+    if (state?.failures.length !== this.failures.length) return false;
     if (!this.engine.load(state.engine)) return false;
-    const { expiries, failures } = state.summary;
-    this.failures = [...failures];
-    for (const [key, dueMs] of expiries) this.#expiries.set(key, dueMs);
-    this.#host.noteMemory(this.#expiries.bytes);
+    if (!this.#expiries.load(state.expiries)) return false;
+    this.failures = [...state.failures];
+    this.#host.noteMemory();
     return true;
   }
 }

@@ -62,9 +62,9 @@ export class Mirror implements KeyObserver {
   readonly problems: string[] = [];
   readonly state: { -readonly [K in keyof ObserverState]: ObserverState[K] } = {
     version: "1",
-    save: () => toBytes(JSON.stringify([...this.values])),
+    save: () => [toBytes(JSON.stringify([...this.values]))],
     load: (bytes) => {
-      for (const [key, value] of JSON.parse(fromBytes(bytes))) {
+      for (const [key, value] of JSON.parse(bytes.map(fromBytes).join(""))) {
         this.values.set(key, value);
       }
       this.counts.loads++;

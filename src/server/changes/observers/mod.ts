@@ -5,13 +5,14 @@
  */
 
 import { OBSERVER_STATE_BYTES_MAX } from "../../../base/limits.ts";
+import { lengthOf, type Pieces } from "../../../base/pieces.ts";
 import type {
   KeyObserver,
   KeySelection,
   KeySubscription,
   ObserverControl,
 } from "../../../commands/services.ts";
-import { OBSERVED_HEAD_BYTES } from "../../../core/mod.ts";
+import { OBSERVED_HEAD_BYTES, OBSERVED_UNDONE } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
 import type { KeyStore, ObserverStates } from "../../../persistence/mod.ts";
@@ -35,6 +36,8 @@ export class Observers implements ObserverControl, ObserverStates {
   readonly #parts: ObserverParts;
   /** By the IDs that the log uses, which are never reused. */
   readonly #subscriptions = new Map<number, Subscription>();
+  /** Those that leave out the keys that existed. */
+  readonly #selective = new Set<Subscription>();
   #lastId = 0;
   #loadStage: LoadStage = undefined;
   #isDraining = false;
@@ -54,6 +57,7 @@ export class Observers implements ObserverControl, ObserverStates {
     const id = ++this.#lastId;
     const own = new Subscription(this.#parts, id, name, selection, observer);
     this.#subscriptions.set(id, own);
+    if (selection.skipsBackfill) this.#selective.add(own);
     if (this.#loadStage === undefined) own.resume(selection.skipsBackfill);
     this.#updateLogging();
     return {
@@ -69,7 +73,10 @@ export class Observers implements ObserverControl, ObserverStates {
   }
 
   #close(id: number): void {
-    this.#subscriptions.get(id)?.close();
+    const subscription = this.#subscriptions.get(id);
+    if (subscription === undefined) return;
+    subscription.close();
+    this.#selective.delete(subscription);
     this.#subscriptions.delete(id);
     if (this.#subscriptions.size === 0) this.#parts.core.x.observedTrim();
     this.#updateLogging();
@@ -116,8 +123,15 @@ export class Observers implements ObserverControl, ObserverStates {
       for (const each of subscriptions.values()) each.followReset();
     }
     for (let record: number; (record = x.observedNext()) !== 0;) {
-      subscriptions.get(core.load32(record))
-        ?.report(record + OBSERVED_HEAD_BYTES, core.load32(record + 4));
+      const head = core.load32(record);
+      subscriptions.get(head & ~OBSERVED_UNDONE)?.report(
+        record + OBSERVED_HEAD_BYTES,
+        core.load32(record + 4),
+        (head & OBSERVED_UNDONE) !== 0,
+      );
+    }
+    if (x.undoIsOpen() === 0) {
+      for (const each of this.#selective) each.forgetTentative();
     }
     x.observedTrim();
   }
@@ -167,24 +181,21 @@ export class Observers implements ObserverControl, ObserverStates {
     return count;
   }
 
-  save(): Uint8Array<ArrayBuffer> {
+  save(): Pieces {
     this.drain();
-    const states = new Map<string, Uint8Array>();
-    let freeBytes = OBSERVER_STATE_BYTES_MAX;
+    const states = new Map<string, Pieces>();
     for (const each of this.#subscriptions.values()) {
-      const state = this.#stateOf(each, freeBytes);
-      if (state === undefined) continue;
-      states.set(each.identity!, state);
-      freeBytes -= state.length;
+      const state = this.#stateOf(each);
+      if (state !== undefined) states.set(each.identity!, state);
     }
-    if (states.size === 0) return new Uint8Array(0);
+    if (states.size === 0) return [];
     return encodeState({ keyCount: this.#keyCount(), states });
   }
 
-  #stateOf(each: Subscription, bytesMax: number): Uint8Array | undefined {
+  #stateOf(each: Subscription): Pieces | undefined {
     try {
       const state = each.save();
-      if (state === undefined || state.length <= bytesMax) return state;
+      if (lengthOf(state ?? []) <= OBSERVER_STATE_BYTES_MAX) return state;
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
     }
@@ -201,7 +212,7 @@ export class Observers implements ObserverControl, ObserverStates {
     this.#updateLogging();
   }
 
-  restore(bytes: Uint8Array, skippedKeys: number): void {
+  restore(bytes: Pieces, skippedKeys: number): void {
     if (this.#loadStage !== "snapshot" || bytes.length === 0) return;
     const saved = decodeState(bytes);
     // The count differs if the snapshot was merged with other data, or edited.

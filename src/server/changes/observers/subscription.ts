@@ -4,6 +4,7 @@ import {
   OBSERVER_FAILED_KEYS_MAX,
   OBSERVER_RETRY_MS,
 } from "../../../base/limits.ts";
+import type { Pieces } from "../../../base/pieces.ts";
 import type {
   BackfillProgress,
   KeyObserver,
@@ -70,6 +71,8 @@ export class Subscription {
   #backfill: Backfill | undefined = undefined;
   /** Keys whose last report failed. */
   readonly #failed = new Set<string>();
+  /** Whether the observer had each key before a change that may be rolled back. */
+  readonly #hadKeys = new Map<string, boolean>();
   /** Earliest times of the next attempts after a failure, on the monotonic clock. */
   #retryKeysMs = 0;
   #retryBackfillMs = 0;
@@ -134,13 +137,15 @@ export class Subscription {
     this.#backfill = new Backfill(this.#parts, db, this.#address);
   }
 
-  /** Reads a key of the log and reports it. */
-  report(keyPtr: number, keyLength: number): void {
+  /** Reads a key of the log and reports it. `isUndone`: its change was rolled back. */
+  report(keyPtr: number, keyLength: number, isUndone: boolean): void {
     if (this.#isSuspended) return;
     const { core } = this.#parts;
     const key = core.text(keyPtr, keyLength);
     try {
-      const entry = core.x.observedRead(this.#address, keyPtr, keyLength);
+      const entry = this.#staysLeftOut(key, isUndone)
+        ? 0
+        : core.x.observedRead(this.#address, keyPtr, keyLength);
       this.#observer.changed(key, entry);
       if (this.#failed.size > 0) this.#failed.delete(key);
     } catch (error) {
@@ -149,6 +154,27 @@ export class Subscription {
     } finally {
       core.x.observedRelease();
     }
+  }
+
+  /** A key that was skipped must not be added because of a change that was rolled back. */
+  #staysLeftOut(key: string, isUndone: boolean): boolean {
+    if (!this.#selection.skipsBackfill || this.#backfill !== undefined) {
+      return false;
+    }
+    const hadKeys = this.#hadKeys;
+    if (!isUndone && !this.#parts.core.x.observedIsTentative()) {
+      hadKeys.delete(key);
+      return false;
+    }
+    const had = hadKeys.get(key) ??
+      (this.#failed.has(key) || this.#observer.has?.(key) !== false);
+    hadKeys.set(key, had);
+    return isUndone && !had;
+  }
+
+  /** No change that was reported can be rolled back any more. */
+  forgetTentative(): void {
+    if (this.#hadKeys.size > 0) this.#hadKeys.clear();
   }
 
   #noteFailed(key: string): void {
@@ -206,7 +232,7 @@ export class Subscription {
   }
 
   /** The observer's state; undefined if it is incomplete. Throws `OutOfMemory`. */
-  save(): Uint8Array | undefined {
+  save(): Pieces | undefined {
     return this.progress.isComplete ? this.#observer.state?.save() : undefined;
   }
 
@@ -218,7 +244,7 @@ export class Subscription {
   }
 
   /** Continues from saved state; false if that is unusable. */
-  restore(bytes: Uint8Array): boolean {
+  restore(bytes: Pieces): boolean {
     // The log must have every key that the loader has left out.
     if (this.#takeReset() === RESET_RESCAN) return false;
     try {

@@ -1,6 +1,9 @@
 import { strict as assert } from "node:assert";
+import { evenPieces } from "../../../../src/base/pieces.ts";
+import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
 import { ExpiryQueue } from "../../../../src/search/catalog/expiry_queue.ts";
 import { SeededRandom } from "../../../_support/mod.ts";
+import { newSearchCore } from "../../../_support/search_core.ts";
 import type { SimulatedServer } from "../../../_support/simulation/mod.ts";
 import { infoOf, keysOf, refuses, run, serverTest } from "./_server.ts";
 
@@ -178,7 +181,8 @@ serverTest(
 
 Deno.test("the expiry queue returns the earliest key that is due", () => {
   const random = new SeededRandom(1);
-  const [queue, model] = [new ExpiryQueue(), new Map<string, number>()];
+  const core = newSearchCore();
+  const [queue, model] = [new ExpiryQueue(core), new Map<string, number>()];
   for (let step = 0; step < 5000; step++) {
     const key = `k${random.integer(0, 40)}`;
     const dueMs = random.chance(0.3) ? Infinity : random.integer(0, 1000);
@@ -194,5 +198,90 @@ Deno.test("the expiry queue returns the earliest key that is due", () => {
     );
   }
   for (const key of model.keys()) queue.set(key, Infinity);
-  assert.equal(queue.bytes, 0);
+  assert.equal(queue.size, 0);
+  queue.clear();
+  assert.equal(core.usedBytes, 0);
 });
+
+Deno.test("the expiry queue is saved in pieces, and survives a lack of memory", () => {
+  const core = newSearchCore();
+  const [queue, copy] = [new ExpiryQueue(core), new ExpiryQueue(core)];
+  const keys = Array.from(
+    { length: 3000 },
+    (_, n) => `${n}`.padEnd(n === 9 ? 200_000 : n % 90, "\xff"),
+  );
+  for (const [n, key] of [...keys.entries()].reverse()) {
+    core.x.memoryFailAfter(n % 4);
+    try {
+      queue.set(key, n);
+    } catch (error) {
+      assert(error instanceof OutOfMemory && !queue.has(key));
+    }
+    core.x.memoryFailAfter(-1);
+    queue.set(key, n);
+  }
+  const saved = [...evenPieces(queue.save(), 750)];
+  assert.equal(copy.load(saved.slice(0, -1).concat(Uint8Array.of(1))), false);
+  copy.clear();
+  assert(copy.load(saved));
+  for (const key of keys) {
+    assert.equal(copy.due(Infinity), key);
+    copy.set(key, Infinity);
+  }
+  queue.clear();
+  copy.clear();
+  assert.equal(core.usedBytes, 0);
+});
+
+serverTest(
+  "a failed script adds no old key to an index with SKIPINITIALSCAN",
+  async (server) => {
+    await run(server, "HSET old t word");
+    await run(server, "FT.CREATE i SKIPINITIALSCAN SCHEMA t TEXT");
+    await run(server, "HSET new t word");
+    const query = "redis.call('FT.SEARCH', 'i', '*')";
+    const scriptOf = (between: string) =>
+      `redis.call('HSET', 'old', 't', 'other') redis.call('DEL', 'new') ${between}
+      redis.call('HSET', 'old', 'u', 1) ${between} error('on purpose')`;
+    for (const between of ["", query]) {
+      await assert.rejects(
+        server.call("EVAL", scriptOf(between), 0),
+        /purpose/,
+      );
+      assert.deepEqual(await keysOf(server, "i", "word"), ["new"]);
+    }
+    // A write before or after the script counts, even if both are reported together.
+    for (const isBefore of [true, false]) {
+      await run(server, "FT.DROPINDEX i");
+      await run(server, "FT.CREATE i SKIPINITIALSCAN SCHEMA t TEXT");
+      const client = await server.connect();
+      const commands = [["HSET", "old", "v", 1], ["EVAL", scriptOf(query), 0]];
+      if (!isBefore) commands.reverse();
+      await client.call("MULTI");
+      for (const command of commands) await client.call(...command);
+      await client.call("EXEC").catch(() => {});
+      assert.deepEqual(await keysOf(server, "i", "word"), ["old"]);
+    }
+  },
+);
+
+serverTest(
+  "on a replica, a hash stops matching when its last field expires",
+  async (master, world) => {
+    await run(master, "DEBUG SET-ACTIVE-EXPIRE 0");
+    const replica = await world.start("replica", 'save ""\n');
+    await run(replica, `REPLICAOF ${master.host} ${master.port}`);
+    await run(master, CREATE);
+    await run(master, "HSETEX indexed PX 100000 FIELDS 1 t word");
+    await run(master, "HSETEX other PX 100000 FIELDS 1 a 1");
+    await run(master, "HSETEX other PX 200000 FIELDS 1 b 1");
+    await run(master, "HSETEX lasting PX 100000 FIELDS 1 t word");
+    await run(master, "HSET lasting a 1");
+    await run(master, "WAIT 1 0");
+    replica.aheadMs += 150_000;
+    assert.deepEqual(await keysOf(replica, "i"), ["lasting", "other"]);
+    replica.aheadMs += 100_000;
+    assert.deepEqual(await run(replica, "FT.SEARCH i * LIMIT 0 0"), [1]);
+    assert.equal(await run(replica, "DBSIZE"), 3);
+  },
+);

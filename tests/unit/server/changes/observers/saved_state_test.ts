@@ -1,6 +1,7 @@
 /** The state of key observers in RDB files, append-only files, checkpoints and full syncs. */
 
 import { strict as assert } from "node:assert";
+import { concatenated } from "../../../../../src/base/byte_string.ts";
 import { OutOfMemory } from "../../../../../src/keyspace/mod.ts";
 import {
   ANNOTATION_BYTES_MAX,
@@ -8,6 +9,7 @@ import {
   StateLines,
   stateLines,
 } from "../../../../../src/persistence/aof/annotation.ts";
+import { serverKey } from "../../../../../src/persistence/lsm/spaces.ts";
 import {
   decodeState,
   encodeState,
@@ -168,6 +170,27 @@ mirrorTest(
 );
 
 mirrorTest(
+  "a state takes as many entries of the LSM store as it needs, and frees them",
+  LSM,
+  async (world, node) => {
+    const keys = () => node.server!.engine!.keys;
+    const hasEntry = (name: string) =>
+      keys().store.getNow(serverKey(name)) !== null;
+    await fillHashes(node, 50);
+    keys().observerState.pieceBytes = 7;
+    await moveToDisk(world, node);
+    assert(hasEntry("observers100"));
+    await restart(node);
+    await assertLoaded(world, node, "state");
+    await send(node, "HSET h:1 after 1");
+    await moveToDisk(world, node);
+    assert(!hasEntry("observers1") && !hasEntry("observers100"));
+    await restart(node);
+    await assertLoaded(world, node, "state");
+  },
+);
+
+mirrorTest(
   "a corrupt state in the LSM store is not used",
   LSM,
   async (world, node) => {
@@ -241,18 +264,19 @@ for (const [name, settings] of Object.entries(REPLICAS)) {
 }
 
 Deno.test("a state that is cut, extended or of another format is not decoded", () => {
-  const saved = { keyCount: 3, states: new Map([["a", Uint8Array.of(1, 2)]]) };
-  const bytes = encodeState(saved);
+  const states = new Map([["a", [Uint8Array.of(1, 2)]]]);
+  const saved = { keyCount: 3, states };
+  const bytes = concatenated(encodeState(saved));
   assert.deepEqual([...bytes], [
     ...[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 1],
     ...[0, 0, 0, 1, 97, 0, 0, 0, 2, 1, 2],
   ]);
-  assert.deepEqual(decodeState(bytes), saved);
+  assert.deepEqual(decodeState([bytes]), saved);
   for (let length = 0; length < bytes.length; length++) {
-    assert.equal(decodeState(bytes.subarray(0, length)), undefined);
+    assert.equal(decodeState([bytes.subarray(0, length)]), undefined);
   }
-  assert.equal(decodeState(Uint8Array.of(...bytes, 0)), undefined);
-  assert.equal(decodeState(bytes.with(3, 2)), undefined);
+  assert.equal(decodeState([bytes, Uint8Array.of(0)]), undefined);
+  assert.equal(decodeState([bytes.with(3, 2)]), undefined);
 });
 
 Deno.test("the state in a base whose checksum a repair has removed is not used", () => {
@@ -262,5 +286,5 @@ Deno.test("the state in a base whose checksum a repair has removed is not used",
     lines.read(stateLines(state));
     return lines.read(checksumLine({ crc: 0, bytes }));
   };
-  assert.deepEqual([read(100), read(0)], [state, undefined]);
+  assert.deepEqual([read(100), read(0)], [[state], undefined]);
 });
