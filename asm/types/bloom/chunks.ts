@@ -1,12 +1,5 @@
-/**
- * Chunks of a dump. An offset counts through the bit arrays as if they were laid end to
- * end, and a chunk lies within one of them. The iterator of a chunk is one more than the
- * offset of its end.
- */
+/** Finding the chunks of a dump (rewrite/load_chunk.ts) in the bit arrays. */
 import { bitsOf, Filter, nextOf } from "./layout";
-
-/** The iterator of the header, which is also that of the first chunk's start. */
-export const HEADER_ITERATOR: i64 = 1;
 
 /** Bytes from the address that `locate` has returned to the end of its bit array. */
 export let locatedBytes: u32 = 0;

@@ -8,7 +8,8 @@ import { touched } from "../../keyspace/touched";
 import { putBytes, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
 import { argLength, argPtr } from "../../resp/frame";
 import { replyBulk, replyInteger } from "../../resp/reply";
-import { HEADER_ITERATOR, locate, locatedBytes } from "./chunks";
+import { HEADER_ITERATOR, SCAN_CHUNK_BYTES_MAX } from "../../rewrite/load_chunk";
+import { locate, locatedBytes } from "./chunks";
 import { BLOOM_BAD_OFFSET, BLOOM_CHUNK_TOO_LONG, BLOOM_DONE, BLOOM_NO_MEMORY } from "./constants";
 import { filterAdd, filterFree, filterHas, filterNew, grow, newestOf } from "./filter";
 import { checkHeader, filterFromHeader, headerBytes, writeHeader } from "./header";
@@ -25,9 +26,6 @@ import { TIGHTENING_RATIO } from "./sizing";
 import { TYPE_BLOOM } from "./tag";
 
 export { bloomTotal } from "./filter";
-
-/** The longest chunk of `BF.SCANDUMP`. */
-const CHUNK_BYTES_MAX: u32 = 16 * 1024 * 1024;
 
 /** Stores a filter under the absent key at argument 1, or frees it. */
 function storeNew(db: u32, filter: Filter): i32 {
@@ -121,7 +119,7 @@ export function bloomWriteHeader(entry: u32, target: u32): void {
 /** Replies with the iterator and the bytes of the chunk after an iterator; 0 and none at the end. */
 export function bloomChunkReply(entry: u32, iterator: i64): void {
   const data = locate(filterOf(entry), <u64>(iterator - HEADER_ITERATOR));
-  const length = min<u32>(locatedBytes, CHUNK_BYTES_MAX);
+  const length = min<u32>(locatedBytes, SCAN_CHUNK_BYTES_MAX);
   replyInteger(data == 0 ? 0 : iterator + <i64>length);
   replyBulk(data, length);
 }

@@ -1,5 +1,6 @@
 /** Filters as module values of the type `MBbloom--` (docs/internals/formats/rdb.md). */
 import { textLength, textPtr } from "../../rdb/input";
+import { expect, readUnsigned, readUnsigned32 } from "../../rdb/module_checks";
 import {
   putModuleDouble,
   putModuleEnd,
@@ -9,7 +10,6 @@ import {
   readModuleDouble,
   readModuleEnd,
   readModuleString,
-  readModuleUnsigned,
 } from "../../rdb/module_value";
 import { problem, PROBLEM_MEMORY, PROBLEM_MODULE_CORRUPT, problemNote } from "../../rdb/problem";
 import { append, filterFree, filterNew, newestOf } from "./filter";
@@ -53,21 +53,6 @@ export function saveFilter(filter: Filter): void {
     putModuleUnsigned(sub.count);
   }
   putModuleEnd();
-}
-
-/** Notes corruption unless a condition holds. */
-function expect(condition: bool): void {
-  if (!condition) problemNote(PROBLEM_MODULE_CORRUPT);
-}
-
-function readUnsigned(): u64 {
-  return readModuleUnsigned(PROBLEM_MODULE_CORRUPT);
-}
-
-function readUnsigned32(): u32 {
-  const value = readUnsigned();
-  expect(value <= <u64>u32.MAX_VALUE);
-  return <u32>value;
 }
 
 function loadSubFilter(filter: Filter, version: u32): void {

@@ -1,6 +1,7 @@
 /** Bloom filters: sets that answer "maybe" or "no", in a few bits per item. */
 
 import { TYPE_BLOOM } from "../../core/mod.ts";
+import { BF_MODULE_TYPE } from "../_bf_module.ts";
 import type { DataType } from "../data_type.ts";
 import { bfAdd, bfInsert, bfMadd } from "./commands/add.ts";
 import { bfLoadchunk, bfScandump } from "./commands/dump.ts";
@@ -15,33 +16,16 @@ import { bfReserve } from "./commands/reserve.ts";
 import { BLOOM_OPTIONS } from "./options.ts";
 
 export const BLOOM: DataType = {
+  ...BF_MODULE_TYPE,
   tag: TYPE_BLOOM,
   name: "MBbloom--",
   nouns: ["Bloom filter", "Bloom filters"],
-  encodings: "raw",
-  eventClass: "module",
-  module: {
-    name: "bf",
-    version: 80800,
-    isOptional: true,
-    valkeyName: undefined,
-    typeNames: [
-      "MBbloom--",
-      "MBbloomCF",
-      "CMSk-TYPE",
-      "TopK-TYPE",
-      "TDIS-TYPE",
-    ],
-  },
   oldestServer: {
     form: "redis-8.8",
     release: "Redis 8.0",
     infoField: "bloom_filters",
     count: (x) => x.bloomTotal(),
   },
-  isInEveryAikv: false,
-  expiringElements: undefined,
-  isReplicatedAsText: false,
   commands: [
     ...[bfAdd, bfCard, bfDebug, bfExists, bfInfo, bfInsert],
     ...[bfLoadchunk, bfMadd, bfMexists, bfReserve, bfScandump],
@@ -50,15 +34,4 @@ export const BLOOM: DataType = {
   aclCategories: ["bloom"],
   options: BLOOM_OPTIONS,
   followOptions: undefined,
-  compileField: undefined,
-  sortSource: undefined,
-  copy: (call, _source, copyInCore) => {
-    // Redis refuses to copy a filter, so its replicas are sent the new value.
-    call.translate();
-    return copyInCore();
-  },
-  emitNewerState: undefined,
-  savedBytes: undefined,
-  debugFields: undefined,
-  digestBytes: undefined,
 };

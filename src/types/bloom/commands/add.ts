@@ -22,13 +22,11 @@ import {
   BLOOM_TOO_LARGE,
   TYPE_BLOOM,
 } from "../../../core/mod.ts";
+import { argDouble, createdEntry, NOT_FOUND } from "../../_bf_module.ts";
 import { CAPACITY_MAX, EXPANSION_MAX, isErrorRate } from "../options.ts";
 import {
-  argDouble,
-  createdEntry,
   createFilter,
   defaultParameters,
-  NOT_FOUND,
   type Parameters,
   refuseCreation,
   sizeMax,

@@ -16,13 +16,12 @@ import {
   TYPE_BLOOM,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { HEADER_ITERATOR, NOT_FOUND } from "../../_bf_module.ts";
 import { headerBytesOf } from "../header.ts";
 import {
   BAD_DATA,
   finishCreation,
-  HEADER_ITERATOR,
   needFilter,
-  NOT_FOUND,
   refuseCreation,
   sizeMax,
 } from "./_filters.ts";

@@ -13,6 +13,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { TYPE_BLOOM } from "../../../core/mod.ts";
+import { lookupIfOf } from "../../_bf_module.ts";
 import { decodeHeader, headerBytesOf } from "../header.ts";
 import { needFilter } from "./_filters.ts";
 
@@ -40,7 +41,7 @@ export const bfExists: CommandSpec = {
   complexity: "O(K) where K is the number of hash functions of all sub-filters",
   arity: 3,
   arguments: [key("key"), string("item")],
-  handler: (call) => replyPresence(call, lookupFilter(call)),
+  handler: (call) => replyPresence(call, lookupIfOf(call, TYPE_BLOOM)),
 };
 
 /** `BF.MEXISTS` */
@@ -97,12 +98,6 @@ export const bfDebug: CommandSpec = {
   handler: debugHandler,
 };
 
-/** The filter at argument 1; 0 if the key is missing or has another type. */
-function lookupFilter(call: Call): number {
-  const entry = call.lookupRead(1);
-  return entry !== 0 && call.x.entryType(entry) === TYPE_BLOOM ? entry : 0;
-}
-
 function replyPresence(call: Call, entry: number): void {
   for (let i = 2; i < call.argc; i++) {
     call.reply.boolean(entry !== 0 && call.x.bloomHas(entry, i) !== 0);
@@ -110,7 +105,7 @@ function replyPresence(call: Call, entry: number): void {
 }
 
 function mexistsHandler(call: Call): void {
-  const entry = lookupFilter(call);
+  const entry = lookupIfOf(call, TYPE_BLOOM);
   call.reply.array(call.argc - 2);
   replyPresence(call, entry);
 }

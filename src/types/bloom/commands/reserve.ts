@@ -12,9 +12,9 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { BLOOM_DONE, TYPE_BLOOM } from "../../../core/mod.ts";
+import { argDouble, indexOfWord, ITEM_EXISTS } from "../../_bf_module.ts";
 import { CAPACITY_MAX, EXPANSION_MAX, isErrorRate } from "../options.ts";
 import {
-  argDouble,
   createFilter,
   defaultParameters,
   finishCreation,
@@ -52,7 +52,7 @@ function reserveHandler(call: Call): void {
   if (entry === WRONG) return;
   if (entry !== 0) {
     call.x.bloomTouch(call.db, entry, 0);
-    return call.reply.error("ERR item exists");
+    return call.reply.error(ITEM_EXISTS);
   }
   const result = createFilter(call, parameters);
   if (result === BLOOM_DONE) finishCreation(call);
@@ -90,15 +90,4 @@ function parseParameters(call: Call): Parameters | string {
   }
   parameters.expansion = Number(expansion);
   return parameters;
-}
-
-/**
- * The first argument that is a word. Redis also takes the key's name for an option, and
- * a replica of Redis has to build the same filter.
- */
-function indexOfWord(call: Call, word: string): number | undefined {
-  for (let i = 1; i < call.argc; i++) {
-    if (call.argLength(i) === word.length && call.argIs(i, word)) return i;
-  }
-  return undefined;
 }

@@ -1,0 +1,100 @@
+/** What the types of Redis's `bf` module (RedisBloom) have in common. */
+
+import { WHOLE_VALUE_BYTES_MAX } from "../base/limits.ts";
+import { type Call, WRONG } from "../commands/call.ts";
+import type { RedisModule } from "../keyspace/mod.ts";
+import type { DataType } from "./data_type.ts";
+
+const BF_MODULE: RedisModule = {
+  name: "bf",
+  version: 80800,
+  isOptional: true,
+  valkeyName: undefined,
+  typeNames: ["MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE"],
+};
+
+/** The members of `DataType` that are the same for all of the module's types. */
+export const BF_MODULE_TYPE = {
+  encodings: "raw",
+  eventClass: "module",
+  module: BF_MODULE,
+  isInEveryAikv: false,
+  expiringElements: undefined,
+  isReplicatedAsText: false,
+  compileField: undefined,
+  sortSource: undefined,
+  copy: (call, _source, copyInCore) => {
+    // Redis refuses to copy these types, so its replicas are sent the new value.
+    call.translate();
+    return copyInCore();
+  },
+  emitNewerState: undefined,
+  savedBytes: undefined,
+  debugFields: undefined,
+  digestBytes: undefined,
+} as const satisfies Partial<DataType>;
+
+export const NOT_FOUND = "ERR not found";
+export const ITEM_EXISTS = "ERR item exists";
+
+/** The iterator that goes with the header of a filter's dump. */
+export const HEADER_ITERATOR = 1n;
+
+/** Like any other write, a value may take `used_memory` slightly over `maxmemory`. */
+const OVERDRAFT_BYTES = 64 * 1024;
+
+/**
+ * The size that a value of `sizeBytes` may reach; 0 stands for a new one. A few bytes of
+ * arguments can ask for gigabytes, so the limits are checked before anything is allocated
+ * or evicted. Replayed writes have been accepted already.
+ */
+export function valueBytesMax(call: Call, sizeBytes: number): number {
+  if (call.isReplay) return Infinity;
+  const { x, services: { config, lsm } } = call;
+  const { maxmemory, maxmemoryPolicy } = config.values;
+  const { heapBytesMax } = call.keyspace.capacity;
+  if (lsm !== undefined) return Math.min(heapBytesMax, WHOLE_VALUE_BYTES_MAX);
+  if (maxmemory === 0) return heapBytesMax;
+  const taken = maxmemoryPolicy === "noeviction" ? x.memoryUsed() : sizeBytes;
+  const free = Math.max(maxmemory - taken, 0) + OVERDRAFT_BYTES;
+  return Math.min(heapBytesMax, sizeBytes + free);
+}
+
+/** An argument as a floating-point number, or undefined. */
+export function argDouble(call: Call, index: number): number | undefined {
+  const { x } = call;
+  const isParsed = x.parseF64(x.argPtr(index), x.argLength(index), 0) !== 0;
+  return isParsed ? x.parsedF64() : undefined;
+}
+
+/**
+ * The first argument that is a word. Redis also takes the key's name for an option, and
+ * the same command has to build the same value.
+ */
+export function indexOfWord(call: Call, word: string): number | undefined {
+  for (let i = 1; i < call.argc; i++) {
+    if (call.argLength(i) === word.length && call.argIs(i, word)) return i;
+  }
+  return undefined;
+}
+
+/** The entry that a lookup of a type has returned; undefined after an error reply. */
+export function needFound(
+  call: Call,
+  entry: number,
+  missingError: string,
+): number | undefined {
+  if (entry === 0) call.reply.error(missingError);
+  return entry === 0 || entry === WRONG ? undefined : entry;
+}
+
+/** The entry that is read at argument 1; 0 if the key is missing or has another type. */
+export function lookupIfOf(call: Call, tag: number): number {
+  const entry = call.lookupRead(1);
+  return entry !== 0 && call.x.entryType(entry) === tag ? entry : 0;
+}
+
+/** The entry of the value that has just been created at argument 1. */
+export function createdEntry(call: Call): number {
+  return call.x.find(call.db, call.argPtr(1), call.argLength(1));
+}
