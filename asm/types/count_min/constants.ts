@@ -1,0 +1,17 @@
+/** The type tag, the limits, and the results of the primitives. After a negative result nothing has changed. */
+export { TYPE_COUNT_MIN } from "./tag";
+
+/** The most counters, 500 MiB: a rewrite is one `RESTORE`, whose payload must be a valid argument. */
+export const COUNT_MIN_COUNTERS_MAX: u32 = 125 << 20;
+/** The most rows, which bounds the time and the undo records that one item takes. */
+export const COUNT_MIN_DEPTH_MAX: u32 = 65536;
+export const COUNT_MIN_COUNTER_BYTES: u32 = 4;
+
+/** The length of a term of `countMinMerge`, and the offset of its weight (merge.ts). */
+export const COUNT_MIN_TERM_BYTES: u32 = 16;
+export const COUNT_MIN_TERM_WEIGHT: u32 = 8;
+
+export const COUNT_MIN_DONE: i32 = 0;
+export const COUNT_MIN_NO_MEMORY: i32 = -1;
+/** A weighted sum is negative or too large. */
+export const COUNT_MIN_OVERFLOW: i32 = -2;

@@ -1,0 +1,68 @@
+/** The primitives of the `CMS.*` commands. A write ends with `countMinTouch`. */
+import { collectionNew } from "../../keyspace/collection";
+import { ENCODING_RAW } from "../../keyspace/entry";
+import { touched } from "../../keyspace/touched";
+import { undoReserve } from "../../keyspace/undo";
+import { argLength, argPtr } from "../../resp/frame";
+import { COUNT_MIN_NO_MEMORY } from "./constants";
+import { sketchMerge } from "./merge";
+import {
+  incrementRecords,
+  sketchFree,
+  sketchIncrement,
+  sketchNew,
+  sketchOf,
+  sketchQuery,
+} from "./sketch";
+import { TYPE_COUNT_MIN } from "./tag";
+
+export { countMinTotal } from "./sketch";
+
+/**
+ * Creates a sketch of valid dimensions under the absent key at argument 1. Returns its
+ * entry, or 0 when out of memory.
+ */
+export function countMinCreate(db: u32, width: u32, depth: u32): u32 {
+  const sketch = sketchNew(width, depth, 0, 0);
+  if (!sketch) return 0;
+  const value = changetype<u32>(sketch);
+  const entry = collectionNew(db, argPtr(1), argLength(1), TYPE_COUNT_MIN, ENCODING_RAW, value);
+  if (entry == 0) sketchFree(sketch);
+  return entry;
+}
+
+/** Adds to the count of the item at an argument. Returns its estimate, or COUNT_MIN_NO_MEMORY. */
+export function countMinIncrement(entry: u32, argument: u32, increment: i64): f64 {
+  if (increment < 0) unreachable();
+  const sketch = sketchOf(entry);
+  if (!undoReserve(incrementRecords(sketch))) return COUNT_MIN_NO_MEMORY;
+  return <f64>sketchIncrement(sketch, argPtr(argument), argLength(argument), <u64>increment);
+}
+
+/** The estimate for the item at an argument. */
+export function countMinQuery(entry: u32, argument: u32): f64 {
+  return <f64>sketchQuery(sketchOf(entry), argPtr(argument), argLength(argument));
+}
+
+/** Sets a sketch to the sum of an array of terms (merge.ts). Returns COUNT_MIN_*. */
+export function countMinMerge(entry: u32, terms: u32, termCount: u32): i32 {
+  return sketchMerge(sketchOf(entry), terms, termCount);
+}
+
+/** Reports a write to a sketch; `changes` is what it adds to the count of changes. */
+export function countMinTouch(db: u32, entry: u32, changes: u32): void {
+  touched(db, entry, changes);
+}
+
+export function countMinWidth(entry: u32): u32 {
+  return sketchOf(entry).width;
+}
+
+export function countMinDepth(entry: u32): u32 {
+  return sketchOf(entry).depth;
+}
+
+/** The sum of all increments, as the signed number that Redis replies. */
+export function countMinCount(entry: u32): i64 {
+  return <i64>sketchOf(entry).count;
+}

@@ -1,0 +1,126 @@
+/**
+ * A Count-Min sketch (Cormode and Muthukrishnan, "An Improved Data Stream Summary", 2005):
+ * `depth` rows of `width` counters. An item has one counter in each row, and the smallest of
+ * them is the estimate of its count. The sketch is one block, which the entry of a key owns:
+ *
+ *   | Sketch, 16 bytes | row 0: u32 u32 ... | row 1: u32 u32 ... | ...
+ *
+ * Complexity: an update or a query hashes the item once for each row.
+ * Invariants: the dimensions are valid (`areValid`) and never change. A counter saturates.
+ */
+import { alloc, free } from "../../base/memory";
+import { murmurHash2 } from "../../base/murmur";
+import { valuePtr } from "../../keyspace/entry";
+import { put32, put64 } from "../../keyspace/undo";
+import { COUNT_MIN_COUNTER_BYTES, COUNT_MIN_COUNTERS_MAX, COUNT_MIN_DEPTH_MAX } from "./constants";
+
+/** The value of a saturated counter. */
+export const COUNTER_MAX: u32 = u32.MAX_VALUE;
+
+@unmanaged
+export class Sketch {
+  /** The sum of all increments, modulo `2 ** 64`. */
+  count: u64;
+  width: u32;
+  depth: u32;
+}
+
+let total: u32 = 0;
+
+/** The number of sketches in memory. */
+export function countMinTotal(): u32 {
+  return total;
+}
+
+// @ts-ignore: decorator
+@inline
+export function sketchOf(entry: u32): Sketch {
+  return changetype<Sketch>(valuePtr(entry));
+}
+
+/** The address of the first counter. */
+// @ts-ignore: decorator
+@inline
+export function countersOf(sketch: Sketch): u32 {
+  return changetype<u32>(sketch) + <u32>offsetof<Sketch>();
+}
+
+/** The length of all counters. */
+export function counterBytes(sketch: Sketch): u32 {
+  return sketch.width * sketch.depth * COUNT_MIN_COUNTER_BYTES;
+}
+
+/** The length of the sketch's block. */
+export function blockBytes(sketch: Sketch): u32 {
+  return <u32>offsetof<Sketch>() + counterBytes(sketch);
+}
+
+export function areValid(width: u32, depth: u32): bool {
+  return width != 0 && depth != 0 && depth <= COUNT_MIN_DEPTH_MAX &&
+    <u64>width * <u64>depth <= <u64>COUNT_MIN_COUNTERS_MAX;
+}
+
+/**
+ * A sketch of valid dimensions, with a copy of the counters at `source`, or zeros if that
+ * is 0. Null when out of memory.
+ */
+export function sketchNew(width: u32, depth: u32, count: u64, source: u32): Sketch | null {
+  if (!areValid(width, depth)) unreachable();
+  const bytes = width * depth * COUNT_MIN_COUNTER_BYTES;
+  const sketch = changetype<Sketch | null>(alloc(<u32>offsetof<Sketch>() + bytes));
+  if (!sketch) return null;
+  sketch.count = count;
+  sketch.width = width;
+  sketch.depth = depth;
+  if (source == 0) memory.fill(countersOf(sketch), 0, bytes);
+  else memory.copy(countersOf(sketch), source, bytes);
+  total++;
+  return sketch;
+}
+
+export function sketchFree(sketch: Sketch): void {
+  free(changetype<u32>(sketch));
+  total--;
+}
+
+/** The address of an item's counter in a row, whose index is the seed of the hash. */
+// @ts-ignore: decorator
+@inline
+function counterAt(sketch: Sketch, row: u32, item: u32, length: u32): u32 {
+  const column = murmurHash2(item, length, row) % sketch.width;
+  return countersOf(sketch) + (row * sketch.width + column) * COUNT_MIN_COUNTER_BYTES;
+}
+
+/** A bound on an item's estimate that takes one hash: its counter in the first row. */
+export function upperBound(sketch: Sketch, item: u32, length: u32): u32 {
+  return load<u32>(counterAt(sketch, 0, item, length));
+}
+
+/** The estimate of an item's count. */
+export function sketchQuery(sketch: Sketch, item: u32, length: u32): u32 {
+  let estimate = COUNTER_MAX;
+  for (let row: u32 = 0; row < sketch.depth; row++) {
+    estimate = min<u32>(estimate, load<u32>(counterAt(sketch, row, item, length)));
+  }
+  return estimate;
+}
+
+/** The undo records of one `sketchIncrement`. */
+// @ts-ignore: decorator
+@inline
+export function incrementRecords(sketch: Sketch): u32 {
+  return sketch.depth + 1;
+}
+
+/** Adds less than `2 ** 63` to an item's count, and returns its new estimate. */
+export function sketchIncrement(sketch: Sketch, item: u32, length: u32, increment: u64): u32 {
+  let estimate = COUNTER_MAX;
+  for (let row: u32 = 0; row < sketch.depth; row++) {
+    const counter = counterAt(sketch, row, item, length);
+    const sum = <u32>min<u64>(<u64>load<u32>(counter) + increment, <u64>COUNTER_MAX);
+    put32(counter, sum);
+    estimate = min<u32>(estimate, sum);
+  }
+  put64(changetype<u32>(sketch) + <u32>offsetof<Sketch>("count"), sketch.count + increment);
+  return estimate;
+}

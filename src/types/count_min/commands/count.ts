@@ -1,0 +1,123 @@
+/** `CMS.INCRBY`, `CMS.QUERY` and `CMS.INFO`: counting items, and reading the counts. */
+
+import { allOrNone } from "../../../commands/_all_or_none.ts";
+import type { Call } from "../../../commands/call.ts";
+import * as errors from "../../../commands/errors.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+  string,
+} from "../../../commands/spec.ts";
+import { COUNT_MIN_NO_MEMORY } from "../../../core/mod.ts";
+import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
+
+/** `CMS.INCRBY` */
+export const cmsIncrby: CommandSpec = {
+  ...CMS,
+  name: "cms.incrby",
+  summary: "Increases the counts of items in a Count-Min sketch.",
+  complexity: "O(D) for each item, where D is the depth of the sketch",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  keys: [keyAt(1, "RW", "access", "update")],
+  arguments: [
+    key("key"),
+    block("items", [string("item"), integer("increment")], MULTIPLE),
+  ],
+  handler: incrbyHandler,
+};
+
+/** `CMS.QUERY` */
+export const cmsQuery: CommandSpec = {
+  ...CMS,
+  name: "cms.query",
+  summary: "Returns the estimated counts of items in a Count-Min sketch.",
+  complexity: cmsIncrby.complexity,
+  arity: -3,
+  flags: ["readonly"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key"), string("item", MULTIPLE)],
+  handler: queryHandler,
+};
+
+/** `CMS.INFO` */
+export const cmsInfo: CommandSpec = {
+  ...CMS,
+  name: "cms.info",
+  summary: "Returns the width, depth and total count of a Count-Min sketch.",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["readonly"],
+  acl: ["fast"],
+  keys: [keyAt(1, "RO", "access")],
+  arguments: [key("key")],
+  handler: infoHandler,
+};
+
+/** The estimate of an item whose counters are all saturated. */
+const SATURATED = 2 ** 32 - 1;
+
+function incrbyHandler(call: Call): void {
+  const { reply, x } = call;
+  if (call.argc % 2 !== 0) return reply.error(errors.wrongArityOf(call.entry));
+  const entry = needSketchToWrite(call);
+  if (entry === undefined) return;
+  const increments = parseIncrements(call);
+  if (typeof increments === "string") return reply.error(increments);
+
+  let estimates: number[] = [];
+  const incrementAll = (): number => {
+    estimates = increments.map((increment, i) =>
+      x.countMinIncrement(entry, 2 + 2 * i, increment)
+    );
+    return estimates.includes(COUNT_MIN_NO_MEMORY) ? -1 : 0;
+  };
+  // Only an open undo log takes memory.
+  if (x.undoIsOpen()) allOrNone(call, incrementAll);
+  else incrementAll();
+  x.countMinTouch(call.db, entry, 1);
+  reply.array(estimates.length);
+  for (const estimate of estimates) {
+    // The increment has been applied all the same, and an error would stop a replay.
+    if (estimate !== SATURATED || call.isReplay) reply.integer(estimate);
+    else reply.error("CMS: INCRBY overflow");
+  }
+}
+
+/** The increment of each item, or the error in the first bad one. */
+function parseIncrements(call: Call): readonly bigint[] | string {
+  const increments: bigint[] = [];
+  for (let i = 3; i < call.argc; i += 2) {
+    const increment = call.argInteger(i);
+    if (increment === undefined) return "CMS: Cannot parse number";
+    if (increment < 0) return "CMS: Number cannot be negative";
+    increments.push(increment);
+  }
+  return increments;
+}
+
+function queryHandler(call: Call): void {
+  const entry = needSketch(call, 1);
+  if (entry === undefined) return;
+  call.reply.array(call.argc - 2);
+  for (let i = 2; i < call.argc; i++) {
+    call.reply.integer(call.x.countMinQuery(entry, i));
+  }
+}
+
+function infoHandler(call: Call): void {
+  const { reply, x } = call;
+  const entry = needSketch(call, 1);
+  if (entry === undefined) return;
+  reply.map(3);
+  reply.simple("width");
+  reply.integer(x.countMinWidth(entry));
+  reply.simple("depth");
+  reply.integer(x.countMinDepth(entry));
+  reply.simple("count");
+  reply.bigInteger(x.countMinCount(entry));
+}

@@ -1,0 +1,110 @@
+/** `CMS.MERGE`: replacing a sketch with a weighted sum of sketches. */
+
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  integer,
+  key,
+  keyAt,
+  MULTIPLE,
+} from "../../../commands/spec.ts";
+import {
+  COUNT_MIN_NO_MEMORY,
+  COUNT_MIN_OVERFLOW,
+  COUNT_MIN_TERM_BYTES,
+  COUNT_MIN_TERM_WEIGHT,
+} from "../../../core/mod.ts";
+import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { indexOfWord } from "../../_bf_module.ts";
+import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
+
+/** `CMS.MERGE`. Redis does not declare the sources as keys, and so checks no permission for them. */
+export const cmsMerge: CommandSpec = {
+  ...CMS,
+  name: "cms.merge",
+  summary:
+    "Replaces a Count-Min sketch with the weighted sum of sketches of its dimensions.",
+  complexity:
+    "O(N*K) where N is the number of counters and K the number of sources",
+  arity: -4,
+  flags: ["write", "denyoom"],
+  keys: [keyAt(1, "RW", "update"), {
+    flags: ["RO", "access"],
+    beginSearch: { type: "index", index: 2 },
+    findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
+  }],
+  arguments: [
+    key("destination"),
+    integer("numkeys"),
+    key("source", { ...MULTIPLE, keySpecIndex: 1 }),
+    integer("weight", { token: "WEIGHTS", optional: true, multiple: true }),
+  ],
+  handler: mergeHandler,
+};
+
+/** The entry of a source, and its weight. */
+type Term = readonly [entry: number, weight: bigint];
+
+const FIRST_SOURCE = 3;
+
+function mergeHandler(call: Call): void {
+  const { reply, x } = call;
+  const target = needSketchToWrite(call);
+  if (target === undefined) return;
+  const weights = parseWeights(call);
+  if (typeof weights === "string") return reply.error(weights);
+  const terms: Term[] = [];
+  for (const [i, weight] of weights.entries()) {
+    const source = needSketch(call, FIRST_SOURCE + i);
+    if (source === undefined) return;
+    if (
+      x.countMinWidth(source) !== x.countMinWidth(target) ||
+      x.countMinDepth(source) !== x.countMinDepth(target)
+    ) return reply.error("CMS: width/depth is not equal");
+    terms.push([source, weight]);
+  }
+  const result = x.countMinMerge(target, putTerms(call, terms), terms.length);
+  if (result === COUNT_MIN_NO_MEMORY) throw new OutOfMemory();
+  if (result === COUNT_MIN_OVERFLOW) return reply.error("CMS: MERGE overflow");
+  x.countMinTouch(call.db, target, 1);
+  reply.ok();
+}
+
+/** The weight of each source, or the error in the arguments. */
+function parseWeights(call: Call): readonly bigint[] | string {
+  const keyCount = call.argInteger(2);
+  if (keyCount === undefined) return "CMS: invalid numkeys";
+  if (keyCount < 1) return "CMS: Number of keys must be positive";
+  const count = Number(keyCount);
+  const end = FIRST_SOURCE + count;
+  const index = indexOfWord(call, "weights");
+  if (index === undefined) {
+    return call.argc === end
+      ? new Array(count).fill(1n)
+      : "CMS: wrong number of keys";
+  }
+  if (index !== end || call.argc !== end + 1 + count) {
+    return "CMS: wrong number of keys/weights";
+  }
+  const weights: bigint[] = [];
+  for (let i = end + 1; i < call.argc; i++) {
+    const weight = call.argInteger(i);
+    if (weight === undefined) return "CMS: invalid weight value";
+    weights.push(weight);
+  }
+  return weights;
+}
+
+/** Writes the terms to the core's scratch area, and returns its address. */
+function putTerms({ core }: Call, terms: readonly Term[]): number {
+  const length = terms.length * COUNT_MIN_TERM_BYTES;
+  const ptr = core.scratch(length);
+  if (ptr === 0) throw new OutOfMemory();
+  const view = new DataView(core.u8.buffer, ptr >>> 0, length);
+  for (const [i, [entry, weight]] of terms.entries()) {
+    const offset = i * COUNT_MIN_TERM_BYTES;
+    view.setUint32(offset, entry, true);
+    view.setBigInt64(offset + COUNT_MIN_TERM_WEIGHT, weight, true);
+  }
+  return ptr;
+}

@@ -1,0 +1,58 @@
+/** Test data for Count-Min sketches. */
+
+import {
+  type Fixture,
+  type Maker,
+  type Sample,
+  times,
+} from "../suite/_fixture.ts";
+
+const MEMBERS = times(30, (i) => [`${i}`, `m${i}`]).flat();
+
+const WRITES: readonly Maker[] = [
+  (r) => ["CMS.INITBYDIM", r.key(), "20", "3"],
+  (r) => ["CMS.INITBYPROB", r.key(), r.pick(["0.1", "0.01"]), "0.2"],
+  (r) => ["CMS.INCRBY", r.key(), r.member(), r.count(100)],
+  (r) => ["CMS.INCRBY", r.key(), r.value(), "1", r.member(), r.small()],
+  (r) => ["CMS.MERGE", r.key(), "1", r.key()],
+  (
+    r,
+  ) => ["CMS.MERGE", r.key(), "2", r.key(), r.key(), "WEIGHTS", "1", r.small()],
+];
+
+function sample(
+  name: string,
+  width: number,
+  depth: number,
+  increment: number,
+): Sample {
+  return {
+    name,
+    encoding: "raw",
+    commands: (key) => [
+      ["CMS.INITBYDIM", key, `${width}`, `${depth}`],
+      ["CMS.INCRBY", key, ...MEMBERS.flatMap((item) => [item, `${increment}`])],
+    ],
+  };
+}
+
+export const fixture: Fixture = {
+  type: "CMSk-TYPE",
+  samples: [
+    sample("plain", 20, 3, 5),
+    sample("empty", 20, 3, 0),
+    sample("one counter", 1, 1, 70_000_000),
+    sample("deep", 3, 100, 1),
+    sample("wide", 20_000, 4, 1000),
+  ],
+  writes: WRITES,
+  reads: (key) => [`CMS.QUERY ${key} m0 absent`, `CMS.INFO ${key}`],
+  wrongTypeError: /^WRONGTYPE|^CMS: key already exists$/,
+  show: (
+    run,
+    key,
+  ) => [
+    run("CMS.INFO", key),
+    run("CMS.QUERY", key, ...MEMBERS, ...times(100, (i) => `x${i}`)),
+  ],
+};
