@@ -10,6 +10,8 @@ import { registerArray } from "./array/operations";
 import { registerVectorSet } from "./vector_set/operations";
 import { registerBloom } from "./bloom/operations";
 import { registerSuggestions } from "./suggestions/operations";
+import { registerCuckoo } from "./cuckoo/operations";
+import { registerCountMin } from "./count_min/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -22,6 +24,8 @@ export * from "./array/exports";
 export * from "./vector_set/exports";
 export * from "./bloom/exports";
 export * from "./suggestions/exports";
+export * from "./cuckoo/exports";
+export * from "./count_min/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -35,3 +39,5 @@ registerArray();
 registerVectorSet();
 registerBloom();
 registerSuggestions();
+registerCuckoo();
+registerCountMin();

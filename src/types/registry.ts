@@ -3,6 +3,8 @@
 import type { DataType } from "./data_type.ts";
 import { ARRAY } from "./array/mod.ts";
 import { BLOOM } from "./bloom/mod.ts";
+import { COUNT_MIN } from "./count_min/mod.ts";
+import { CUCKOO } from "./cuckoo/mod.ts";
 import { HASH } from "./hash/mod.ts";
 import { JSON_DOCUMENT } from "./json/mod.ts";
 import { LIST } from "./list/mod.ts";
@@ -26,4 +28,6 @@ export const DATA_TYPES: readonly DataType[] = [
   VECTOR_SET,
   BLOOM,
   SUGGESTIONS,
+  CUCKOO,
+  COUNT_MIN,
 ];

@@ -19,7 +19,14 @@ import type { Command, Fixture } from "./_fixture.ts";
 import { script } from "./_script.ts";
 import { nodeOf, pipeline, populate, simulateEachType } from "./_simulated.ts";
 
-const STAY_WHOLE = ["json", "vector_set", "bloom", "suggestions"];
+const STAY_WHOLE = [
+  "json",
+  "vector_set",
+  "bloom",
+  "suggestions",
+  "cuckoo",
+  "count_min",
+];
 const FAILURE = "ERR the page is unreadable";
 
 /** A server with the samples of a type, of which the large ones are paged. */

@@ -9,7 +9,14 @@ import { LocalNode } from "./_node.ts";
 import { script } from "./_script.ts";
 import { load, save } from "./_snapshots.ts";
 
-const STAY_WHOLE = ["json", "vector_set", "bloom", "suggestions"];
+const STAY_WHOLE = [
+  "json",
+  "vector_set",
+  "bloom",
+  "suggestions",
+  "cuckoo",
+  "count_min",
+];
 
 /** A node with the samples of a type, of which the large ones are paged. */
 async function start(fixture: (typeof FIXTURES)[number]): Promise<LocalNode> {
