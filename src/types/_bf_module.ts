@@ -1,4 +1,4 @@
-/** What the types of Redis's `bf` module (RedisBloom) have in common. */
+/** The description and the helpers that the types of Redis's `bf` module (RedisBloom) share. */
 
 import { WHOLE_VALUE_BYTES_MAX } from "../base/limits.ts";
 import { type Call, WRONG } from "../commands/call.ts";

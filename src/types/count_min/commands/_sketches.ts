@@ -6,7 +6,7 @@ import { needFound } from "../../_bf_module.ts";
 
 const NO_KEY = "CMS: key does not exist";
 
-/** What the specs of all `CMS.*` commands share. */
+/** The members that the specs of all `CMS.*` commands share. */
 export const CMS = { since: "2.0.0", group: "cms" } as const;
 
 /** The sketch that is read at an argument; undefined after an error reply. */

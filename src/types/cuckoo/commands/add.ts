@@ -90,7 +90,7 @@ export const cfInsertnx: CommandSpec = {
   handler: (call) => insertHandler(call, true),
 };
 
-/** What a command asks for. */
+/** The items of a command, and how they are to be added. */
 interface Insertion {
   /** The index of the first item. */
   readonly first: number;

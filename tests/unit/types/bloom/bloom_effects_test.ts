@@ -4,21 +4,16 @@ import assert from "node:assert/strict";
 import { DirectClient } from "../../../property/_direct_client.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 import { attach, startMaster } from "../../replication/_replicas.ts";
+import { assertEffects, send } from "../_bf_module.ts";
 import { times } from "../suite/_fixture.ts";
 import { LocalNode } from "../suite/_node.ts";
-import { parseReplies } from "../suite/_reply.ts";
 import { ModelFilter } from "./_model.ts";
 
 const TOO_LARGE = /^Error: ERR Insufficient memory to create filter$/;
 const MIB = 2 ** 20;
 
-const send = (node: LocalNode, line: string): string =>
-  String(node.send(line.split(" ")));
-
 Deno.test("a new filter is propagated as its header, and refused items are left out", async () => {
-  const node = await LocalNode.start();
-  node.recordEffects();
-  const steps: readonly (readonly [command: string, ...effects: string[]])[] = [
+  assertEffects(await LocalNode.start(), [
     ["BF.RESERVE r 0.1 5", "BF.LOADCHUNK r 1"],
     ["BF.RESERVE r 0.1 5"],
     ["BF.ADD a x", "BF.LOADCHUNK a 1", "BF.MADD a x"],
@@ -32,14 +27,7 @@ Deno.test("a new filter is propagated as its header, and refused items are left 
     ["BF.ADD n b"],
     ["BF.INSERT none NOCREATE ITEMS a"],
     ["BF.LOADCHUNK a 999 x"],
-  ];
-  for (const [command, ...expected] of steps) {
-    send(node, command);
-    const effects = (parseReplies(node.takeEffects()) as string[][]).map((
-      words,
-    ) => words.slice(0, words[0] === "BF.LOADCHUNK" ? 3 : undefined).join(" "));
-    assert.deepEqual(effects, expected, command);
-  }
+  ]);
 });
 
 Deno.test("the effects build the same filters whatever the options of the other server", async () => {

@@ -1,13 +1,8 @@
 /** Replies of the `BF.*` commands, as recorded from Redis 8.8 with its Bloom filter module. */
 
 import assert from "node:assert/strict";
-import { checkFacts, type Fact } from "../../commands/reply_facts.ts";
 import { TestServer } from "../../commands/server_harness.ts";
-
-/** The servers that the tests can start do not have the module. */
-function checkRecorded(name: string, facts: readonly Fact[]): void {
-  checkFacts(name, facts, []);
-}
+import { checkRecorded } from "../_bf_module.ts";
 
 checkRecorded("BF.RESERVE checks its arguments in order", [
   ["BF.RESERVE r x x", "-ERR bad error rate"],

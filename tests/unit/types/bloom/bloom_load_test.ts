@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { FOOTER_BYTES, restore } from "../_bf_module.ts";
 import { times } from "../suite/_fixture.ts";
 import { LocalNode } from "../suite/_node.ts";
 import { fixture } from "./fixture.ts";
@@ -15,18 +16,6 @@ const RECORDED = Buffer.from(
     "00c001000201000e003971cdf59baf670d",
   "hex",
 ).toString("latin1");
-/** The RDB version and the checksum. */
-const FOOTER_BYTES = 10;
-
-function restore(node: LocalNode, value: string): string {
-  const { core } = node.server;
-  const body = `${value}\x0a\x00`;
-  const checksum = Buffer.alloc(8);
-  const crc = core.x.crc64(0n, core.putText(body), body.length);
-  checksum.writeBigUInt64LE(BigInt.asUintN(64, crc));
-  const payload = body + checksum.toString("latin1");
-  return String(node.step(["RESTORE", "k", "0", payload, "REPLACE"]));
-}
 
 Deno.test("a payload of Redis loads, and the same filter is dumped as the same bytes", async () => {
   const node = await LocalNode.start();

@@ -2,8 +2,7 @@
 
 import assert from "node:assert/strict";
 import { SeededRandom, testSeed } from "../../../_support/random.ts";
-import { DirectClient } from "../../../property/_direct_client.ts";
-import { TestServer } from "../../commands/server_harness.ts";
+import { compareWithHandlers } from "../_bf_module.ts";
 import { times } from "../suite/_fixture.ts";
 import { LocalNode } from "../suite/_node.ts";
 import { fixture } from "./fixture.ts";
@@ -73,15 +72,6 @@ Deno.test("a filter has the model's answers and bits, whatever its flags, throug
 for (const protocol of ["2", "3"]) {
   Deno.test(`the kernels do what the handlers do, in RESP${protocol}`, async () => {
     const random = new SeededRandom(testSeed());
-    const settings = { "enable-debug-command": "yes", "bf-initial-size": "9" };
-    const [open, closed] = [
-      await TestServer.start(settings),
-      await TestServer.start(settings),
-    ];
-    const lane = open.connect();
-    const direct = new DirectClient(closed);
-    await lane.send(`HELLO ${protocol}`);
-    direct.run("HELLO", protocol);
     const commands = [
       "SET text x",
       "BF.RESERVE fixed 0.01 20 NONSCALING",
@@ -92,28 +82,15 @@ for (const protocol of ["2", "3"]) {
           random.integer(0, 300),
         ].join(" ")),
       "BF.EXISTS missing a",
-      "DEBUG DIGEST",
     ];
-    const { dispatcher } = open.server;
-    const process = dispatcher.process.bind(dispatcher);
-    let handled = 0;
-    dispatcher.process = (...args) => (handled++, process(...args));
-    const replies = commands.map((line) => direct.run(...line.split(" ")));
-    assert.equal(await lane.send(...commands), replies.join(""));
+    const { handled, replies } = await compareWithHandlers(protocol, {
+      "bf-initial-size": "9",
+    }, commands);
     const leftToHandlers = commands.filter((line, i) =>
       line.includes("text") || replies[i].includes(FULL)
     );
     // A few more create or grow a filter, and some calls are timed for the statistics.
     assert(handled < leftToHandlers.length + 100, `${handled} handlers ran`);
-    const [ours, theirs] = [open, closed].map((test) => {
-      const { core: { x }, effects } = test.server;
-      effects.close();
-      return [
-        ...[x.dirtyCount(), x.hitsCount(), x.missesCount()],
-        ...test.takeBatches().flatMap((batch) => batch.effects),
-      ];
-    });
-    assert.deepEqual(ours, theirs);
   });
 }
 
