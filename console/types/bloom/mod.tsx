@@ -1,12 +1,27 @@
 /** Bloom filters: their figures, and a form that checks or adds an item. */
 
-import { useEffect, useState } from "preact/hooks";
-import { formatCount } from "../../keys/format.ts";
-import { Problem } from "../../screens/keys/string_value.tsx";
-import { useAction } from "../../screens/keys/use_action.ts";
-import { Fact } from "../../screens/storage/parts.tsx";
-import type { Reply } from "../../session.ts";
-import type { KeyType, ValueProps } from "../key_type.ts";
+import { ItemView, type ItemViewDescription } from "../_item_view.tsx";
+import type { KeyType } from "../key_type.ts";
+
+const VIEW: ItemViewDescription = {
+  infoCommand: "BF.INFO",
+  facts: [
+    ["Capacity", "Capacity"],
+    ["Sub-filters", "Number of filters"],
+    ["Expansion", "Expansion rate", "does not scale"],
+  ],
+  query: {
+    label: "Check",
+    command: "BF.EXISTS",
+    answer: (isFound) =>
+      isFound ? "Probably in the filter." : "Not in the filter.",
+  },
+  writes: [{
+    label: "Add item",
+    command: "BF.ADD",
+    answer: (isNew) => isNew ? "Added." : "Probably in the filter already.",
+  }],
+};
 
 export const BLOOM: KeyType = {
   name: "MBbloom--",
@@ -14,68 +29,5 @@ export const BLOOM: KeyType = {
   length: ["BF.CARD", "item"],
   inputs: ["Item"],
   create: (key, [item]) => ["BF.ADD", key, item],
-  View: BloomValue,
+  View: (props) => <ItemView {...props} {...VIEW} />,
 };
-
-function BloomValue({ session, name, onChange }: ValueProps) {
-  const [info, setInfo] = useState<Map<Reply, Reply>>();
-  const [item, setItem] = useState("");
-  const [answer, setAnswer] = useState("");
-  const action = useAction();
-  const load = async () =>
-    setInfo(await session.call("BF.INFO", name) as Map<Reply, Reply>);
-  useEffect(() => void action.run(load), [session, name]);
-  const check = async () => {
-    const isFound = await session.call("BF.EXISTS", name, item);
-    setAnswer(isFound ? "Probably in the filter." : "Not in the filter.");
-  };
-  const add = async () => {
-    const isNew = await session.call("BF.ADD", name, item);
-    setAnswer(isNew ? "Added." : "Probably in the filter already.");
-    onChange();
-    await load();
-  };
-  if (info === undefined) return <Problem text={action.problem} />;
-  const count = (field: string) => formatCount(Number(info.get(field)));
-  return (
-    <>
-      <dl class="facts">
-        <Fact name="Capacity">{count("Capacity")}</Fact>
-        <Fact name="Sub-filters">{count("Number of filters")}</Fact>
-        <Fact name="Expansion">
-          {info.get("Expansion rate") === null
-            ? "does not scale"
-            : count("Expansion rate")}
-        </Fact>
-      </dl>
-      <form
-        class="toolbar"
-        onSubmit={(event) => {
-          event.preventDefault();
-          action.run(check);
-        }}
-      >
-        <input
-          class="mono keys-search"
-          aria-label="Item"
-          placeholder="Item"
-          value={item}
-          onInput={(event) => {
-            setItem(event.currentTarget.value);
-            setAnswer("");
-          }}
-        />
-        <button type="submit" disabled={action.isRunning}>Check</button>
-        <button
-          type="button"
-          disabled={action.isRunning || session.isReadOnly}
-          onClick={() => action.run(add)}
-        >
-          Add item
-        </button>
-        <span role="status">{answer}</span>
-      </form>
-      <Problem text={action.problem} />
-    </>
-  );
-}
