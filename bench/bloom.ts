@@ -2,7 +2,7 @@
  * Measures Bloom filters, in alternating rounds:
  *
  *   deno run --allow-all bench/bloom.ts [--items N] [--requests N] [--rounds N]
- *     [--server PATH] [--reference PATH-OF-REDIS-8]
+ *     [--pipelines N,N] [--server PATH] [--reference PATH-OF-REDIS-8]
  *
  * Redis is measured too if `--reference` is given and AIKV_BENCH_REDISBLOOM is the path
  * of its `redisbloom.so`.
@@ -13,31 +13,22 @@
  * the error rate: -n ln p / (ln 2)² bits.
  */
 
-import { parseArgs } from "node:util";
-import { Redis } from "ioredis";
+import type { Redis } from "ioredis";
 import { loadKeys } from "./_loader.ts";
-import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
-import { type Figures, inTurn, Medians } from "./_rounds.ts";
+import {
+  countOnes,
+  ITEMS,
+  measureLoad,
+  measureSides,
+  PIPELINES,
+  type Rate,
+  requestsFor,
+  type Side,
+  WIDEST_RANGE,
+} from "./_probabilistic.ts";
+import { type Figures, inTurn } from "./_rounds.ts";
 
-const text = { type: "string" } as const;
-const { values } = parseArgs({
-  options: {
-    reference: text,
-    items: { ...text, default: "1000000" },
-    requests: { ...text, default: "200000" },
-    rounds: { ...text, default: "5" },
-    server: { ...text, default: DEFAULT_SERVER },
-  },
-});
-
-const ITEMS = Number(values.items);
 const ERROR_RATE = 0.01;
-const PIPELINES = [1, 16];
-/** A pipelined run is so many times longer than one without. */
-const PIPELINED_FACTOR = 5;
-const BATCH = 1000;
-/** The digits with which `redis-benchmark` replaces `__rand_int__`. */
-const DIGITS = 12;
 
 /** The arguments of `BF.RESERVE` after the error rate, by kind of filter. */
 const FILTERS: Readonly<Record<string, readonly (string | number)[]>> = {
@@ -45,24 +36,6 @@ const FILTERS: Readonly<Record<string, readonly (string | number)[]>> = {
   "scaling": [ITEMS],
   "scaling from 1/100": [Math.ceil(ITEMS / 100)],
 };
-
-/** Sends ITEMS items with a prefix in batches; returns how many were answered with 1. */
-async function countOnes(
-  client: Redis,
-  command: string,
-  prefix: string,
-): Promise<number> {
-  let ones = 0;
-  for (let first = 0; first < ITEMS; first += BATCH) {
-    const items = Array.from(
-      { length: Math.min(BATCH, ITEMS - first) },
-      (_, i) => prefix + String(first + i).padStart(DIGITS, "0"),
-    );
-    const replies = await client.call(command, "filter", ...items) as number[];
-    ones += replies.filter((reply) => reply === 1).length;
-  }
-  return ones;
-}
 
 async function reserve(
   client: Redis,
@@ -78,8 +51,8 @@ async function measureAccuracy(client: Redis): Promise<Figures> {
   const figures: Record<string, number> = {};
   for (const [name, options] of Object.entries(FILTERS)) {
     await reserve(client, "filter", options);
-    await countOnes(client, "BF.MADD", "in:");
-    const falsePositives = await countOnes(client, "BF.MEXISTS", "out:");
+    await countOnes(client, "BF.MADD filter", "in:");
+    const falsePositives = await countOnes(client, "BF.MEXISTS filter", "out:");
     const bytes = Number(await client.call("MEMORY", "USAGE", "filter"));
     figures[`${name}: error/asked`] = falsePositives / ITEMS / ERROR_RATE;
     figures[`${name}: memory/theory`] = bytes / theoryBytes;
@@ -87,50 +60,20 @@ async function measureAccuracy(client: Redis): Promise<Figures> {
   return figures;
 }
 
-/** One run of `redis-benchmark`, whose random numbers are below `range`. */
-async function runLoad(
-  server: BenchServer,
-  command: string,
-  range: number,
-  pipeline: number,
-  requests: number,
-): Promise<{ perSecond: number; cpuUs: number }> {
-  const beforeNs = server.cpuNs();
-  const { stdout } = await new Deno.Command("redis-benchmark", {
-    args: [
-      ...["-p", server.port, "-n", requests, "-r", range, "-P", pipeline],
-      ...["--csv", ...command.split(" ")],
-    ].map(String),
-    stderr: "inherit",
-  }).output();
-  const rate = /^"[^"]*","([0-9.]+)"/m.exec(new TextDecoder().decode(stdout));
-  if (rate === null) throw new Error(`redis-benchmark failed for ${command}`);
-  const cpuUs = (server.cpuNs() - beforeNs) / 1000 / requests;
-  return { perSecond: Number(rate[1]), cpuUs };
-}
-
 async function measureRates(
-  server: BenchServer,
-  client: Redis,
+  { client, round, server }: Side,
   pipeline: number,
-  round: number,
 ): Promise<Figures> {
-  const requests = Number(values.requests) *
-    (pipeline === 1 ? 1 : PIPELINED_FACTOR);
   const loads = [
     ["GET", "GET key:__rand_int__", ITEMS],
-    ["BF.ADD", "BF.ADD new in:__rand_int__", 2 ** 31 - 1],
+    ["BF.ADD", "BF.ADD new in:__rand_int__", WIDEST_RANGE],
     ["BF.EXISTS present", "BF.EXISTS filter in:__rand_int__", ITEMS],
     ["BF.EXISTS absent", "BF.EXISTS filter out:__rand_int__", ITEMS],
   ] as const;
-  const results = new Map<string, { perSecond: number; cpuUs: number }>();
+  const results = new Map<string, Rate>();
   for (const [name, command, range] of inTurn(loads, round)) {
-    await reserve(client, "new", [Math.max(ITEMS, 2 * requests)]);
-    await runLoad(server, command, range, pipeline, Math.ceil(requests / 4));
-    results.set(
-      name,
-      await runLoad(server, command, range, pipeline, requests),
-    );
+    await reserve(client, "new", [Math.max(ITEMS, 2 * requestsFor(pipeline))]);
+    results.set(name, await measureLoad(server, command, range, pipeline));
   }
   const getRate = results.get("GET")!.perSecond;
   return Object.fromEntries(loads.flatMap(([name]) => {
@@ -143,33 +86,18 @@ async function measureRates(
   }));
 }
 
-const modulePath = Deno.env.get("AIKV_BENCH_REDISBLOOM");
-const sides: [label: string, binary: string, options: string[]][] = [
-  ["AiKv", values.server, []],
-];
-if (values.reference !== undefined && modulePath !== undefined) {
-  sides.push(["Redis", values.reference, ["--loadmodule", modulePath]]);
-}
-
-const medians = new Medians();
-for (let round = 0; round < Number(values.rounds); round++) {
-  for (const [label, binary, options] of inTurn(sides, round)) {
-    await using server = await BenchServer.start(label, binary, options);
-    const client = new Redis({ host: "127.0.0.1", port: server.port });
-    try {
-      // The items are the same in every round, and so are these figures.
-      if (round === 0) medians.add(label, await measureAccuracy(client));
-      await reserve(client, "filter", FILTERS.scaling);
-      await countOnes(client, "BF.MADD", "in:");
-      using loader = await server.connect();
-      await loadKeys(loader, { keyCount: ITEMS, valueBytes: 3 });
-      for (const pipeline of PIPELINES) {
-        const figures = await measureRates(server, client, pipeline, round);
-        medians.add(`${label}, pipeline ${pipeline}`, figures);
-      }
-    } finally {
-      client.disconnect();
-    }
+await measureSides(async (side, medians) => {
+  const { client, label, round, server } = side;
+  // The items are the same in every round, and so are these figures.
+  if (round === 0) medians.add(label, await measureAccuracy(client));
+  await reserve(client, "filter", FILTERS.scaling);
+  await countOnes(client, "BF.MADD filter", "in:");
+  using loader = await server.connect();
+  await loadKeys(loader, { keyCount: ITEMS, valueBytes: 3 });
+  for (const pipeline of PIPELINES) {
+    medians.add(
+      `${label}, pipeline ${pipeline}`,
+      await measureRates(side, pipeline),
+    );
   }
-}
-medians.print();
+});
