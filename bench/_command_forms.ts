@@ -33,6 +33,8 @@ export const DATA_COMMANDS: readonly string[] = COMMANDS
 export const LEFT_OUT: Readonly<Record<string, string>> = {
   "bf.debug": "It is a debugging aid.",
   "bf.loadchunk": "It takes the output of BF.SCANDUMP, to restore a backup.",
+  "cf.debug": "It is a debugging aid.",
+  "cf.loadchunk": "It takes the output of CF.SCANDUMP, to restore a backup.",
   migrate: "It waits for a second server.",
   pfdebug: "It is a debugging aid.",
   pfselftest: "It is a debugging aid.",

@@ -1,4 +1,4 @@
-/** Forms of the commands that Redis has in modules: vector sets, JSON and Bloom filters. */
+/** Forms of the commands that Redis has in modules: vector sets, JSON and probabilistic types. */
 
 import {
   each,
@@ -110,9 +110,51 @@ const BLOOM: readonly Form[] = [
   ...forms(values(""), ["BF.RESERVE k:# 0.01 1000"], REBUILDS),
 ];
 
+const CUCKOO_FILTERS = small(
+  "",
+  "CF.RESERVE k:# 1000",
+  `CF.INSERT k:# ITEMS ${each("m:@", 16)}`,
+);
+const CUCKOO: readonly Form[] = [
+  ...forms(CUCKOO_FILTERS, [
+    "CF.EXISTS k:# m:@",
+    "CF.MEXISTS k:# m:1 m:5 other m:@",
+    "CF.COUNT k:# m:@",
+    "CF.INFO k:#",
+    "CF.SCANDUMP k:# 0",
+    "CF.COMPACT k:#",
+  ]),
+  ...forms(CUCKOO_FILTERS, [
+    "CF.ADD k:# new:@",
+    "CF.ADDNX k:# new:@",
+    "CF.INSERT k:# ITEMS a:@ b:@",
+    "CF.INSERTNX k:# ITEMS a:@ b:@",
+    "CF.DEL k:# m:@",
+  ], REBUILDS),
+  ...forms(values(""), ["CF.RESERVE k:# 1000"], REBUILDS),
+];
+
+const COUNT_MIN: readonly Form[] = [
+  ...forms(
+    small("", "CMS.INITBYDIM k:# 100 5", `CMS.INCRBY k:# ${each("m:@ 1", 16)}`),
+    [
+      "CMS.QUERY k:# m:@",
+      "CMS.INFO k:#",
+      "CMS.INCRBY k:# m:@ 1",
+      "CMS.MERGE k:# 1 k:#",
+    ],
+  ),
+  ...forms(values(""), [
+    "CMS.INITBYDIM k:# 100 5",
+    "CMS.INITBYPROB k:# 0.02 0.05",
+  ], REBUILDS),
+];
+
 /** The forms of this file. */
 export const MODULE_FORMS: readonly Form[] = [
   ...VECTOR_SET,
   ...JSON_FORMS,
   ...BLOOM,
+  ...CUCKOO,
+  ...COUNT_MIN,
 ];

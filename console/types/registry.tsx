@@ -6,6 +6,8 @@ import { DocumentValue } from "../screens/keys/document_value.tsx";
 import { StreamValue } from "../screens/keys/stream_value.tsx";
 import { StringText } from "../screens/keys/string_value.tsx";
 import { BLOOM } from "./bloom/mod.tsx";
+import { COUNT_MIN } from "./count_min/mod.tsx";
+import { CUCKOO } from "./cuckoo/mod.tsx";
 import type { KeyType } from "./key_type.ts";
 import { SUGGESTIONS } from "./suggestions/mod.tsx";
 
@@ -94,6 +96,8 @@ export const KEY_TYPES: readonly KeyType[] = [
   },
   BLOOM,
   SUGGESTIONS,
+  CUCKOO,
+  COUNT_MIN,
 ];
 
 /** The type with a name as TYPE replies it. */

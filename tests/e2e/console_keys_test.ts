@@ -377,3 +377,48 @@ browserTest(
       },
     ),
 );
+
+browserTest(
+  "items of a cuckoo filter are deleted, and those of a Count-Min sketch counted",
+  (browser) =>
+    withKeys(
+      browser,
+      (client) => client.call("SET", "other", "1"),
+      async (page, client) => {
+        const create = async (
+          name: string,
+          type: string,
+          inputs: Record<string, string>,
+        ) => {
+          await page.getByRole("button", { name: /^Add (a )?key/ }).click();
+          const dialog = page.getByRole("dialog");
+          await dialog.getByLabel("Name").fill(name);
+          await dialog.getByLabel("Type").selectOption(type);
+          for (const [label, text] of Object.entries(inputs)) {
+            await dialog.getByLabel(label).fill(text);
+          }
+          await dialog.getByRole("button", { name: "Add", exact: true })
+            .click();
+          await page.getByText(new RegExp(`^${type} · `)).waitFor();
+          await page.getByLabel("Item", { exact: true }).fill("ann");
+        };
+        const press = async (name: string, answer: string) => {
+          await page.getByRole("button", { name }).click();
+          await page.getByText(answer).waitFor();
+        };
+        await create("seen", "cuckoo filter", { Item: "ann" });
+        await press("Check", "Probably in the filter.");
+        await press("Delete item", "Deleted once.");
+        await press("Check", "Not in the filter.");
+        await press("Add item", "Added.");
+        assert.equal(await client.call("CF.COUNT", "seen", "ann"), 1);
+        await create("visits", "Count-Min sketch", {
+          Width: "100",
+          Depth: "5",
+        });
+        await press("Estimate", "The count is at most 0.");
+        await press("Increment", "The count is at most 1.");
+        assert.deepEqual(await client.call("CMS.QUERY", "visits", "ann"), [1]);
+      },
+    ),
+);

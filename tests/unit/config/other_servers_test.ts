@@ -48,7 +48,7 @@ Deno.test("the modules of Redis 8 and their options are reported, and survive a 
   loadText(config, text);
   assert.equal(logged.filter((one) => / is not loaded: /.test(one)).length, 4);
   assert.deepEqual(config.ineffective().map(({ name }) => name), [
-    "search-_numeric-compress ts-compaction-policy cf-bucket-size",
+    "search-_numeric-compress ts-compaction-policy",
   ]);
   assert(rewriteContent(text, config).startsWith(text));
 });

@@ -365,7 +365,7 @@ Deno.test("data that modules keep beside values is skipped", async () => {
 
 /** Version, what stands before the key and behind it, and the error. */
 const UNSUPPORTED: readonly (readonly [number, Bytes, Bytes, string])[] = [
-  [14, [7], moduleData("MBbloomCF", 4), "(type 'MBbloomCF', encoding 4)"],
+  [14, [7], moduleData("MBbloomCF", 5), "(type 'MBbloomCF', encoding 5)"],
   [14, [7], moduleData("MBbloom--", 5), "(type 'MBbloom--', encoding 5)"],
   [14, [7], json(5, stringPart("1")), "(type 'ReJSON-RL', encoding 5)"],
   [14, [...keyMetadata("KMT1", false), 0], [0], "(class 'KMT1')"],
