@@ -1,0 +1,90 @@
+/** The primitives of the `TOPK.*` commands. */
+import { collectionStore } from "../../keyspace/collection";
+import { ENCODING_RAW } from "../../keyspace/entry";
+import { touched } from "../../keyspace/touched";
+import { undoFree } from "../../keyspace/undo";
+import { argLength, argPtr } from "../../resp/frame";
+import { bytesFor, itemData, itemLength, slotAt, topKOf } from "./layout";
+import { sketchAdd, sketchCount, sketchFree, sketchHas, sketchNew } from "./sketch";
+import { TYPE_TOP_K } from "./tag";
+
+export { topKTotal } from "./sketch";
+
+/** Creates an empty sketch under the absent key at argument 1; false when out of memory. */
+export function topKCreate(db: u32, k: u32, width: u32, depth: u32, decay: f64): bool {
+  const sketch = sketchNew(k, width, depth, decay);
+  if (!sketch) return false;
+  const value = changetype<u32>(sketch);
+  if (collectionStore(db, argPtr(1), argLength(1), TYPE_TOP_K, ENCODING_RAW, value) != 0) return true;
+  sketchFree(sketch);
+  return false;
+}
+
+/** The size of an empty sketch with dimensions within the limits. */
+export function topKBytes(k: u32, width: u32, depth: u32): u32 {
+  return bytesFor(k, width, depth);
+}
+
+/** Counts the item at an argument. Returns TOP_K_*, or an item for `topKItemFree`. `topKTouch` must follow. */
+export function topKAdd(entry: u32, argument: u32, increment: u32): u32 {
+  return sketchAdd(topKOf(entry), argPtr(argument), argLength(argument), increment);
+}
+
+/** Reports a write to a sketch. */
+export function topKTouch(db: u32, entry: u32): void {
+  touched(db, entry, 1);
+}
+
+/** Frees the item that the last addition expelled. */
+export function topKItemFree(item: u32): void {
+  undoFree(item);
+}
+
+export function topKItemData(item: u32): u32 {
+  return itemData(item);
+}
+
+export function topKItemLength(item: u32): u32 {
+  return itemLength(item);
+}
+
+/** Whether the item at an argument is in the heap. */
+export function topKHas(entry: u32, argument: u32): bool {
+  return sketchHas(topKOf(entry), argPtr(argument), argLength(argument));
+}
+
+/** The estimated count of the item at an argument. */
+export function topKCount(entry: u32, argument: u32): f64 {
+  return <f64>sketchCount(topKOf(entry), argPtr(argument), argLength(argument));
+}
+
+/** The item in a slot of the heap, or 0. */
+export function topKSlotItem(entry: u32, index: u32): u32 {
+  return slotAt(topKOf(entry), index).item;
+}
+
+export function topKSlotCount(entry: u32, index: u32): f64 {
+  return <f64>slotAt(topKOf(entry), index).count;
+}
+
+export function topKSlots(entry: u32): u32 {
+  return topKOf(entry).k;
+}
+
+export function topKWidth(entry: u32): u32 {
+  return topKOf(entry).width;
+}
+
+export function topKDepth(entry: u32): u32 {
+  return topKOf(entry).depth;
+}
+
+export function topKDecay(entry: u32): f64 {
+  return topKOf(entry).decay;
+}
+
+/** The size of a sketch with its items. */
+export function topKSize(entry: u32): f64 {
+  const sketch = topKOf(entry);
+  return <f64>(sketch.itemBytes + bytesFor(sketch.k, sketch.width, sketch.depth));
+}

@@ -1,0 +1,41 @@
+/** The min-heap of the items with the highest counts. */
+import { put32, put64 } from "../../keyspace/undo";
+import { itemData, itemLength, Slot, SLOT_BYTES, slotAt, TopK } from "./layout";
+
+export const NOT_IN_HEAP: i32 = -1;
+/** The undo records of `siftDown`: two for each of at most 20 levels. */
+export const SIFT_RECORDS: u32 = 40;
+
+/** The index of an item's slot, or NOT_IN_HEAP. Frequent items are near the end. */
+export function findSlot(sketch: TopK, fingerprint: u32, data: u32, length: u32): i32 {
+  const slots = changetype<u32>(slotAt(sketch, 0));
+  for (let index = <i32>sketch.k - 1; index >= 0; index--) {
+    const slot = changetype<Slot>(slots + <u32>index * SLOT_BYTES);
+    if (slot.fingerprint != fingerprint || slot.item == 0 || itemLength(slot.item) != length) continue;
+    if (memory.compare(itemData(slot.item), data, length) == 0) return index;
+  }
+  return NOT_IN_HEAP;
+}
+
+// @ts-ignore: decorator
+@inline
+function putSlot(slot: Slot, fingerprint: u32, count: u32, item: u32): void {
+  put64(changetype<u32>(slot), <u64>count << 32 | <u64>fingerprint);
+  put32(changetype<u32>(slot) + <u32>offsetof<Slot>("item"), item);
+}
+
+/**
+ * Overwrites the slot at `start`, and moves it down to its place. Ties decide which item is
+ * expelled next: as in Redis, a slot passes an equal count on its first step only.
+ */
+export function siftDown(sketch: TopK, start: u32, fingerprint: u32, count: u32, item: u32): void {
+  let hole = start;
+  for (let index: u32 = 2 * hole + 1; index < sketch.k; index = 2 * hole + 1) {
+    if (index + 1 < sketch.k && slotAt(sketch, index + 1).count < slotAt(sketch, index).count) index++;
+    const child = slotAt(sketch, index);
+    if (child.count > count || child.count == count && hole != start) break;
+    putSlot(slotAt(sketch, hole), child.fingerprint, child.count, child.item);
+    hole = index;
+  }
+  putSlot(slotAt(sketch, hole), fingerprint, count, item);
+}
