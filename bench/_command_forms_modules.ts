@@ -150,6 +150,48 @@ const COUNT_MIN: readonly Form[] = [
   ], REBUILDS),
 ];
 
+const TOP_K: readonly Form[] = [
+  ...forms(
+    small(
+      "",
+      "TOPK.RESERVE k:# 10 100 5 0.9",
+      `TOPK.ADD k:# ${each("m:@", 16)}`,
+    ),
+    [
+      "TOPK.QUERY k:# m:@",
+      "TOPK.COUNT k:# m:@",
+      "TOPK.LIST k:# WITHCOUNT",
+      "TOPK.INFO k:#",
+      "TOPK.ADD k:# m:@",
+      "TOPK.INCRBY k:# m:@ 5",
+    ],
+  ),
+  ...forms(values(""), ["TOPK.RESERVE k:# 10"], REBUILDS),
+];
+
+const DIGESTS = small(
+  "",
+  "TDIGEST.CREATE k:#",
+  `TDIGEST.ADD k:# ${each("@", 16)}`,
+);
+const T_DIGEST: readonly Form[] = [
+  ...forms(DIGESTS, [
+    "TDIGEST.QUANTILE k:# 0.5 0.99",
+    "TDIGEST.CDF k:# @",
+    "TDIGEST.RANK k:# @",
+    "TDIGEST.REVRANK k:# @",
+    "TDIGEST.BYRANK k:# 3",
+    "TDIGEST.BYREVRANK k:# 3",
+    "TDIGEST.TRIMMED_MEAN k:# 0.1 0.9",
+    "TDIGEST.MIN k:#",
+    "TDIGEST.MAX k:#",
+    "TDIGEST.INFO k:#",
+    "TDIGEST.MERGE k:# 1 k:# OVERRIDE",
+  ]),
+  ...forms(DIGESTS, ["TDIGEST.ADD k:# @", "TDIGEST.RESET k:#"], REBUILDS),
+  ...forms(values(""), ["TDIGEST.CREATE k:#"], REBUILDS),
+];
+
 /** The forms of this file. */
 export const MODULE_FORMS: readonly Form[] = [
   ...VECTOR_SET,
@@ -157,4 +199,6 @@ export const MODULE_FORMS: readonly Form[] = [
   ...BLOOM,
   ...CUCKOO,
   ...COUNT_MIN,
+  ...TOP_K,
+  ...T_DIGEST,
 ];

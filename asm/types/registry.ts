@@ -12,6 +12,8 @@ import { registerBloom } from "./bloom/operations";
 import { registerSuggestions } from "./suggestions/operations";
 import { registerCuckoo } from "./cuckoo/operations";
 import { registerCountMin } from "./count_min/operations";
+import { registerTopK } from "./top_k/operations";
+import { registerTDigest } from "./t_digest/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -26,6 +28,8 @@ export * from "./bloom/exports";
 export * from "./suggestions/exports";
 export * from "./cuckoo/exports";
 export * from "./count_min/exports";
+export * from "./top_k/exports";
+export * from "./t_digest/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -41,3 +45,5 @@ registerBloom();
 registerSuggestions();
 registerCuckoo();
 registerCountMin();
+registerTopK();
+registerTDigest();

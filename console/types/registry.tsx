@@ -10,6 +10,8 @@ import { COUNT_MIN } from "./count_min/mod.tsx";
 import { CUCKOO } from "./cuckoo/mod.tsx";
 import type { KeyType } from "./key_type.ts";
 import { SUGGESTIONS } from "./suggestions/mod.tsx";
+import { T_DIGEST } from "./t_digest/mod.tsx";
+import { TOP_K } from "./top_k/mod.tsx";
 
 function tableOf(type: CollectionType): KeyType["View"] {
   return (props) => <CollectionValue {...props} type={type} />;
@@ -98,6 +100,8 @@ export const KEY_TYPES: readonly KeyType[] = [
   SUGGESTIONS,
   CUCKOO,
   COUNT_MIN,
+  TOP_K,
+  T_DIGEST,
 ];
 
 /** The type with a name as TYPE replies it. */

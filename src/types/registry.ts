@@ -12,6 +12,8 @@ import { SET } from "./set/mod.ts";
 import { STREAM } from "./stream/mod.ts";
 import { STRING } from "./string/mod.ts";
 import { SUGGESTIONS } from "./suggestions/mod.ts";
+import { T_DIGEST } from "./t_digest/mod.ts";
+import { TOP_K } from "./top_k/mod.ts";
 import { VECTOR_SET } from "./vector_set/mod.ts";
 import { ZSET } from "./zset/mod.ts";
 
@@ -30,4 +32,6 @@ export const DATA_TYPES: readonly DataType[] = [
   SUGGESTIONS,
   CUCKOO,
   COUNT_MIN,
+  TOP_K,
+  T_DIGEST,
 ];

@@ -422,3 +422,36 @@ browserTest(
       },
     ),
 );
+
+browserTest(
+  "a Top-K sketch and a t-digest are made, added to and shown",
+  (browser) =>
+    withKeys(
+      browser,
+      (client) => client.call("SET", "other", "1"),
+      async (page, client) => {
+        const types = [
+          ["Top-K sketch", "Number of top items", "Item", "Top items"],
+          ["t-digest", "Compression", "Observation", "Quantiles"],
+        ];
+        for (const [type, parameter, input, table] of types) {
+          await page.getByRole("button", { name: /^Add (a )?key/ }).click();
+          const dialog = page.getByRole("dialog");
+          await dialog.getByLabel("Name").fill(type);
+          await dialog.getByLabel("Type").selectOption(type);
+          await dialog.getByLabel(parameter).fill("20");
+          await dialog.getByRole("button", { name: "Add", exact: true })
+            .click();
+          await page.getByLabel(input, { exact: true }).fill("42.5");
+          await page.getByRole("button", { name: `Add ${input}` }).click();
+          await page.getByRole("table", { name: table }).getByRole("cell", {
+            name: "42.5",
+          }).first().waitFor();
+        }
+        assert.deepEqual(
+          await client.call("TOPK.COUNT", "Top-K sketch", "42.5"),
+          [1],
+        );
+      },
+    ),
+);

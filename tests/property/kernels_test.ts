@@ -468,7 +468,7 @@ async function compare(
   const names = [...open.server.server.core.kernels.keys()];
   assert.deepEqual(
     open.ranInLane,
-    names.filter((name) => !/^(bf|cf|cms)\./.test(name)),
+    names.filter((name) => !/^(bf|cf|cms|topk|tdigest)\./.test(name)),
   );
   assert.deepEqual(closed.ranInLane, []);
   const digest = ["DEBUG DIGEST"];

@@ -39,8 +39,7 @@ Deno.test("@json is the category of the JSON commands", () => {
 });
 
 Deno.test("rules for commands of other servers change nothing, and are kept", () => {
-  const rules =
-    "-ft.add +ft.debug|help -_ft.debug +@timeseries -ts.add +@topk -topk.add +@tdigest -tdigest.add";
+  const rules = "-ft.add +ft.debug|help -_ft.debug +@timeseries -ts.add";
   assert.deepEqual(allowedBy(`+get ${rules}`), ["get"]);
   assert.deepEqual(allowedBy(`+@all ${rules}`), allowedBy("+@all"));
   const users = new Users(wholeContext());

@@ -26,6 +26,8 @@ const STAY_WHOLE = [
   "suggestions",
   "cuckoo",
   "count_min",
+  "top_k",
+  "t_digest",
 ];
 const FAILURE = "ERR the page is unreadable";
 

@@ -16,6 +16,8 @@ const STAY_WHOLE = [
   "suggestions",
   "cuckoo",
   "count_min",
+  "top_k",
+  "t_digest",
 ];
 
 /** A node with the samples of a type, of which the large ones are paged. */
