@@ -10,6 +10,10 @@ import { registerArray } from "./array/operations";
 import { registerVectorSet } from "./vector_set/operations";
 import { registerBloom } from "./bloom/operations";
 import { registerSuggestions } from "./suggestions/operations";
+import { registerCuckoo } from "./cuckoo/operations";
+import { registerCountMin } from "./count_min/operations";
+import { registerTopK } from "./top_k/operations";
+import { registerTDigest } from "./t_digest/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -22,6 +26,10 @@ export * from "./array/exports";
 export * from "./vector_set/exports";
 export * from "./bloom/exports";
 export * from "./suggestions/exports";
+export * from "./cuckoo/exports";
+export * from "./count_min/exports";
+export * from "./top_k/exports";
+export * from "./t_digest/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -35,3 +43,7 @@ registerArray();
 registerVectorSet();
 registerBloom();
 registerSuggestions();
+registerCuckoo();
+registerCountMin();
+registerTopK();
+registerTDigest();

@@ -6,8 +6,12 @@ import { DocumentValue } from "../screens/keys/document_value.tsx";
 import { StreamValue } from "../screens/keys/stream_value.tsx";
 import { StringText } from "../screens/keys/string_value.tsx";
 import { BLOOM } from "./bloom/mod.tsx";
+import { COUNT_MIN } from "./count_min/mod.tsx";
+import { CUCKOO } from "./cuckoo/mod.tsx";
 import type { KeyType } from "./key_type.ts";
 import { SUGGESTIONS } from "./suggestions/mod.tsx";
+import { T_DIGEST } from "./t_digest/mod.tsx";
+import { TOP_K } from "./top_k/mod.tsx";
 
 function tableOf(type: CollectionType): KeyType["View"] {
   return (props) => <CollectionValue {...props} type={type} />;
@@ -94,6 +98,10 @@ export const KEY_TYPES: readonly KeyType[] = [
   },
   BLOOM,
   SUGGESTIONS,
+  CUCKOO,
+  COUNT_MIN,
+  TOP_K,
+  T_DIGEST,
 ];
 
 /** The type with a name as TYPE replies it. */

@@ -3,6 +3,8 @@
 import type { DataType } from "./data_type.ts";
 import { ARRAY } from "./array/mod.ts";
 import { BLOOM } from "./bloom/mod.ts";
+import { COUNT_MIN } from "./count_min/mod.ts";
+import { CUCKOO } from "./cuckoo/mod.ts";
 import { HASH } from "./hash/mod.ts";
 import { JSON_DOCUMENT } from "./json/mod.ts";
 import { LIST } from "./list/mod.ts";
@@ -10,6 +12,8 @@ import { SET } from "./set/mod.ts";
 import { STREAM } from "./stream/mod.ts";
 import { STRING } from "./string/mod.ts";
 import { SUGGESTIONS } from "./suggestions/mod.ts";
+import { T_DIGEST } from "./t_digest/mod.ts";
+import { TOP_K } from "./top_k/mod.ts";
 import { VECTOR_SET } from "./vector_set/mod.ts";
 import { ZSET } from "./zset/mod.ts";
 
@@ -26,4 +30,8 @@ export const DATA_TYPES: readonly DataType[] = [
   VECTOR_SET,
   BLOOM,
   SUGGESTIONS,
+  CUCKOO,
+  COUNT_MIN,
+  TOP_K,
+  T_DIGEST,
 ];
