@@ -74,6 +74,15 @@ export function touched(db: u32, entry: u32, changes: u32): void {
   if (listening) noteOver(db, entry, entry);
 }
 
+/** `touched` for a change to a part of the value that no key observer reads. */
+// @ts-ignore: decorator
+@inline
+export function touchedUnobserved(db: u32, entry: u32, changes: u32): void {
+  dirty += <f64>changes;
+  changed(db, entry);
+  if (listening & TOUCHED) noteKey(db, entryKey(entry), entryKeyLength(entry));
+}
+
 /** `touched`, as one change, of an entry that replaces `old`, which may have another type. */
 // @ts-ignore: decorator
 @inline
