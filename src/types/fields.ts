@@ -1,5 +1,6 @@
 /** The interface through which an index reads values, whatever their type. */
 
+import { ClientError } from "../base/client_error.ts";
 import type { Core } from "../core/mod.ts";
 import type { JsonDocuments } from "./json/documents/mod.ts";
 
@@ -32,6 +33,6 @@ export type FieldReader = (stores: ValueStores, entry: number) => FieldValue[];
 export type FieldCompiler = (selector: string) => FieldReader;
 
 /** A selector is invalid, or too expensive for a value. The message is the error for a client. */
-export class FieldError extends Error {
+export class FieldError extends ClientError {
   override readonly name = "FieldError";
 }

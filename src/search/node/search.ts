@@ -2,6 +2,10 @@
 
 import { READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
+import type {
+  ShardsNode,
+  ShardsParts,
+} from "../../cluster/queries/shard_queries.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Call } from "../../commands/call.ts";
 import type {
@@ -39,7 +43,7 @@ import { ClusterCatalog, type ClusterNodeParts } from "./cluster_catalog.ts";
 import { deleteKeys } from "./delete_keys.ts";
 import { Indexes, type IndexesParts } from "./indexes.ts";
 import { INDEXED_DB } from "./live_index.ts";
-import { Shards, type ShardsNode, type ShardsParts } from "./shards.ts";
+import { Shards } from "./shards.ts";
 import { type DriverParts, WorkDriver } from "./work_driver.ts";
 
 /** Parts of the server that search uses. */
@@ -156,7 +160,7 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
 
   keyFilter(call: Call): ((key: string) => boolean) | undefined {
     const isReadable = readableKeys(call);
-    const isServed = this.#shards?.keyFilter();
+    const isServed = this.#shards?.keyFilter(INDEXED_DB);
     if (isReadable === undefined) return isServed;
     return (key) => isReadable(key) && isServed?.(key) !== false;
   }
@@ -170,7 +174,7 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     new WorkDriver(this.#parts, index, work, {
       ...options,
       waitsForBackfill: this.options.searchOnTimeout === "fail",
-      check: this.#shards?.checker(options.scope),
+      check: this.#shards?.checker(INDEXED_DB, options.scope),
     }).start(call);
   }
 

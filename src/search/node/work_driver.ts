@@ -2,6 +2,7 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
+import { TIMED_OUT } from "../../cluster/queries/shard_queries.ts";
 import type { Call } from "../../commands/call.ts";
 import type {
   SearchIndex,
@@ -15,7 +16,6 @@ import {
 import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import type { Work } from "../model/work.ts";
 
-export const TIMED_OUT = "Timeout limit was reached";
 /** How long a query that may return partial results waits for a backfill. */
 const BACKFILL_WAIT_MS = 100;
 const DROPPED = "The index was dropped before the query could be executed";
