@@ -37,6 +37,7 @@ import { CommandStats, ServerStats } from "../monitoring/stats/stats.ts";
 import { WallClock } from "../monitoring/stats/wall_clock.ts";
 import { Notifications, PubSub } from "../pubsub/mod.ts";
 import { BlockedKeys } from "./changes/blocking.ts";
+import { LabelIndexes } from "../types/time_series/multi/node/label_indexes.ts";
 import { Observers } from "./changes/observers/mod.ts";
 import { Outcomes } from "./changes/outcomes.ts";
 import { TouchedKeys } from "./changes/touched.ts";
@@ -181,6 +182,7 @@ export class Server implements Services, ServerFigures {
   readonly tracking: Tracking;
   readonly observers: Observers = new Observers(this);
   readonly search: Search;
+  readonly seriesFinder: LabelIndexes = new LabelIndexes(this);
 
   // Durability.
   readonly replyGate: ReplyGate;

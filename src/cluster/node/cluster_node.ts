@@ -68,6 +68,7 @@ import {
   type TransactionsServer,
 } from "../transactions/node/transactions.ts";
 import type { Search } from "../../search/node/search.ts";
+import type { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
 import { StrayKeys } from "./stray_keys.ts";
 import { ViewKeeper } from "./view_keeper.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
@@ -85,6 +86,7 @@ interface OwnParts extends UnfinishedParts {
   readonly scripting: NodeShardParts["scripting"];
   readonly ledger: NodeShardParts["ledger"];
   readonly search: Search;
+  readonly seriesFinder: LabelIndexes;
   readonly access: ForwardingParts["access"] & StandInParts["access"];
   readonly clients: StandInParts["clients"];
   readonly executor: UnfinishedParts["executor"] & ForwardingParts["executor"];
@@ -368,6 +370,7 @@ export class ClusterNode implements ClusterControl {
       isMigrating: () => !this.moves.tasks.every(hasEnded),
     });
     parts.search.joinCluster(this.#keeper, this, shard);
+    parts.seriesFinder.joinCluster(() => this.view, this.forwarding, shard);
   }
 
   /** In an outage of the shard: the error for commands that would be held up. */

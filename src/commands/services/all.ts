@@ -8,6 +8,7 @@ import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
 import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { SeriesFinder } from "../../types/time_series/multi/finder.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
 import type { CommandLogs } from "../../monitoring/stats/command_log.ts";
 import type { KeySizes } from "../../monitoring/stats/key_sizes.ts";
@@ -61,6 +62,7 @@ export interface Services<Call> {
   readonly tracking: TrackingControl;
   readonly observers: ObserverControl;
   readonly search: SearchControl<Call>;
+  readonly seriesFinder: SeriesFinder<Call>;
   readonly executor: Executor;
   readonly access: AccessControl;
   readonly scripting: ScriptControl<Call>;

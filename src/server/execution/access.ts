@@ -53,7 +53,12 @@ import type { Logs } from "../../monitoring/log/log.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Connection } from "../clients/connection.ts";
 
-const SHARD_COMMANDS = new Set(["ft._shard", "ft._inspect", "ft._spellcheck"]);
+const SHARD_COMMANDS = new Set([
+  "ft._shard",
+  "ft._inspect",
+  "ft._spellcheck",
+  "ts._shard",
+]);
 
 /** Why a user may not run a command, without a code. */
 function reasonText(user: User, entry: CommandEntry, denial: Denial): string {

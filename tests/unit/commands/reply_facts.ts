@@ -76,6 +76,6 @@ export function checkServer(
 }
 
 /** The parts of a reply, but for the lengths of strings. */
-function words(reply: string): string {
+export function words(reply: string): string {
   return reply.replace(/\$\d+\r\n/g, "").trimEnd().split("\r\n").join(" ");
 }

@@ -1,0 +1,116 @@
+/** The commands that select series by their labels. */
+
+import { withClientErrors } from "../../../base/client_error.ts";
+import {
+  type ArgumentSpec,
+  block,
+  type CommandSpec,
+  double,
+  integer,
+  MULTIPLE,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import { queryHandler, SHARD_COMMAND, shardHandler } from "./execute.ts";
+import { REDUCERS } from "./reduce.ts";
+
+const QUERYING = {
+  since: "1.0.0",
+  group: "timeseries",
+  flags: ["readonly"],
+  handler: withClientErrors(queryHandler),
+} as const;
+
+const LATEST = token("latest", "LATEST", OPTIONAL);
+const SHOWN_LABELS = oneOf("labels", [
+  token("withlabels", "WITHLABELS"),
+  string("label", { token: "SELECTED_LABELS", multiple: true }),
+], OPTIONAL);
+const FILTER = string("filterExpr", { token: "FILTER", multiple: true });
+
+const RANGE_ARGUMENTS: readonly ArgumentSpec[] = [
+  string("fromTimestamp"),
+  string("toTimestamp"),
+  LATEST,
+  integer("timestamp", {
+    token: "FILTER_BY_TS",
+    multiple: true,
+    optional: true,
+  }),
+  block("values", [double("min"), double("max")], {
+    token: "FILTER_BY_VALUE",
+    optional: true,
+  }),
+  SHOWN_LABELS,
+  integer("count", { token: "COUNT", optional: true }),
+  block("aggregation", [
+    string("align", { token: "ALIGN", optional: true }),
+    string("aggregators", { token: "AGGREGATION" }),
+    integer("bucketDuration"),
+    string("bt", { token: "BUCKETTIMESTAMP", optional: true }),
+    token("empty", "EMPTY", OPTIONAL),
+  ], OPTIONAL),
+  FILTER,
+  block("groupby", [
+    string("label", { token: "GROUPBY" }),
+    oneOf("reducer", REDUCERS.map((name) => token(name, name.toUpperCase())), {
+      token: "REDUCE",
+    }),
+  ], OPTIONAL),
+];
+
+const RANGE_COMPLEXITY =
+  "O(N log N + M) where N is the number of matching series and M the number of samples read";
+
+/** `TS.MGET`, `TS.MRANGE`, `TS.MREVRANGE`, `TS.QUERYINDEX`, and their part on one shard. */
+export const MULTI_COMMANDS: readonly CommandSpec[] = [
+  {
+    ...QUERYING,
+    name: "ts.mget",
+    summary:
+      "Returns the last sample of each time series that matches a filter.",
+    complexity: "O(N log N) where N is the number of matching series",
+    arity: -3,
+    arguments: [LATEST, SHOWN_LABELS, FILTER],
+  },
+  {
+    ...QUERYING,
+    name: "ts.mrange",
+    summary:
+      "Returns a range of samples from each time series that matches a filter.",
+    complexity: RANGE_COMPLEXITY,
+    arity: -4,
+    arguments: RANGE_ARGUMENTS,
+  },
+  {
+    ...QUERYING,
+    name: "ts.mrevrange",
+    since: "1.4.0",
+    summary:
+      "Returns a range of samples, newest first, from each time series that matches a filter.",
+    complexity: RANGE_COMPLEXITY,
+    arity: -4,
+    arguments: RANGE_ARGUMENTS,
+  },
+  {
+    ...QUERYING,
+    name: "ts.queryindex",
+    summary: "Returns the keys of the time series that match a filter.",
+    complexity: "O(N log N) where N is the number of matching series",
+    arity: -2,
+    arguments: [string("filterExpr", MULTIPLE)],
+  },
+  {
+    ...QUERYING,
+    name: SHARD_COMMAND,
+    since: "8.0.0",
+    summary:
+      "An internal command that runs one shard's part of a query by labels.",
+    complexity: RANGE_COMPLEXITY,
+    arity: -4,
+    docFlags: ["syscmd"],
+    handler: withClientErrors(shardHandler),
+  },
+];

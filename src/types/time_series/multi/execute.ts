@@ -1,0 +1,178 @@
+/**
+ * Executes a query over several series, on this node or on all shards of a cluster. A
+ * shard parses the same arguments again, and replies in the form of results.ts.
+ */
+
+import { READ } from "../../../acl/mod.ts";
+import { ClientError } from "../../../base/client_error.ts";
+import type { Call } from "../../../commands/call.ts";
+import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
+import {
+  lastSample,
+  readRange,
+  replyRange,
+  replySample,
+  type Samples,
+} from "../samples.ts";
+import type { IndexedSeries } from "./finder.ts";
+import {
+  type LastQuery,
+  parseQuery,
+  type Query,
+  type RangeQuery,
+  textsOf,
+} from "./query.ts";
+import {
+  groupOf,
+  replyEach,
+  replyKeys,
+  replyResults,
+  replySeriesHead,
+} from "./replies.ts";
+import {
+  checkCollected,
+  encodeResults,
+  mergeResults,
+  NO_SAMPLES,
+  type SeriesResult,
+} from "./results.ts";
+
+export const SHARD_COMMAND = "ts._shard";
+
+/** What a series counts towards the limit of a query, besides its key, labels and samples. */
+const RESULT_BYTES = 256;
+
+const UNREADABLE =
+  "NOPERM TSDB: current user doesn't have read permission to one or more keys that match the specified filter";
+
+/** The handler of `TS.MGET`, `TS.MRANGE`, `TS.MREVRANGE` and `TS.QUERYINDEX`. */
+export function queryHandler(call: Call): void {
+  const { seriesFinder } = call.services;
+  const name = call.entry.fullName;
+  const query = parseQuery(call, name, 1);
+  if (seriesFinder.spansShards) {
+    const args = [name, ...textsOf(call, 1, call.argc)];
+    return seriesFinder.askShards(
+      call,
+      SHARD_COMMAND,
+      args,
+      (call, replies) => replyResults(call, query, mergeResults(replies)),
+    );
+  }
+  seriesFinder.find(call, query.filter, undefined, (call, matches) => {
+    const found = visible(call, name, query, matches);
+    if (query.kind === "keys") replyKeys(call, found);
+    else if (query.kind === "range" && query.grouping !== undefined) {
+      replyResults(call, query, collect(call, query, found));
+    } else replyFromKeys(call, query, found);
+  });
+}
+
+/** The handler of `TS._SHARD scope command argument…`. */
+export function shardHandler(call: Call): void {
+  const { cluster, seriesFinder } = call.services;
+  if (cluster === undefined) {
+    throw new ClientError("ERR TS._SHARD is for the nodes of a cluster");
+  }
+  const name = call.argWord(2);
+  const query = parseQuery(call, name, 3);
+  seriesFinder.find(call, query.filter, call.argText(1), (call, matches) => {
+    const found = visible(call, name, query, matches);
+    call.reply.bytes(encodeResults(collect(call, query, found)));
+  });
+}
+
+/** Leaves out expired keys, and checks the client's permissions. Like `KEYS`, listing names needs none. */
+function visible(
+  call: Call,
+  name: string,
+  query: Query,
+  matches: readonly IndexedSeries[],
+): IndexedSeries[] {
+  const { client, core, db, keyspace, services: { access, table } } = call;
+  const found = matches.filter(({ key, mayExpire }) =>
+    !mayExpire ||
+    keyspace.peek(db, keyspace.need(core.putText(key)), key.length) !== 0
+  );
+  if (query.kind === "keys" || client.user.runsEverything) return found;
+  const entry = table.entries.find(({ fullName }) => fullName === name)!;
+  const isReadable = access.usableKeys(client, entry, READ);
+  if (isReadable !== undefined && !found.every(({ key }) => isReadable(key))) {
+    throw new ClientError(UNREADABLE);
+  }
+  return found;
+}
+
+/** The entry of a series, or 0 if it is gone. */
+function lookup({ core, db, keyspace, x }: Call, key: string): number {
+  const entry = keyspace.lookupRead(
+    db,
+    keyspace.need(core.putText(key)),
+    key.length,
+  );
+  return entry !== 0 && x.entryType(entry) === TYPE_TIME_SERIES ? entry : 0;
+}
+
+/** Writes each series straight from the core, without a copy of its samples. */
+function replyFromKeys(
+  call: Call,
+  query: LastQuery | RangeQuery,
+  found: readonly IndexedSeries[],
+): void {
+  replyEach(call, found, (series) => {
+    const entry = lookup(call, series.key);
+    if (entry === 0) return false;
+    replySeriesHead(call, query, series);
+    if (query.kind === "last") {
+      replySample(call, lastSample(call, entry, query.isLatest));
+    } else replyRange(call, entry, query.options, query.isReverse);
+  });
+}
+
+function samplesOf(
+  call: Call,
+  query: LastQuery | RangeQuery,
+  entry: number,
+): Samples {
+  if (query.kind === "range") {
+    return readRange(call, entry, query.options, query.isReverse);
+  }
+  const sample = lastSample(call, entry, query.isLatest);
+  return sample === undefined ? NO_SAMPLES : {
+    timestamps: BigInt64Array.of(sample.timestamp),
+    values: Float64Array.of(sample.value),
+    width: 1,
+  };
+}
+
+/** Copies what the reply needs of each series. Throws `ClientError` if that is too much. */
+function collect(
+  call: Call,
+  query: Query,
+  found: readonly IndexedSeries[],
+): SeriesResult[] {
+  const grouping = query.kind === "range" ? query.grouping : undefined;
+  const needsLabels = query.kind !== "keys" &&
+    (grouping !== undefined || query.shown === "all" || query.shown.length > 0);
+  const results: SeriesResult[] = [];
+  let bytes = 0;
+  for (const series of found) {
+    if (grouping !== undefined && groupOf(series, grouping) === undefined) {
+      continue;
+    }
+    const { key } = series;
+    let samples = NO_SAMPLES;
+    if (query.kind !== "keys") {
+      const entry = lookup(call, key);
+      if (entry === 0) continue;
+      samples = samplesOf(call, query, entry);
+    }
+    const labels = needsLabels ? series.labels : [];
+    bytes += RESULT_BYTES + key.length + samples.timestamps.byteLength +
+      samples.values.byteLength;
+    for (const [name, value] of labels) bytes += name.length + value.length;
+    checkCollected(bytes);
+    results.push({ key, labels, samples });
+  }
+  return results;
+}
