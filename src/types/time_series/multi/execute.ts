@@ -62,10 +62,15 @@ export function queryHandler(call: Call): void {
   seriesFinder.find(call, query.filter, undefined, (call, matches) => {
     const found = visible(call, name, query, matches);
     if (query.kind === "keys") replyKeys(call, found);
-    else if (query.kind === "range" && query.grouping !== undefined) {
+    else if (query.kind === "range" && needsCopies(query)) {
       replyResults(call, query, collect(call, query, found));
     } else replyFromKeys(call, query, found);
   });
+}
+
+/** Groups need all their series. `EMPTY` may be refused, which must happen before the reply begins. */
+function needsCopies({ grouping, options }: RangeQuery): boolean {
+  return grouping !== undefined || options.aggregation?.reportsEmpty === true;
 }
 
 /** The handler of `TS._SHARD scope command argument…`. */
@@ -135,7 +140,9 @@ function samplesOf(
   entry: number,
 ): Samples {
   if (query.kind === "range") {
-    return readRange(call, entry, query.options, query.isReverse);
+    const samples = readRange(call, entry, query.options, query.isReverse);
+    if (typeof samples === "string") throw new ClientError(samples);
+    return samples;
   }
   const sample = lastSample(call, entry, query.isLatest);
   return sample === undefined ? NO_SAMPLES : {
