@@ -111,6 +111,21 @@ export function Chart({ title, lines, format, steps, history, seconds }: {
   );
 }
 
+/** An axis in the colours of a `.plot` element. */
+export function themedAxis(element: HTMLElement): UPlot.Axis {
+  // Colours are asked for as they are when it draws: the theme may have changed.
+  const grid = {
+    stroke: () => getComputedStyle(element).borderColor,
+    width: 1,
+  };
+  return {
+    stroke: () => getComputedStyle(element).color,
+    font: AXIS_FONT,
+    grid,
+    ticks: { show: false },
+  };
+}
+
 function options(
   element: HTMLElement,
   lines: readonly Line[],
@@ -120,17 +135,7 @@ function options(
     color: (index: number) => () => string;
   },
 ): UPlot.Options {
-  // Colours are asked for as they are when it draws: the theme may have changed.
-  const grid = {
-    stroke: () => getComputedStyle(element).borderColor,
-    width: 1,
-  };
-  const axis: UPlot.Axis = {
-    stroke: () => getComputedStyle(element).color,
-    font: AXIS_FONT,
-    grid,
-    ticks: { show: false },
-  };
+  const axis = themedAxis(element);
   return {
     width: element.clientWidth,
     height: HEIGHT,

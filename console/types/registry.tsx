@@ -8,6 +8,7 @@ import { StringText } from "../screens/keys/string_value.tsx";
 import { BLOOM } from "./bloom/mod.tsx";
 import type { KeyType } from "./key_type.ts";
 import { SUGGESTIONS } from "./suggestions/mod.tsx";
+import { TIME_SERIES } from "./time_series/mod.tsx";
 
 function tableOf(type: CollectionType): KeyType["View"] {
   return (props) => <CollectionValue {...props} type={type} />;
@@ -94,6 +95,7 @@ export const KEY_TYPES: readonly KeyType[] = [
   },
   BLOOM,
   SUGGESTIONS,
+  TIME_SERIES,
 ];
 
 /** The type with a name as TYPE replies it. */

@@ -377,3 +377,33 @@ browserTest(
       },
     ),
 );
+
+browserTest(
+  "a time series is drawn, in buckets if it is long, and takes a sample",
+  (browser) =>
+    withKeys(
+      browser,
+      async (client) => {
+        await client.call("TS.CREATE", "heat", "LABELS", "room", "attic");
+        const samples = Array.from(
+          { length: 2001 },
+          (_, at) => ["heat", at * 1000, at % 10],
+        );
+        await client.call("TS.MADD", ...samples.flat());
+      },
+      async (page) => {
+        await row(page, /heat/).click();
+        await page.getByText("room=attic").waitFor();
+        await page.getByText("2000 ms", { exact: true }).waitFor();
+        const values = page.getByRole("list", { name: "Values" });
+        await values.getByText("maximum").waitFor();
+        await page.locator(".plot canvas").waitFor();
+        await page.getByLabel("Range").selectOption("Last minute");
+        await page.getByText("every sample").waitFor();
+        await page.getByLabel("New value").fill("21.5");
+        await page.getByRole("button", { name: "Add sample" }).click();
+        await values.getByText("21.5", { exact: true }).waitFor();
+        await page.getByText("2,002", { exact: true }).waitFor();
+      },
+    ),
+);
