@@ -15,6 +15,7 @@
 
 import { parseArgs } from "node:util";
 import { Redis } from "ioredis";
+import { runLoad } from "./_keyed_load.ts";
 import { loadKeys } from "./_loader.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { type Figures, inTurn, Medians } from "./_rounds.ts";
@@ -85,28 +86,6 @@ async function measureAccuracy(client: Redis): Promise<Figures> {
     figures[`${name}: memory/theory`] = bytes / theoryBytes;
   }
   return figures;
-}
-
-/** One run of `redis-benchmark`, whose random numbers are below `range`. */
-async function runLoad(
-  server: BenchServer,
-  command: string,
-  range: number,
-  pipeline: number,
-  requests: number,
-): Promise<{ perSecond: number; cpuUs: number }> {
-  const beforeNs = server.cpuNs();
-  const { stdout } = await new Deno.Command("redis-benchmark", {
-    args: [
-      ...["-p", server.port, "-n", requests, "-r", range, "-P", pipeline],
-      ...["--csv", ...command.split(" ")],
-    ].map(String),
-    stderr: "inherit",
-  }).output();
-  const rate = /^"[^"]*","([0-9.]+)"/m.exec(new TextDecoder().decode(stdout));
-  if (rate === null) throw new Error(`redis-benchmark failed for ${command}`);
-  const cpuUs = (server.cpuNs() - beforeNs) / 1000 / requests;
-  return { perSecond: Number(rate[1]), cpuUs };
 }
 
 async function measureRates(
