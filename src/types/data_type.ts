@@ -1,7 +1,7 @@
 /**
  * The description of a data type: everything that code outside the type's folder knows
- * about it. Each type has one in its mod.ts, and registry.ts lists them. Every member is
- * required, so a type that lacks a feature says so with `undefined`.
+ * about it. Each type has one in its mod.ts, and registry.ts lists them. Every member but
+ * `rename` is required, so a type that lacks a feature says so with `undefined`.
  *
  * The identity of a type and its support by other servers are in `TypeTraits`
  * (src/keyspace/type_traits.ts); its commands, groups and ACL categories are in
@@ -39,6 +39,15 @@ export interface DataType extends TypeTraits, CommandOwner<CommandSpec> {
   readonly copy:
     | ((call: Call, source: number, copyInCore: () => number) => number)
     | undefined;
+  /**
+   * Wraps the core's part of `RENAME`, which returns 0 when out of memory. Only a type whose
+   * values name other keys has it.
+   */
+  readonly rename?: (
+    call: Call,
+    source: number,
+    moveInCore: () => number,
+  ) => number;
   /**
    * Emits commands for the state that a `RESTORE` in the form of Redis 7.0 has just left
    * out. Undefined if that form loses nothing.

@@ -1,5 +1,6 @@
 /** Giving a key another name. */
 
+import { typeOfEntry } from "../../types/derived.ts";
 import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { type CommandSpec, key, keyAt } from "../spec.ts";
@@ -54,7 +55,10 @@ function renameGeneric(call: Call, nx: boolean): boolean | undefined {
   const replaced = call.lookupWrite(2);
   if (replaced !== 0 && nx) return false;
   const old = call.keyspace.typeOf(replaced);
-  call.keyspace.need(x.moveEntry(db, source, db, newPtr, newLength));
+  const moveInCore = (): number =>
+    x.moveEntry(db, source, db, newPtr, newLength);
+  const { rename } = typeOfEntry(x, source);
+  call.keyspace.need(rename?.(call, source, moveInCore) ?? moveInCore());
   call.notify("new", "new", 2);
   call.notify("generic", "rename_from", 1);
   call.notify("generic", "rename_to", 2);
