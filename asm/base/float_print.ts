@@ -207,6 +207,22 @@ export function writeF64(target: u32, value: f64): u32 {
 }
 
 /**
+ * Writes a positive, finite number by its shortest digits: as `12.5` if it has a whole part
+ * and a fraction, otherwise as `1.25E-1` or `1E21`. At most F64_TEXT_BYTES_MAX bytes.
+ */
+export function writeF64Scientific(target: u32, value: f64): u32 {
+  const count = findDigits(reinterpret<u64>(value));
+  const exponent = power + <i32> count - 1;
+  if (power < 0 && exponent >= 0) return layOutPoint(target, count, exponent + 1);
+  store<u8>(target, load<u8>(TEXT));
+  store<u8>(target, 0x2e, 1);
+  bytesCopy(target + 2, TEXT + 1, count - 1);
+  const length = count == 1 ? 1 : count + 1;
+  store<u8>(target + length, 0x45);
+  return length + 1 + writeI64(target + length + 1, exponent);
+}
+
+/**
  * Writes a number of magnitude below 2^63 with 1 to 17 decimals, rounded exactly and
  * ties away from zero. Returns the bytes written, at most 21 and the decimals.
  */

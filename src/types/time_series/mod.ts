@@ -1,0 +1,52 @@
+/** Time series: compressed samples in order of time, with labels and compaction rules. */
+
+import { TYPE_TIME_SERIES } from "../../core/mod.ts";
+import type { DataType } from "../data_type.ts";
+import { tsAdd, tsDecrby, tsIncrby, tsMadd } from "./commands/add.ts";
+import { tsAlter, tsCreate, tsLoadchunk } from "./commands/create.ts";
+import { tsDel } from "./commands/delete.ts";
+import { tsInfo } from "./commands/info.ts";
+import { tsGet, tsRange, tsRevrange } from "./commands/read.ts";
+import { tsCreaterule, tsDeleterule } from "./commands/rules.ts";
+import { copySeries, renameSeries } from "./links.ts";
+import { TIME_SERIES_OPTIONS } from "./options.ts";
+
+export const TIME_SERIES: DataType = {
+  tag: TYPE_TIME_SERIES,
+  name: "TSDB-TYPE",
+  nouns: ["time series", "time series"],
+  encodings: "raw",
+  eventClass: "module",
+  module: {
+    name: "timeseries",
+    version: 80800,
+    isOptional: true,
+    valkeyName: undefined,
+    typeNames: ["TSDB-TYPE"],
+  },
+  oldestServer: {
+    form: "redis-8.8",
+    release: "Redis 8.6",
+    infoField: "time_series",
+    count: (x) => x.timeSeriesTotal(),
+  },
+  isInEveryAikv: false,
+  expiringElements: undefined,
+  isReplicatedAsText: false,
+  commands: [
+    ...[tsAdd, tsAlter, tsCreate, tsCreaterule, tsDecrby, tsDel, tsDeleterule],
+    ...[tsGet, tsIncrby, tsInfo, tsLoadchunk, tsMadd, tsRange, tsRevrange],
+  ],
+  groups: { timeseries: "Time series" },
+  aclCategories: ["timeseries"],
+  options: TIME_SERIES_OPTIONS,
+  followOptions: undefined,
+  compileField: undefined,
+  sortSource: undefined,
+  copy: copySeries,
+  rename: renameSeries,
+  emitNewerState: undefined,
+  savedBytes: undefined,
+  debugFields: undefined,
+  digestBytes: undefined,
+};
