@@ -10,6 +10,7 @@ import { registerArray } from "./array/operations";
 import { registerVectorSet } from "./vector_set/operations";
 import { registerBloom } from "./bloom/operations";
 import { registerSuggestions } from "./suggestions/operations";
+import { registerTimeSeries } from "./time_series/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -22,6 +23,7 @@ export * from "./array/exports";
 export * from "./vector_set/exports";
 export * from "./bloom/exports";
 export * from "./suggestions/exports";
+export * from "./time_series/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -35,3 +37,4 @@ registerArray();
 registerVectorSet();
 registerBloom();
 registerSuggestions();
+registerTimeSeries();

@@ -10,6 +10,7 @@ import { SET } from "./set/mod.ts";
 import { STREAM } from "./stream/mod.ts";
 import { STRING } from "./string/mod.ts";
 import { SUGGESTIONS } from "./suggestions/mod.ts";
+import { TIME_SERIES } from "./time_series/mod.ts";
 import { VECTOR_SET } from "./vector_set/mod.ts";
 import { ZSET } from "./zset/mod.ts";
 
@@ -26,4 +27,5 @@ export const DATA_TYPES: readonly DataType[] = [
   VECTOR_SET,
   BLOOM,
   SUGGESTIONS,
+  TIME_SERIES,
 ];
