@@ -9,6 +9,7 @@ import { tsInfo } from "./commands/info.ts";
 import { tsGet, tsRange, tsRevrange } from "./commands/read.ts";
 import { tsCreaterule, tsDeleterule } from "./commands/rules.ts";
 import { copySeries, renameSeries } from "./links.ts";
+import { MULTI_COMMANDS } from "./multi/commands.ts";
 import { TIME_SERIES_OPTIONS } from "./options.ts";
 
 export const TIME_SERIES: DataType = {
@@ -36,6 +37,7 @@ export const TIME_SERIES: DataType = {
   commands: [
     ...[tsAdd, tsAlter, tsCreate, tsCreaterule, tsDecrby, tsDel, tsDeleterule],
     ...[tsGet, tsIncrby, tsInfo, tsLoadchunk, tsMadd, tsRange, tsRevrange],
+    ...MULTI_COMMANDS,
   ],
   groups: { timeseries: "Time series" },
   aclCategories: ["timeseries"],
