@@ -5,14 +5,13 @@ import {
   type ArgumentSpec,
   block,
   type CommandSpec,
-  double,
-  integer,
   MULTIPLE,
   oneOf,
   OPTIONAL,
   string,
   token,
 } from "../../../commands/spec.ts";
+import { RANGE_ARGUMENTS } from "../commands/read.ts";
 import { queryHandler, SHARD_COMMAND, shardHandler } from "./execute.ts";
 import { REDUCERS } from "./reduce.ts";
 
@@ -28,30 +27,11 @@ const SHOWN_LABELS = oneOf("labels", [
   token("withlabels", "WITHLABELS"),
   string("label", { token: "SELECTED_LABELS", multiple: true }),
 ], OPTIONAL);
-const FILTER = string("filterExpr", { token: "FILTER", multiple: true });
+const FILTER = string("filter-expression", { token: "FILTER", multiple: true });
 
-const RANGE_ARGUMENTS: readonly ArgumentSpec[] = [
-  string("fromTimestamp"),
-  string("toTimestamp"),
-  LATEST,
-  integer("timestamp", {
-    token: "FILTER_BY_TS",
-    multiple: true,
-    optional: true,
-  }),
-  block("values", [double("min"), double("max")], {
-    token: "FILTER_BY_VALUE",
-    optional: true,
-  }),
+const MULTI_RANGE_ARGUMENTS: readonly ArgumentSpec[] = [
+  ...RANGE_ARGUMENTS,
   SHOWN_LABELS,
-  integer("count", { token: "COUNT", optional: true }),
-  block("aggregation", [
-    string("align", { token: "ALIGN", optional: true }),
-    string("aggregators", { token: "AGGREGATION" }),
-    integer("bucketDuration"),
-    string("bt", { token: "BUCKETTIMESTAMP", optional: true }),
-    token("empty", "EMPTY", OPTIONAL),
-  ], OPTIONAL),
   FILTER,
   block("groupby", [
     string("label", { token: "GROUPBY" }),
@@ -82,7 +62,7 @@ export const MULTI_COMMANDS: readonly CommandSpec[] = [
       "Returns a range of samples from each time series that matches a filter.",
     complexity: RANGE_COMPLEXITY,
     arity: -4,
-    arguments: RANGE_ARGUMENTS,
+    arguments: MULTI_RANGE_ARGUMENTS,
   },
   {
     ...QUERYING,
@@ -92,7 +72,7 @@ export const MULTI_COMMANDS: readonly CommandSpec[] = [
       "Returns a range of samples, newest first, from each time series that matches a filter.",
     complexity: RANGE_COMPLEXITY,
     arity: -4,
-    arguments: RANGE_ARGUMENTS,
+    arguments: MULTI_RANGE_ARGUMENTS,
   },
   {
     ...QUERYING,
@@ -100,7 +80,7 @@ export const MULTI_COMMANDS: readonly CommandSpec[] = [
     summary: "Returns the keys of the time series that match a filter.",
     complexity: "O(N log N) where N is the number of matching series",
     arity: -2,
-    arguments: [string("filterExpr", MULTIPLE)],
+    arguments: [string("filter-expression", MULTIPLE)],
   },
   {
     ...QUERYING,

@@ -3,6 +3,7 @@
 import { ClientError } from "../../../base/client_error.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
+import { findWord } from "../arguments.ts";
 import { parseRangeOptions, type RangeOptions } from "../range_options.ts";
 import { type Matcher, parseFilter } from "./filter.ts";
 import { SELECTED_LABELS_MAX } from "./limits.ts";
@@ -78,9 +79,8 @@ export function textsOf(call: Call, start: number, end: number): string[] {
 
 /** The index of the first argument from `start` on that is the keyword, or `argc`. */
 function indexOf(call: Call, keyword: string, start: number): number {
-  let at = start;
-  while (at < call.argc && !call.argIs(at, keyword)) at++;
-  return Math.min(at, call.argc);
+  const at = findWord(call, keyword, start);
+  return at < 0 ? call.argc : at;
 }
 
 function wrongArity(name: string): ClientError {

@@ -20,8 +20,8 @@ interface Labelled {
   readonly labels: readonly LabelPair[];
 }
 
-function isResp3({ client }: Call): boolean {
-  return client.protocol === 3;
+function isResp3({ reply }: Call): boolean {
+  return reply.protocol() === 3;
 }
 
 /** `TS.QUERYINDEX` */

@@ -82,3 +82,41 @@ serverTest(
     }
   },
 );
+
+serverTest("a script gets the reply in its own protocol", async (node) => {
+  await run(node, "TS.ADD a 1 2 LABELS x y");
+  const query = "redis.call('TS.MGET', 'FILTER', 'x=y')";
+  const client = await node.connect();
+  await client.call("HELLO", 3);
+  assert.equal(await client.call("EVAL", `return ${query}[1][1]`, 0), "a");
+  const script = `redis.setresp(3) return ${query}.map.a[2][1]`;
+  assert.equal(await node.call("EVAL", script, 0), 1);
+});
+
+serverTest("too many empty buckets refuse the whole query", async (node) => {
+  await run(node, "TS.ADD a 1 1 LABELS x y");
+  await run(node, "TS.ADD a 999999999999 1");
+  await refuses(
+    node,
+    "TS.MRANGE - + AGGREGATION max 1 EMPTY FILTER x=y",
+    /^ERR TSDB: EMPTY/,
+  );
+});
+
+serverTest(
+  "other clients are served while the first query waits for the index",
+  async (node, world) => {
+    await run(node, "DEBUG POPULATE 2000");
+    await run(node, "TS.CREATE a LABELS x y");
+    // Each step of the backfill then seems to use up its time slice.
+    const { clock } = node.server!;
+    const { monotonicMs } = clock;
+    let aheadMs = 0;
+    clock.monotonicMs = () => monotonicMs.call(clock) + (aheadMs += 1);
+    const [waiting, other] = [await node.connect(), await node.connect()];
+    waiting.post("TS.QUERYINDEX", "x=y");
+    other.post("TS.CREATE", "b", "LABELS", "x", "y");
+    await world.run(1);
+    assert.deepEqual(await waiting.reply(), ["a", "b"]);
+  },
+);
