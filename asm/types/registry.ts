@@ -14,6 +14,7 @@ import { registerCuckoo } from "./cuckoo/operations";
 import { registerCountMin } from "./count_min/operations";
 import { registerTopK } from "./top_k/operations";
 import { registerTDigest } from "./t_digest/operations";
+import { registerTimeSeries } from "./time_series/operations";
 
 export * from "./string/exports";
 export * from "./list/exports";
@@ -30,6 +31,7 @@ export * from "./cuckoo/exports";
 export * from "./count_min/exports";
 export * from "./top_k/exports";
 export * from "./t_digest/exports";
+export * from "./time_series/exports";
 
 // These run once, when the core is instantiated.
 registerString();
@@ -47,3 +49,4 @@ registerCuckoo();
 registerCountMin();
 registerTopK();
 registerTDigest();
+registerTimeSeries();

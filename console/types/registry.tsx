@@ -12,6 +12,7 @@ import type { KeyType } from "./key_type.ts";
 import { SUGGESTIONS } from "./suggestions/mod.tsx";
 import { T_DIGEST } from "./t_digest/mod.tsx";
 import { TOP_K } from "./top_k/mod.tsx";
+import { TIME_SERIES } from "./time_series/mod.tsx";
 
 function tableOf(type: CollectionType): KeyType["View"] {
   return (props) => <CollectionValue {...props} type={type} />;
@@ -102,6 +103,7 @@ export const KEY_TYPES: readonly KeyType[] = [
   COUNT_MIN,
   TOP_K,
   T_DIGEST,
+  TIME_SERIES,
 ];
 
 /** The type with a name as TYPE replies it. */

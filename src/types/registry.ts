@@ -14,6 +14,7 @@ import { STRING } from "./string/mod.ts";
 import { SUGGESTIONS } from "./suggestions/mod.ts";
 import { T_DIGEST } from "./t_digest/mod.ts";
 import { TOP_K } from "./top_k/mod.ts";
+import { TIME_SERIES } from "./time_series/mod.ts";
 import { VECTOR_SET } from "./vector_set/mod.ts";
 import { ZSET } from "./zset/mod.ts";
 
@@ -34,4 +35,5 @@ export const DATA_TYPES: readonly DataType[] = [
   COUNT_MIN,
   TOP_K,
   T_DIGEST,
+  TIME_SERIES,
 ];
