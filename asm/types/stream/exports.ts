@@ -18,7 +18,9 @@ export {
   streamRangeAfter,
   streamRangeAll,
   streamRangeReply,
+  streamReadReply,
 } from "./commands/reply";
+export { streamBudgetBegin, streamBudgetHasRoom } from "./commands/budget";
 export {
   streamAdd,
   streamCount,

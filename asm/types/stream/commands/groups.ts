@@ -3,6 +3,7 @@ import { isReplaying, nowMs } from "../../../keyspace/clock";
 import { dirtyAdd } from "../../../keyspace/touched";
 import { put64, undoOpen, undoReserve } from "../../../keyspace/undo";
 import { argLength, argPtr } from "../../../resp/frame";
+import { outputWritten } from "../../../resp/output";
 import {
   replyArray,
   replyDeferred,
@@ -59,6 +60,7 @@ import {
   STREAM_FIRST,
 } from "../layout";
 import { entriesUpTo, hasDeletedFrom } from "../stream";
+import { budgetSpend } from "./budget";
 import {
   effectActive,
   effectClaim,
@@ -66,7 +68,7 @@ import {
   effectGroupId,
 } from "./effects";
 import { ID, idParse, idSet, replyId, START } from "./ids";
-import { hasAfter, replyDelivered, replyEntry } from "./reply";
+import { hasAfter, mayRead, replyDelivered, replyEntry } from "./reply";
 
 // --------------------------------------------------------------------- XGROUP
 
@@ -252,7 +254,7 @@ function readNew(
     u64.MAX_VALUE,
     false,
   );
-  while (count == 0 || <f64>entries < count) {
+  while (mayRead(entries, count)) {
     if (!cursorNext()) break;
     if (idCompare(START, entryMs, entrySeq) == 0) continue;
     const pending: u32 = noAck ? 0 : deliver(group, consumer);
@@ -264,8 +266,10 @@ function readNew(
       break;
     }
     isMoved = true;
+    const start = outputWritten();
     if (isClaiming) replyDelivered(0, 0);
     else replyEntry();
+    budgetSpend(start);
     if (!noAck) {
       effectClaim(db, keyArgument, groupArgument, group, pending, 0);
     }
@@ -288,9 +292,10 @@ function readHistory(
   const tree = consumer + CONSUMER_PENDING;
   let entries: u32 = 0;
   let pending = idAtOrAfter(tree, load<u64>(START), load<u64>(START, 8));
-  while (pending != 0 && (count == 0 || <f64>entries < count)) {
+  while (pending != 0 && mayRead(entries, count)) {
     const ms = thingMs(pending);
     const seq = thingSeq(pending);
+    const start = outputWritten();
     if (cursorFind(stream, ms, seq)) {
       const deliveries = deliveredAgain(load<u64>(pending, PENDING_DELIVERIES));
       replyEntry();
@@ -304,6 +309,7 @@ function readHistory(
       replyId(ms, seq);
       replyNullArray();
     }
+    budgetSpend(start);
     entries++;
     pending = idNext(tree, pending);
   }
@@ -319,7 +325,7 @@ function readHistory(
  * XREADGROUP of one stream: replies an array of entries. With `history`, those
  * pending for the consumer from START on; else those that the group has not
  * read, and before them, unless `minIdleMs` is negative, what has been pending for
- * anybody for so long. False when out of memory.
+ * anybody for so long. All within the budget. False when out of memory.
  */
 export function streamGroupRead(
   db: u32,
@@ -384,7 +390,7 @@ function readIdle(
   let entries: i32 = 0;
   const turn = nextTurn(group);
   let pending = deliveryFirst(group);
-  while (pending != 0 && (count == 0 || <f64>entries < count)) {
+  while (pending != 0 && mayRead(entries, count)) {
     const idleMs = nowMs - load<i64>(pending, PENDING_TIME);
     // Entries delivered here come again at the end.
     if (idleMs < minIdleMs || load<u32>(pending, PENDING_TURN) >= turn) break;
@@ -396,7 +402,9 @@ function readIdle(
         if (undoOpen || entries == 0) return -1;
         break;
       }
+      const start = outputWritten();
       replyDelivered(idleMs, before);
+      budgetSpend(start);
       effectClaim(db, keyArgument, groupArgument, group, pending, 0);
       entries++;
     }

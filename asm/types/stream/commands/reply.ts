@@ -21,6 +21,8 @@ import {
   replyDeferredArray,
   replyInteger,
 } from "../../../resp/reply";
+import { outputWritten } from "../../../resp/output";
+import { budgetSpend, streamBudgetHasRoom } from "./budget";
 import { END, ID, idDecrement, idSet, replyId, START } from "./ids";
 
 /** Replies the entry the cursor is at: its ID, and its fields and values. */
@@ -75,6 +77,25 @@ export function streamRangeReply(
     if (count != 0 && <f64>entries >= count) break;
   }
   replyDeferredArray(header, entries);
+}
+
+/** XREAD of one stream: at most `count` entries (0: all) from START on, within the budget. */
+export function streamReadReply(stream: u32, count: f64): void {
+  const header = replyDeferred();
+  cursorStart(stream, load<u64>(START), load<u64>(START, 8), u64.MAX_VALUE, u64.MAX_VALUE, false);
+  let entries: u32 = 0;
+  while (mayRead(entries, count) && cursorNext()) {
+    const start = outputWritten();
+    replyEntry();
+    budgetSpend(start);
+    entries++;
+  }
+  replyDeferredArray(header, entries);
+}
+
+/** Whether another entry of a stream fits `count` (0: no limit) and the command's budget. */
+export function mayRead(entries: u32, count: f64): bool {
+  return (count == 0 || <f64>entries < count) && streamBudgetHasRoom();
 }
 
 /** START and END span everything. */

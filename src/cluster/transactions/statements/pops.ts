@@ -1,9 +1,10 @@
 /** Commands that read from the first of several keys that has something, or from all streams. */
 
-import type { Statement } from "../messages.ts";
+import { MAY_BLOCK, type Statement } from "../messages.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
 import { bodyOf, isError, isNull } from "./resp.ts";
 import { piecesOf } from "./split.ts";
+import { entriesWithinBudget } from "./stream_budget.ts";
 
 /** BLPOP, LMPOP, BZPOPMIN and related commands. An existing key has an element, or the wrong type. */
 export async function popFirst(
@@ -46,12 +47,13 @@ export async function readStreams(
     transaction.rollBackTo(savepoint);
     return { reply: error };
   }
-  const found = replies.filter((reply) => !isNull(reply));
-  if (found.length > 0) {
-    // An array of pairs in RESP2, and a map in RESP3.
-    const header = `${found[0][0]}${found.length}\r\n`;
-    return { reply: header + found.map(bodyOf).join("") };
+  const counts = entriesWithinBudget(options, replies);
+  if (counts !== undefined) {
+    transaction.rollBackTo(savepoint);
+    return { reply: await readAgain(context, statement, keys, counts) };
   }
+  const reply = joinStreams(replies);
+  if (reply !== undefined) return { reply };
   const waits = results.flatMap(({ wait }) => wait ?? []);
   if (waits.length === 0) return { reply: replies[0] };
   const fixed = [
@@ -70,4 +72,45 @@ export async function readStreams(
       statement: { ...statement, args: fixed },
     },
   };
+}
+
+/** The replies about single streams as one; undefined if all are null. */
+function joinStreams(replies: readonly string[]): string | undefined {
+  const found = replies.filter((reply) => !isNull(reply));
+  if (found.length === 0) return undefined;
+  // An array of pairs in RESP2, and a map in RESP3.
+  return `${found[0][0]}${found.length}\r\n${found.map(bodyOf).join("")}`;
+}
+
+/** Reading behind this ID delivers nothing, but creates the consumer and marks it as seen. */
+const LAST_HISTORY_ID = "18446744073709551615-18446744073709551614";
+
+/** Reads so many entries of the first streams, after the first reading was over the budget. */
+async function readAgain(
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+  counts: readonly number[],
+): Promise<string> {
+  const { transaction } = context;
+  const { args, flags, name } = statement;
+  const options = args.slice(0, keys[0].index - 1);
+  const read = name === "xread" ? keys.slice(0, counts.length) : keys;
+  const savepoint = transaction.savepoint();
+  const results = await transaction.run(read.map((key, at) => {
+    const id = at < counts.length
+      ? args[key.index + keys.length]
+      : LAST_HISTORY_ID;
+    // The last COUNT overrides one that the client has given.
+    const count = String(counts[at] || 1);
+    const own = [...options, "COUNT", count, "STREAMS", key.name, id];
+    return context.piece(
+      { ...statement, args: own, flags: flags & ~MAY_BLOCK },
+      [key],
+    );
+  }));
+  const replies = results.map(({ reply }) => reply);
+  const error = replies.find(isError);
+  if (error !== undefined) transaction.rollBackTo(savepoint);
+  return error ?? joinStreams(replies.slice(0, counts.length)) ?? replies[0];
 }

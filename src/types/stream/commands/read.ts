@@ -28,6 +28,19 @@ const endInGroup = (id: string) =>
   `ERR The ${id} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The ${id} ID would just return an empty result set.`;
 const ABOVE_OUTSIDE_GROUP =
   "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.";
+const UNBALANCED =
+  "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.";
+const UNBALANCED_GROUP =
+  "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified.";
+
+const BUDGET_ARGUMENTS = [
+  integer("maxcount", { token: "MAXCOUNT", optional: true, since: "8.10.0" }),
+  integer("maxsize", { token: "MAXSIZE", optional: true, since: "8.10.0" }),
+];
+const BUDGET_HISTORY = [
+  "8.10.0",
+  "Added the `MAXCOUNT` and `MAXSIZE` options.",
+] as const;
 
 /** `XREAD` */
 export const xread: CommandSpec = {
@@ -39,6 +52,7 @@ export const xread: CommandSpec = {
   arity: -4,
   flags: ["readonly", "blocking"],
   acl: ["stream"],
+  history: [BUDGET_HISTORY],
   keys: [{
     flags: ["RO", "access"],
     beginSearch: { type: "keyword", keyword: "STREAMS", startFrom: 1 },
@@ -46,6 +60,7 @@ export const xread: CommandSpec = {
   }],
   arguments: [
     integer("count", { token: "COUNT", optional: true }),
+    ...BUDGET_ARGUMENTS,
     integer("milliseconds", { token: "BLOCK", optional: true }),
     block("streams", [key("key", MULTIPLE), string("id", MULTIPLE)], {
       token: "STREAMS",
@@ -67,6 +82,7 @@ export const xreadgroup: CommandSpec = {
   arity: -7,
   flags: ["write", "blocking"],
   acl: ["stream"],
+  history: [BUDGET_HISTORY],
   keys: [{
     flags: ["RO", "access"],
     beginSearch: { type: "keyword", keyword: "STREAMS", startFrom: 4 },
@@ -77,6 +93,7 @@ export const xreadgroup: CommandSpec = {
       token: "GROUP",
     }),
     integer("count", { token: "COUNT", optional: true }),
+    ...BUDGET_ARGUMENTS,
     integer("milliseconds", { token: "BLOCK", optional: true }),
     integer("min-idle-time", { token: "CLAIM", optional: true }),
     token("noack", "NOACK", OPTIONAL),
@@ -88,7 +105,14 @@ export const xreadgroup: CommandSpec = {
   parseKeys: streamKeys,
 };
 
-const OPTION_ARGUMENTS = { block: 1, claim: 1, count: 1, group: 2 };
+const OPTION_ARGUMENTS = {
+  block: 1,
+  claim: 1,
+  count: 1,
+  group: 2,
+  maxcount: 1,
+  maxsize: 1,
+};
 const READ_KEY: readonly KeyFlag[] = ["RO", "access"];
 
 /** The keys are the first half of what follows STREAMS, which may be a group's name, too. */
@@ -107,6 +131,9 @@ interface ReadOptions {
   readonly timeoutMs: number | undefined;
   /** 0: as many as there are. */
   readonly count: number;
+  /** MAXCOUNT and MAXSIZE, of all streams together; infinite if not given. */
+  readonly entriesMax: number;
+  readonly bytesMax: number;
   /** The first key; the IDs come behind the keys. */
   readonly firstKey: number;
   readonly streams: number;
@@ -121,6 +148,8 @@ interface ReadOptions {
 function readOptions(call: Call, isGroup: boolean): ReadOptions | undefined {
   let timeoutMs: number | undefined;
   let count: number | undefined = 0;
+  let entriesMax: number | undefined = Infinity;
+  let bytesMax: number | undefined = Infinity;
   let firstKey = 0;
   let groupIndex = 0;
   let noAck = false;
@@ -135,6 +164,12 @@ function readOptions(call: Call, isGroup: boolean): ReadOptions | undefined {
       if (count === undefined) return undefined;
     } else if (more > 0 && call.argIs(index, "streams")) {
       firstKey = index + 1;
+    } else if (more > 0 && call.argIs(index, "maxcount")) {
+      entriesMax = readLimit(call, ++index, "MAXCOUNT");
+      if (entriesMax === undefined) return undefined;
+    } else if (more > 0 && call.argIs(index, "maxsize")) {
+      bytesMax = readLimit(call, ++index, "MAXSIZE");
+      if (bytesMax === undefined) return undefined;
     } else if (more > 1 && call.argIs(index, "group")) {
       if (!isGroup) return refuseGroupOption(call, "GROUP");
       groupIndex = index + 1;
@@ -151,25 +186,37 @@ function readOptions(call: Call, isGroup: boolean): ReadOptions | undefined {
   if (firstKey === 0) return refuse(call, errors.SYNTAX);
   const streams = (call.argc - firstKey) / 2;
   if (!Number.isInteger(streams)) {
-    return refuse(
-      call,
-      isGroup
-        ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."
-        : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.",
-    );
+    return refuse(call, isGroup ? UNBALANCED_GROUP : UNBALANCED);
   }
   if (isGroup && groupIndex === 0) {
     return refuse(call, "ERR Missing GROUP option for XREADGROUP");
   }
+  if (entriesMax < count) {
+    return refuse(call, "ERR MAXCOUNT must be greater than or equal to COUNT");
+  }
   return {
     timeoutMs,
     count,
+    entriesMax,
+    bytesMax,
     firstKey,
     streams,
     groupIndex,
     noAck,
     minIdleMs,
   };
+}
+
+/** The argument of MAXCOUNT or MAXSIZE, or undefined after an error. */
+function readLimit(
+  call: Call,
+  index: number,
+  name: string,
+): number | undefined {
+  const limit = readCount(call, index);
+  return limit === 0
+    ? refuse(call, `ERR ${name} must be a positive integer`)
+    : limit;
 }
 
 /** The time in the argument of CLAIM, or undefined after an error. */
@@ -254,14 +301,16 @@ function xreadHandler(call: Call): void {
   const { firstKey, streams } = options;
   if (!checkStreams(call, options)) return;
   const reply = new StreamsReply(call);
+  call.x.streamBudgetBegin(options.entriesMax, options.bytesMax);
   for (let index = firstKey; index < firstKey + streams; index++) {
+    if (call.x.streamBudgetHasRoom() === 0) break;
     const stream = streamAt(call, index);
     if (stream === 0) continue;
     setStart(call, stream, index + streams);
     if (call.x.streamHasAfter(stream) === 0) continue;
     reply.begin(index);
     call.x.streamRangeAfter();
-    call.x.streamRangeReply(stream, options.count, 0);
+    call.x.streamReadReply(stream, options.count);
   }
   if (reply.streams > 0) {
     reply.end();
@@ -320,6 +369,7 @@ function xreadgroupHandler(call: Call): void {
   const { firstKey, streams, groupIndex } = options;
   if (!checkGroups(call, options)) return;
   const reply = new StreamsReply(call);
+  call.x.streamBudgetBegin(options.entriesMax, options.bytesMax);
   for (let index = firstKey; index < firstKey + streams; index++) {
     const stream = streamAt(call, index);
     const group = call.x.streamGroupFind(stream, groupIndex);
@@ -405,8 +455,9 @@ function readGroup(
     isHistory = x.streamIdIsMax() === 0;
   }
   const minIdleMs = isHistory ? -1n : options.minIdleMs;
-  const hasSome = isHistory || x.streamGroupHasNew(stream, group) !== 0 ||
-    minIdleMs >= 0n && idleInMs(call, stream, group, minIdleMs) === 0;
+  const hasSome = x.streamBudgetHasRoom() !== 0 &&
+    (isHistory || x.streamGroupHasNew(stream, group) !== 0 ||
+      minIdleMs >= 0n && idleInMs(call, stream, group, minIdleMs) === 0);
   if (!hasSome) {
     call.keyspace.need(
       x.streamGroupVisit(call.db, group, keyIndex, groupIndex),

@@ -159,6 +159,7 @@ export class Streams extends KeySpace {
     this.arguments("XREADGROUP", key, group, consumer);
     const stream = this.stream(key);
     const { call } = this;
+    call.streamBudgetBegin(Infinity, Infinity);
     return call.streamGroupRead(0, stream, found, 1, 2, 3, count, 0, 0, -1n) !==
       0;
   }
@@ -174,6 +175,7 @@ export class Streams extends KeySpace {
     this.arguments("XREADGROUP", key, group, consumer);
     const stream = this.stream(key);
     const { call } = this;
+    call.streamBudgetBegin(Infinity, Infinity);
     return call.streamGroupRead(0, stream, found, 1, 2, 3, count, 0, 0, 0n) !==
       0;
   }
