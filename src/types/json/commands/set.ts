@@ -1,6 +1,7 @@
 /** Storing values in documents. */
 
 import {
+  asPrinted,
   compilePath,
   FLOAT_FORMATS,
   type JsonEdit,
@@ -13,7 +14,6 @@ import {
   keysTo,
   type NewDocument,
   roundArrays,
-  type Rounding,
   valueBytes,
   withRoot,
 } from "../documents/mod.ts";
@@ -57,6 +57,11 @@ export const jsonSet: CommandSpec = {
     string("path"),
     string("value"),
     oneOf("condition", [token("nx", "NX"), token("xx", "XX")], OPTIONAL),
+    oneOf(
+      "fpha",
+      [...FLOAT_FORMATS.keys()].map((name) => token(name, name.toUpperCase())),
+      { token: "FPHA", optional: true, since: "8.8.0" },
+    ),
   ],
   handler: replying(setHandler),
 };
@@ -105,21 +110,21 @@ interface Update {
 
 interface SetOptions {
   readonly condition: Condition;
-  /** `FPHA`, which only a master or its log may ask for. */
-  readonly rounding: Rounding | undefined;
+  /** `FPHA`: a key of `FLOAT_FORMATS`. */
+  readonly floatFormat: string | undefined;
 }
 
 /** @throws JsonError about an option that is none */
 function optionsFrom(
   call: Call,
   index: number,
-  hasCondition: boolean,
+  isSet: boolean,
 ): SetOptions {
   let condition: Condition = undefined;
-  let rounding: Rounding | undefined = undefined;
+  let floatFormat: string | undefined = undefined;
   for (let i = index; i < call.argc; i++) {
     const word = shortText(call, i).toLowerCase();
-    if (hasCondition && condition === undefined && isCondition(word)) {
+    if (isSet && condition === undefined && isCondition(word)) {
       condition = word;
     } else if (word === "format") {
       if (++i === call.argc) {
@@ -129,12 +134,17 @@ function optionsFrom(
       if (!["STRING", "JSON"].includes(shortText(call, i))) {
         throw new JsonError("ERR wrong format");
       }
-    } else if (word === "fpha" && call.isReplay && ++i < call.argc) {
-      rounding = FLOAT_FORMATS.get(shortText(call, i).toLowerCase());
-      if (rounding === undefined) throw new JsonError("ERR invalid FPHA type");
+    } else if (word === "fpha" && (isSet || call.isReplay)) {
+      if (++i === call.argc) {
+        throw new JsonError(errors.wrongArity(call.entry.fullName));
+      }
+      floatFormat = shortText(call, i).toLowerCase();
+      if (!FLOAT_FORMATS.has(floatFormat)) {
+        throw new JsonError("ERR invalid FPHA type");
+      }
     } else throw new JsonError(errors.SYNTAX);
   }
-  return { condition, rounding };
+  return { condition, floatFormat };
 }
 
 function isCondition(word: string): word is "nx" | "xx" {
@@ -209,20 +219,48 @@ function replyStored(call: Call, isStored: boolean, isNew = false): void {
   call.reply.ok();
 }
 
+/**
+ * Applies `FPHA` to the value of JSON.SET. A client's command is propagated with the rounded
+ * value and without the option, so that every replica stores the same numbers.
+ */
+function roundValue(
+  call: Call,
+  value: JsonValue,
+  floatFormat: string,
+  condition: Condition,
+): void {
+  const { isReplay, services: { effects, json } } = call;
+  const exact = FLOAT_FORMATS.get(floatFormat)!;
+  // What a Redis master sends must match its snapshots, which have the exact values.
+  if (!roundArrays(value, isReplay ? exact : asPrinted(exact))) {
+    const name = floatFormat.toUpperCase().replace("FP", "F");
+    throw new JsonError(`ERR value out of range for ${name}`);
+  }
+  if (isReplay || !effects.isRecording) return;
+  const options = condition === undefined ? [] : [condition.toUpperCase()];
+  call.rewrite([
+    "JSON.SET",
+    ...call.effectArgs(1, 2),
+    json.copyOfText(value),
+    ...options,
+  ]);
+  call.translate();
+}
+
 function setHandler(call: Call): void {
   const { services: { json }, db } = call;
-  const { condition, rounding } = optionsFrom(call, 4, true);
+  const { condition, floatFormat } = optionsFrom(call, 4, true);
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const isStoredAsText = isRoot && rounding === undefined &&
+  const isStoredAsText = isRoot && floatFormat === undefined &&
     (entry === 0 || json.isPacked(entry));
   const document = isStoredAsText
     ? documentAt(call, 3)
     : { root: valueAt(call, 3) };
   const value = document.root;
-  if (rounding !== undefined && !roundArrays(value, rounding)) {
-    throw new JsonError("ERR value out of range for the FPHA type");
+  if (floatFormat !== undefined) {
+    roundValue(call, value, floatFormat, condition);
   }
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);

@@ -454,6 +454,11 @@ export class JsonDocuments {
     return orOutOfMemory(() => this.writer.write(root));
   }
 
+  /** The text of a value, in bytes of its own. Throws `OutOfMemory`. */
+  copyOfText(value: JsonValue): Uint8Array {
+    return orOutOfMemory(() => this.writer.write(value).slice());
+  }
+
   /**
    * Replaces the document of a key by a string with its text, which is what a Redis was
    * sent and uses in its stream. Returns the new entry. Throws `OutOfMemory`.

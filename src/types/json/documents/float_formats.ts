@@ -38,6 +38,25 @@ export function fromBfloat16(bits: number): number {
   return scratch.getFloat32(0);
 }
 
+/** Significant digits that tell any two single-precision numbers apart. */
+const FLOAT_32_DIGITS = 9;
+
+/**
+ * A rounding whose result is the shortest decimal that stands for the rounded value, which is
+ * what RedisJSON prints: 0.1 in half precision stays 0.1.
+ */
+export function asPrinted(round: Rounding): Rounding {
+  return (value: number): number => {
+    const rounded = round(value);
+    if (rounded === 0 || !Number.isFinite(rounded)) return rounded;
+    for (let digits = 1; digits <= FLOAT_32_DIGITS; digits++) {
+      const decimal = Number(rounded.toPrecision(digits));
+      if (round(decimal) === rounded) return decimal;
+    }
+    return rounded;
+  };
+}
+
 /** Rounds to single precision, as RedisJSON does first, and then to fewer bits. */
 function narrow(
   value: number,

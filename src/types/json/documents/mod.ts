@@ -7,7 +7,12 @@ export {
   type JsonLocation,
 } from "./document.ts";
 export { JsonDocuments, type NewDocument } from "./documents.ts";
-export { FLOAT_FORMATS, roundArrays, type Rounding } from "./float_formats.ts";
+export {
+  asPrinted,
+  FLOAT_FORMATS,
+  roundArrays,
+  type Rounding,
+} from "./float_formats.ts";
 export {
   calculate,
   formatNumber,
