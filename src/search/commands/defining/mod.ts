@@ -1,6 +1,7 @@
 /** The commands that define and inspect indexes. */
 
 import type { CommandSpec } from "../../../commands/spec.ts";
+import { ftAliaslist } from "./alias_list.ts";
 import { ftAliasadd, ftAliasdel, ftAliasupdate } from "./aliases.ts";
 import { ftConfig } from "./config.ts";
 import { ftAlter, ftCreate, ftDrop, ftDropindex } from "./indexes.ts";
@@ -16,7 +17,7 @@ import {
 
 export const DEFINING_COMMANDS: readonly CommandSpec[] = [
   ...[ftCreate, ftAlter, ftDropindex, ftDrop],
-  ...[ftAliasadd, ftAliasupdate, ftAliasdel],
+  ...[ftAliasadd, ftAliasupdate, ftAliasdel, ftAliaslist],
   ...[ftSynupdate, ftSyndump, ftDictadd, ftDictdel, ftDictdump],
   ...[ftList, ftDump, ftInfo, ftTagvals, ftInspect, ftConfig],
   ...REPLICATED_COMMANDS,

@@ -1,0 +1,30 @@
+/** Listing the aliases of an index. */
+
+import type { Call } from "../../../commands/call.ts";
+import { type CommandSpec, string } from "../../../commands/spec.ts";
+import { UNKNOWN_INDEX } from "../../catalog/changes.ts";
+import { withSearchErrors } from "../../catalog/errors.ts";
+import { SearchError } from "../../model/errors.ts";
+import { READING } from "./_changes.ts";
+
+/** `FT.ALIASLIST` */
+export const ftAliaslist: CommandSpec = {
+  ...READING,
+  name: "ft.aliaslist",
+  summary: "Returns the aliases of an index.",
+  since: "8.10.0",
+  complexity: "O(N) where N is the number of aliases of all indexes.",
+  arity: 2,
+  arguments: [string("index")],
+  handler: withSearchErrors(aliaslistHandler),
+};
+
+function aliaslistHandler(call: Call): void {
+  const { reply, services: { search: { catalog } } } = call;
+  const name = call.argText(1);
+  // An alias does not stand for its index here.
+  if (!catalog.indexes.has(name)) throw new SearchError(UNKNOWN_INDEX);
+  const aliases = [...catalog.aliases].filter(([, index]) => index === name);
+  reply.set(aliases.length);
+  for (const [alias] of aliases) reply.text(alias);
+}
