@@ -218,6 +218,9 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
  */
 export const RETAINED_NAME_BYTES = 320;
 
+/** Memory of the fieldsets that one connection has prepared with HIMPORT. */
+export const FIELDSETS_BYTES_MAX = 16 * 1024 * 1024;
+
 /** More empty databases than this do not fit in the core's heap. */
 export const DATABASES_MAX = 40_000_000;
 
