@@ -6,6 +6,7 @@
 import type { User } from "../acl/mod.ts";
 import type { Reply } from "../core/mod.ts";
 import type { Subscriber, Subscriptions } from "../pubsub/mod.ts";
+import type { Fieldsets } from "../types/hash/fieldsets.ts";
 import type { CommandEntry } from "./entries.ts";
 
 /** CLIENT REPLY. `skip-next` becomes `skip` when the next command starts. */
@@ -244,6 +245,8 @@ export class Client implements Subscriber {
   trackedBytes = 0;
   /** Channels and patterns of a subscriber. */
   subscriptions: Subscriptions | undefined = undefined;
+  /** Present once it has used HIMPORT PREPARE. */
+  fieldsets: Fieldsets | undefined = undefined;
   /** A link to a replica: it carries data, and no replies. */
   isReplica = false;
   /** Replies that are to be sent tell of data, or of what became of them: they may have to wait. */

@@ -324,6 +324,7 @@ export class Server implements Services, ServerFigures {
       this.executor.discardTransaction(client);
     });
     clients.onClose((client) => this.monitors.remove(client));
+    clients.onClose((client) => client.fieldsets?.discardAll());
     clients.onClose((client) => this.pause.remove(client));
     clients.onClose((client) => this.migration.inTransit.remove(client));
     clients.onClose((client) => this.forwarding?.remove(client));

@@ -47,6 +47,12 @@ const TEMPLATES = [
   ...["GEORADIUS g 13 38 #0 km STORE g", "GEORADIUSBYMEMBER g # 90 km STORE g"],
   ...["XREAD COUNT # STREAMS x x 0 0|+", "XREAD BLOCK 5 STREAMS x x $ $|bad"],
   ...["XREADGROUP GROUP group c COUNT 1 NOACK STREAMS x x > >", "KEYS ?"],
+  "XREAD MAXCOUNT|MAXSIZE # STREAMS x x x 0 0|+ 0|0|0|bad",
+  "XREAD COUNT 2 MAXSIZE #0 BLOCK 5 STREAMS x x x 0 0|$ 0",
+  "XREADGROUP GROUP group c|d MAXCOUNT # STREAMS x x >|0 >|0",
+  "XREADGROUP GROUP group c|d MAXSIZE #0 STREAMS x x >|0 >|0",
+  ...["HIMPORT PREPARE one|two b a|b|cc", "HIMPORT DISCARD one|two"],
+  ...["HIMPORT SET ? one|two # #", "HIMPORT SET ? one|two # #"],
   ...["JSON.MGET j j $", "JSON.MSET j $|$.a.b # j $ #|{", "DBSIZE"],
   ...["SPUBLISH ? #", "PUBLISH ? #"],
 ];
@@ -167,7 +173,10 @@ async function compare(hasListeners: boolean) {
       const client = clients[Math.floor(at / 50) % clients.length];
       if (at % 50 === 0) {
         const hello = ["HELLO", random.pick(["2", "3"])];
-        for (const one of [client, single]) await one.call(...hello);
+        for (const one of [client, single]) {
+          await one.call(...hello);
+          await one.call("HIMPORT", "DISCARDALL");
+        }
       }
       if (at % 10 === 0) commands.push(...state);
       const text = commands.slice(0, 7).join("; ").replace(SCRIPT, "script");

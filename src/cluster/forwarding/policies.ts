@@ -91,6 +91,10 @@ export const POLICIES: Readonly<Record<string, Policy | undefined>> = {
   // Their keys are names of what stays with the client.
   ssubscribe: HERE,
   sunsubscribe: HERE,
+  // Fieldsets stay with the client, and travel with each HIMPORT SET.
+  "himport|prepare": HERE,
+  "himport|discard": HERE,
+  "himport|discardall": HERE,
 };
 
 /**

@@ -223,6 +223,7 @@ function resetHandler(call: Call): void {
   services.monitors.remove(client);
   services.tracking.disable(client);
   services.pubsub.unsubscribeAll(client);
+  client.fieldsets?.discardAll();
   client.db = call.db = 0;
   client.protocol = 2;
   call.x.replySetProtocol(2);

@@ -54,6 +54,8 @@ export interface Services<Call> {
   readonly config: Config;
   readonly table: CommandTable<CommandDefinition<Call>>;
   readonly clients: ClientRegistry;
+  /** Counts memory that is retained for clients outside the core, or released. */
+  readonly retained: { readonly add: (bytes: number) => void };
   readonly pause: PauseControl;
   readonly watches: WatchControl;
   readonly blocking: Blocking<Call>;

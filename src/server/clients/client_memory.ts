@@ -11,9 +11,10 @@ export function blockBytes(x: Exports, block: number): number {
   return block === 0 ? 0 : x.usableSize(block) >>> 0;
 }
 
-/** Bytes of what a client watches, blocks on, is subscribed to, and tracks by prefix. */
+/** Bytes of what a client watches, blocks on, is subscribed to, tracks by prefix, and has prepared. */
 export function retainedBytes(client: Client): number {
-  return client.retainedBytes + (client.subscriptions?.bytes ?? 0);
+  return client.retainedBytes + (client.subscriptions?.bytes ?? 0) +
+    (client.fieldsets?.bytes ?? 0);
 }
 
 /** Bytes of queued commands, of a waiting one's arguments, of keys, channels and names. */

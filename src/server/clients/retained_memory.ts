@@ -1,6 +1,6 @@
 /**
  * Memory that the server retains for clients outside the core: watched keys, keys
- * that they block on, subscriptions, tracking prefixes and the tracking table. It
+ * that they block on, subscriptions, fieldsets, tracking prefixes and table. It
  * counts in `used_memory`, so eviction makes room for it; and it has a limit, so
  * that it neither displaces all data nor grows when nothing is left to evict.
  */
@@ -24,7 +24,7 @@ const SHORT_SCRIPT_BYTES = 16 * 1024;
 /** Commands that retain their arguments, besides those that block. */
 const RETAINING: ReadonlySet<string> = new Set([
   ...["watch", "subscribe", "psubscribe", "ssubscribe", "hello"],
-  ...["client|tracking", "client|setname", "client|setinfo"],
+  ...["client|tracking", "client|setname", "client|setinfo", "himport|prepare"],
 ]);
 /** Commands that retain code, and the argument from which on it may stand. */
 const LOADING: ReadonlyMap<string, number> = new Map([

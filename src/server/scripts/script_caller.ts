@@ -132,6 +132,8 @@ export class ScriptCaller implements ScriptHost {
     client.inMulti = caller.inMulti;
     client.isNoTouch = caller.isNoTouch;
     client.isTls = caller.isTls;
+    // Those that the script before has prepared.
+    client.fieldsets?.discardAll();
   }
 
   /** The script may have to begin again: `takeBack` forgets what it has done until then. */

@@ -19,6 +19,7 @@ import {
   hvals,
 } from "./commands/get.ts";
 import { hgetdel, hgetex } from "./commands/getex.ts";
+import { himport } from "./commands/import.ts";
 import { hincrby, hincrbyfloat } from "./commands/incr.ts";
 import { hrandfield } from "./commands/random.ts";
 import { hscan } from "./commands/scan.ts";
@@ -36,6 +37,7 @@ export const HASH_COMMANDS: readonly CommandSpec[] = [
   hgetall,
   hgetdel,
   hgetex,
+  himport,
   hincrby,
   hincrbyfloat,
   hkeys,

@@ -34,6 +34,7 @@ import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
 import type { Transactions } from "../../transactions/node/transactions.ts";
 import { ClientCommands } from "./client_commands.ts";
 import { ClusterTools } from "./cluster_tools.ts";
+import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import {
   frameArguments,
   frameBytes,
@@ -451,7 +452,9 @@ export class Forwarding {
   ): void {
     const { clock, core, dispatcher, scripting } = this.#parts;
     const { client, pipeline } = state;
-    const bytes = frameBytes(core);
+    const bytes = inlineFieldset(core, client, entry)
+      ? frameBytes(core)
+      : undefined;
     if (bytes === undefined) {
       dispatcher.outOfMemory(client, entry);
       return;

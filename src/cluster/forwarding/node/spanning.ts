@@ -22,6 +22,7 @@ import {
 import { ErrandLost, type ErrandParts } from "../errands.ts";
 import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
+import { QueuedFieldsets } from "./forwarded_fieldsets.ts";
 import { frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { TransactionParts } from "./transactions.ts";
@@ -187,6 +188,7 @@ export class Spanning {
     if (x.framePush() === 0) return OUT_OF_MEMORY;
     try {
       const queue: Queued[] = [];
+      const fieldsets = new QueuedFieldsets(client);
       let { db } = client;
       for (const { entry, frame } of client.queue) {
         const problem = x.frameLoad(frame) === 0
@@ -197,7 +199,7 @@ export class Spanning {
         // Rules may have changed since it was queued.
         const refusal = executor.refusalInExec(client, entry) ??
           this.#transactions.refusal(client, statement, entry);
-        queue.push(refusal ?? statement);
+        queue.push(refusal ?? fieldsets.next(statement));
         if (refusal === undefined) db = this.#databaseAfter(statement);
       }
       return queue;

@@ -11,6 +11,7 @@ import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
+import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import { FrameRequest, wordBytes } from "./frame_request.ts";
 import { type QueuedScriptParts, QueuedScripts } from "./queued_scripts.ts";
 import { type RemoteReadParts, trackerOf } from "./remote_reads.ts";
@@ -168,7 +169,8 @@ function queuedCommands(parts: TransactionParts, client: Client): Uint8Array[] {
   const commands = [wordBytes("MULTI")];
   const hasFrame = x.framePush() !== 0;
   for (const { entry, frame } of client.queue) {
-    const isThere = hasFrame && x.frameLoad(frame) !== 0;
+    const isThere = hasFrame && x.frameLoad(frame) !== 0 &&
+      inlineFieldset(parts.core, client, entry);
     commands.push(isThere ? scripts.encode(entry) ?? UNKNOWN : UNKNOWN);
   }
   if (hasFrame) x.framePop();

@@ -32,6 +32,8 @@ import type {
 } from "../../../server/scripts/detached_executor.ts";
 import { replyScriptError } from "../../../server/scripts/script_reply.ts";
 import type { FoundScript } from "../../../server/scripts/script_run.ts";
+import { Fieldsets } from "../../../types/hash/fieldsets.ts";
+import { withFieldset } from "../../forwarding/node/forwarded_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { ALLOWS_OOM, NO_TOUCH, SCRIPTED, type Statement } from "../messages.ts";
 import { errorReply, isError, lineOf } from "../statements/resp.ts";
@@ -123,6 +125,8 @@ export class RelayedScript implements ScriptHost {
       isNoTouch,
       isAuthenticated: true,
       isScript: true,
+      // They end with the script, so they are not counted as retained.
+      fieldsets: new Fieldsets(),
     });
   }
 
@@ -252,7 +256,10 @@ export class RelayedScript implements ScriptHost {
     for (let at = 0; at < count; at++) {
       args.push(core.text(core.argPtr(at), core.argLength(at)));
     }
-    const statement = this.#statementOf(entry!, args);
+    const statement = withFieldset(
+      this.#statementOf(entry!, args),
+      this.#client.fieldsets,
+    );
     if (!this.#scope.isRelayed(statement)) return "here";
     const isWrite = (entry!.flagBits & FLAG_BITS.write) !== 0;
     this.#refusal = isWrite && this.#isSelective
