@@ -60,9 +60,10 @@ export function widenedCommands(selector: Selector): AclCommand[] {
   );
 }
 
-/** Containers and their help texts give access to nothing. */
+/** Containers, their help texts and a connection's own fieldsets give access to nothing. */
 function isSubstantial({ fullName, subcommands }: AclCommand): boolean {
-  return subcommands.length === 0 && !fullName.endsWith("|help");
+  return subcommands.length === 0 &&
+    !/\|help$|^himport\|(prepare|discard)/.test(fullName);
 }
 
 /** Whether a rule that the first release could not have saved grants a command. */

@@ -72,7 +72,7 @@ Deno.test("misspelt names, and those that would break a saved file, are errors",
 });
 
 Deno.test("saved rules that have come to allow more are reported with the commands", () => {
-  const hashWrites = ["hgetdel", "hgetex", "hsetex"];
+  const hashWrites = ["hgetdel", "hgetex", "himport|set", "hsetex"];
   assert.deepEqual(widenedBy(HASH_READER), hashWrites);
   assert.deepEqual(widenedBy(`+ping (~a ${HASH_READER})`), hashWrites);
   assert.deepEqual(widenedBy("-@all +@hash -hdel"), hashWrites);
@@ -115,16 +115,21 @@ Deno.test("rules that mean what they say get no warning", () => {
     const rules of [
       ...["+@all", "+@all -@dangerous", "+@read", "+@hash -@write"],
       ...["+@read -keys", "+get +hsetex", "+@array -json.set"],
-      `${HASH_READER} -hgetdel -hgetex +hsetex`,
+      `${HASH_READER} -hgetdel -hgetex -himport +hsetex`,
       `${HASH_READER} -@write`,
     ]
   ) assert.deepEqual(loadWarnings(userOf(rules)), [], rules);
-  assert.deepEqual(widenedBy(`${HASH_READER} -hsetex`), ["hgetdel", "hgetex"]);
+  assert.deepEqual(widenedBy(`${HASH_READER} -himport -hsetex`), [
+    "hgetdel",
+    "hgetex",
+  ]);
 });
 
 Deno.test("the warning is logged for user lines, at start and by ACL LOAD", async () => {
   const warning = (name: string) =>
-    new RegExp(`ACL user '${name}' may run .*: hgetdel, hgetex, hsetex\\.`);
+    new RegExp(
+      `ACL user '${name}' may run .*: hgetdel, hgetex, himport\\|set, hsetex\\.`,
+    );
   const path = `${await temporaryDirectory()}/users.acl`;
   await Deno.writeTextFile(path, `user first on ${HASH_READER}\n`);
   await using withLine = await startServer({

@@ -15,6 +15,7 @@ import type {
   Running,
   Watched,
 } from "../../transactions/node/client_transactions.ts";
+import { QueuedFieldsets } from "../../transactions/node/statement_fieldsets.ts";
 import {
   errorReply,
   readCommands,
@@ -22,7 +23,6 @@ import {
 import { ErrandLost, type ErrandParts } from "../errands.ts";
 import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
-import { QueuedFieldsets } from "./forwarded_fieldsets.ts";
 import { frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { TransactionParts } from "./transactions.ts";

@@ -33,7 +33,7 @@ import type {
 import { replyScriptError } from "../../../server/scripts/script_reply.ts";
 import type { FoundScript } from "../../../server/scripts/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
-import { withFieldset } from "../../forwarding/node/forwarded_fieldsets.ts";
+import { withFieldset } from "./statement_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { ALLOWS_OOM, NO_TOUCH, SCRIPTED, type Statement } from "../messages.ts";
 import { errorReply, isError, lineOf } from "../statements/resp.ts";

@@ -231,7 +231,7 @@ function roundValue(
 ): void {
   const { isReplay, services: { effects, json } } = call;
   const exact = FLOAT_FORMATS.get(floatFormat)!;
-  // What a Redis master sends must match its snapshots, which have the exact values.
+  // The commands of a Redis master must match its snapshots, which have the exact values.
   if (!roundArrays(value, isReplay ? exact : asPrinted(exact))) {
     const name = floatFormat.toUpperCase().replace("FP", "F");
     throw new JsonError(`ERR value out of range for ${name}`);

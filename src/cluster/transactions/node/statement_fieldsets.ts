@@ -1,0 +1,41 @@
+/** HIMPORT in cross-shard transactions: each HIMPORT SET carries its fieldset to the shard. */
+
+import type { Client } from "../../../commands/client.ts";
+import { FIELDSET_ARGUMENT, Fieldsets } from "../../../types/hash/fieldsets.ts";
+import type { Statement } from "../messages.ts";
+
+/** A statement with the encoded fieldset, or nothing, in the place of its name. */
+export function withFieldset(
+  statement: Statement,
+  fieldsets: Fieldsets | undefined,
+): Statement {
+  const { name, args } = statement;
+  if (name !== "himport|set") return statement;
+  const text = fieldsets?.get(args[FIELDSET_ARGUMENT])?.encode() ?? "";
+  return { ...statement, args: args.with(FIELDSET_ARGUMENT, text) };
+}
+
+/**
+ * The fieldsets as each command of an EXEC finds them. Commands without keys run after
+ * the commit, so their changes are tried on a copy first.
+ */
+export class QueuedFieldsets {
+  readonly #client: Client;
+  #copy: Fieldsets | undefined = undefined;
+
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  /** Takes the next statement, and returns it ready to be run. */
+  next(statement: Statement): Statement {
+    const { name, args } = statement;
+    if (!name.startsWith("himport|")) return statement;
+    const copy = this.#copy ??= this.#client.fieldsets?.copy() ??
+      new Fieldsets();
+    if (name === "himport|prepare") copy.prepare(args[2], args.slice(3));
+    else if (name === "himport|discard") copy.discard(args[2]);
+    else if (name === "himport|discardall") copy.discardAll();
+    return withFieldset(statement, copy);
+  }
+}
