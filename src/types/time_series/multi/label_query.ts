@@ -1,0 +1,154 @@
+/** `TS.QUERYLABELS`: the distinct label names, or values of one label, of the matching series. */
+
+import { READ } from "../../../acl/mod.ts";
+import { ClientError, withClientErrors } from "../../../base/client_error.ts";
+import type { Call } from "../../../commands/call.ts";
+import {
+  type CommandSpec,
+  oneOf,
+  string,
+  token,
+} from "../../../commands/spec.ts";
+import { type Matcher, parseFilter } from "./filter.ts";
+import { textsOf } from "./query.ts";
+import { checkCollected } from "./results.ts";
+
+const NAME = "ts.querylabels";
+const SHARD_NAME = "ts._labels";
+
+/** Bytes that a name or value counts towards the limit of a query, besides its length. */
+const TEXT_BYTES = 64;
+
+/** `TS.QUERYLABELS` */
+export const tsQuerylabels: CommandSpec = {
+  name: NAME,
+  summary:
+    "Returns the label names, or the values of one label, of the time series that match a filter.",
+  since: "8.10.0",
+  group: "timeseries",
+  complexity: "O(N log N) where N is the number of matching series",
+  arity: -2,
+  flags: ["readonly"],
+  arguments: [
+    oneOf("subtype", [
+      token("labels", "LABELS"),
+      string("label", { token: "VALUES" }),
+    ]),
+    string("filterExpr", { token: "FILTER", multiple: true, optional: true }),
+  ],
+  handler: withClientErrors(queryHandler),
+};
+
+/** `TS._LABELS scope argument…` */
+export const tsShardLabels: CommandSpec = {
+  ...tsQuerylabels,
+  name: SHARD_NAME,
+  summary: "An internal command that runs one shard's part of TS.QUERYLABELS.",
+  arity: -3,
+  docFlags: ["syscmd"],
+  arguments: [string("scope"), ...tsQuerylabels.arguments!],
+  handler: withClientErrors(shardHandler),
+};
+
+interface LabelQuery {
+  /** The label whose values are asked for; undefined asks for names. */
+  readonly label: string | undefined;
+  /** Empty for all series. */
+  readonly filter: readonly Matcher[];
+}
+
+/** The arguments from `first` on. Throws `ClientError`. */
+function parseLabelQuery(call: Call, first: number): LabelQuery {
+  const isValues = call.argIs(first, "values");
+  if (!isValues && !call.argIs(first, "labels")) {
+    throw new ClientError(
+      "ERR TSDB: unknown subtype, must be one of LABELS|VALUES",
+    );
+  }
+  const filterAt = first + (isValues ? 2 : 1);
+  if (filterAt > call.argc) {
+    throw new ClientError(
+      `ERR wrong number of arguments for '${NAME}' command`,
+    );
+  }
+  const label = isValues ? call.argText(first + 1) : undefined;
+  if (filterAt === call.argc) return { label, filter: [] };
+  if (!call.argIs(filterAt, "filter")) {
+    throw new ClientError("ERR TSDB: unknown argument, expected FILTER");
+  }
+  if (filterAt + 1 === call.argc) {
+    throw new ClientError("ERR TSDB: FILTER given with no filter expressions");
+  }
+  return { label, filter: parseFilter(textsOf(call, filterAt + 1, call.argc)) };
+}
+
+/** Passes this node's names or values to `onFound`. Series that the user may not read are left out. */
+function findTexts(
+  call: Call,
+  { filter, label }: LabelQuery,
+  scope: string | undefined,
+  onFound: (call: Call, texts: Set<string>) => void,
+): void {
+  call.services.seriesFinder.find(call, filter, scope, (call, found) => {
+    const { client, core, db, keyspace, services: { access, table } } = call;
+    const entry = table.entries.find(({ fullName }) => fullName === NAME)!;
+    const isReadable = access.usableKeys(client, entry, READ);
+    const texts = new Set<string>();
+    let bytes = 0;
+    for (const { key, labels, mayExpire } of found) {
+      if (isReadable?.(key) === false) continue;
+      if (
+        mayExpire &&
+        keyspace.peek(db, keyspace.need(core.putText(key)), key.length) === 0
+      ) continue;
+      for (const [name, value] of labels) {
+        const text = label === undefined
+          ? name
+          : name === label
+          ? value
+          : undefined;
+        if (text === undefined || texts.has(text)) continue;
+        checkCollected(bytes += TEXT_BYTES + text.length);
+        texts.add(text);
+      }
+    }
+    onFound(call, texts);
+  });
+}
+
+function replyTexts({ reply }: Call, texts: ReadonlySet<string>): void {
+  reply.set(texts.size);
+  for (const text of [...texts].sort()) reply.text(text);
+}
+
+function queryHandler(call: Call): void {
+  const { seriesFinder } = call.services;
+  const query = parseLabelQuery(call, 1);
+  if (!seriesFinder.spansShards) {
+    return findTexts(call, query, undefined, replyTexts);
+  }
+  seriesFinder.askShards(
+    call,
+    SHARD_NAME,
+    textsOf(call, 1, call.argc),
+    (call, replies) => {
+      const texts = replies.flatMap((reply): string[] => JSON.parse(reply));
+      checkCollected(
+        texts.reduce((sum, { length }) => sum + TEXT_BYTES + length, 0),
+      );
+      replyTexts(call, new Set(texts));
+    },
+  );
+}
+
+function shardHandler(call: Call): void {
+  if (call.services.cluster === undefined) {
+    throw new ClientError("ERR TS._LABELS is for the nodes of a cluster");
+  }
+  findTexts(
+    call,
+    parseLabelQuery(call, 2),
+    call.argText(1),
+    ({ reply }, texts) => reply.text(JSON.stringify([...texts])),
+  );
+}
