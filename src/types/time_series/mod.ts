@@ -6,10 +6,13 @@ import { tsAdd, tsDecrby, tsIncrby, tsMadd } from "./commands/add.ts";
 import { tsAlter, tsCreate, tsLoadchunk } from "./commands/create.ts";
 import { tsDel } from "./commands/delete.ts";
 import { tsInfo } from "./commands/info.ts";
+import { tsNrange, tsNrevrange } from "./commands/joined_range.ts";
 import { tsGet, tsRange, tsRevrange } from "./commands/read.ts";
 import { tsCreaterule, tsDeleterule } from "./commands/rules.ts";
+import { tsRead } from "./commands/tail.ts";
 import { copySeries, renameSeries } from "./links.ts";
 import { MULTI_COMMANDS } from "./multi/commands.ts";
+import { tsQuerylabels, tsShardLabels } from "./multi/label_query.ts";
 import { TIME_SERIES_OPTIONS } from "./options.ts";
 
 export const TIME_SERIES: DataType = {
@@ -38,6 +41,7 @@ export const TIME_SERIES: DataType = {
     ...[tsAdd, tsAlter, tsCreate, tsCreaterule, tsDecrby, tsDel, tsDeleterule],
     ...[tsGet, tsIncrby, tsInfo, tsLoadchunk, tsMadd, tsRange, tsRevrange],
     ...MULTI_COMMANDS,
+    ...[tsNrange, tsNrevrange, tsQuerylabels, tsRead, tsShardLabels],
   ],
   groups: { timeseries: "Time series" },
   aclCategories: ["timeseries"],
