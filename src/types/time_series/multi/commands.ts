@@ -52,6 +52,7 @@ const RANGE_ARGUMENTS: readonly ArgumentSpec[] = [
     string("bt", { token: "BUCKETTIMESTAMP", optional: true }),
     token("empty", "EMPTY", OPTIONAL),
   ], OPTIONAL),
+  token("excludeempty", "EXCLUDEEMPTY", { optional: true, since: "8.10.0" }),
   FILTER,
   block("groupby", [
     string("label", { token: "GROUPBY" }),

@@ -127,6 +127,10 @@ function replyFromKeys(
   replyEach(call, found, (series) => {
     const entry = lookup(call, series.key);
     if (entry === 0) return false;
+    if (query.kind === "range" && query.excludesEmpty) {
+      const first = { ...query, options: { ...query.options, count: 1 } };
+      if (samplesOf(call, first, entry).timestamps.length === 0) return false;
+    }
     replySeriesHead(call, query, series);
     if (query.kind === "last") {
       replySample(call, lastSample(call, entry, query.isLatest));
@@ -173,6 +177,8 @@ function collect(
       const entry = lookup(call, key);
       if (entry === 0) continue;
       samples = samplesOf(call, query, entry);
+      const isEmpty = samples.timestamps.length === 0;
+      if (isEmpty && query.kind === "range" && query.excludesEmpty) continue;
     }
     const labels = needsLabels ? series.labels : [];
     bytes += RESULT_BYTES + key.length + samples.timestamps.byteLength +

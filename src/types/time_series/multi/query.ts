@@ -38,6 +38,8 @@ export interface RangeQuery {
   readonly shown: ShownLabels;
   readonly options: RangeOptions;
   readonly isReverse: boolean;
+  /** `EXCLUDEEMPTY`: series without samples in the range are left out. */
+  readonly excludesEmpty: boolean;
   readonly grouping: Grouping | undefined;
 }
 
@@ -47,7 +49,7 @@ export type Query = KeysQuery | LastQuery | RangeQuery;
 /** The keywords that end the names after `SELECTED_LABELS`. In Redis, `LATEST` and `ALIGN` do not. */
 const AFTER_SELECTED_LABELS = new Set([
   ...["aggregation", "count", "filter", "filter_by_ts", "filter_by_value"],
-  ...["groupby", "reduce", "withlabels"],
+  ...["groupby", "reduce", "withlabels", "excludeempty"],
 ]);
 
 /** Parses the command `name`, whose arguments begin at `first`. Throws `ClientError`. */
@@ -114,7 +116,14 @@ function parseRange(call: Call, name: string, first: number): RangeQuery {
   if (groupAt === filterAt + 1) {
     throw new ClientError("ERR TSDB: missing labels for filter argument");
   }
-  const filter = parseFilter(textsOf(call, filterAt + 1, groupAt));
+  const excludeAt = indexOf(call, "excludeempty", first + 2);
+  // After GROUPBY, the word is the name of a label.
+  const excludesEmpty = excludeAt < call.argc && excludeAt !== groupAt + 1;
+  if (excludesEmpty && groupAt < call.argc) {
+    throw new ClientError("ERR TSDB: EXCLUDEEMPTY is not allowed with GROUPBY");
+  }
+  const filterEnd = excludeAt === call.argc - 1 ? excludeAt : groupAt;
+  const filter = parseFilter(textsOf(call, filterAt + 1, filterEnd));
   const grouping = groupAt === call.argc
     ? undefined
     : parseGrouping(call, name, groupAt);
@@ -126,7 +135,15 @@ function parseRange(call: Call, name: string, first: number): RangeQuery {
     );
   }
   const isReverse = name === "ts.mrevrange";
-  return { kind: "range", filter, shown, options, isReverse, grouping };
+  return {
+    kind: "range",
+    filter,
+    shown,
+    options,
+    isReverse,
+    excludesEmpty,
+    grouping,
+  };
 }
 
 function parseGrouping(call: Call, name: string, at: number): Grouping {
