@@ -15,6 +15,7 @@ import type {
   Running,
   Watched,
 } from "../../transactions/node/client_transactions.ts";
+import { QueuedFieldsets } from "../../transactions/node/statement_fieldsets.ts";
 import {
   errorReply,
   readCommands,
@@ -187,6 +188,7 @@ export class Spanning {
     if (x.framePush() === 0) return OUT_OF_MEMORY;
     try {
       const queue: Queued[] = [];
+      const fieldsets = new QueuedFieldsets(client);
       let { db } = client;
       for (const { entry, frame } of client.queue) {
         const problem = x.frameLoad(frame) === 0
@@ -197,7 +199,7 @@ export class Spanning {
         // Rules may have changed since it was queued.
         const refusal = executor.refusalInExec(client, entry) ??
           this.#transactions.refusal(client, statement, entry);
-        queue.push(refusal ?? statement);
+        queue.push(refusal ?? fieldsets.next(statement));
         if (refusal === undefined) db = this.#databaseAfter(statement);
       }
       return queue;

@@ -32,6 +32,7 @@ const FILTER = string("filter-expression", { token: "FILTER", multiple: true });
 const MULTI_RANGE_ARGUMENTS: readonly ArgumentSpec[] = [
   ...RANGE_ARGUMENTS,
   SHOWN_LABELS,
+  token("excludeempty", "EXCLUDEEMPTY", { optional: true, since: "8.10.0" }),
   FILTER,
   block("groupby", [
     string("label", { token: "GROUPBY" }),

@@ -1,0 +1,28 @@
+/**
+ * HIMPORT across shards. Fieldsets stay on the client's node, and each HIMPORT SET that leaves
+ * it carries its encoded fieldset in the place of the name, or nothing if there is none. So it
+ * can be redirected or retried like any other command.
+ */
+
+import { FIELDSETS_BYTES_MAX } from "../../../base/limits.ts";
+import type { Client } from "../../../commands/client.ts";
+import type { CommandEntry } from "../../../commands/entries.ts";
+import type { Core } from "../../../core/mod.ts";
+import { FIELDSET_ARGUMENT } from "../../../types/hash/fieldsets.ts";
+
+/** Makes the command in the current frame ready to be forwarded; false when out of memory. */
+export function inlineFieldset(
+  core: Core,
+  { fieldsets }: Client,
+  { fullName }: CommandEntry,
+): boolean {
+  if (fullName !== "himport|set") return true;
+  const length = core.argLength(FIELDSET_ARGUMENT) >>> 0;
+  const fieldset = length > FIELDSETS_BYTES_MAX
+    ? undefined
+    : fieldsets?.get(core.text(core.argPtr(FIELDSET_ARGUMENT), length));
+  const text = fieldset?.encode() ?? "";
+  const ptr = core.putText(text);
+  if (ptr !== 0) core.x.frameReplace(FIELDSET_ARGUMENT, ptr, text.length);
+  return ptr !== 0;
+}
