@@ -10,8 +10,10 @@ import {
 } from "./constants";
 import { COUNTER_MAX, counterBytes, countersOf, Sketch, sketchOf } from "./sketch";
 
-/** Stands for a sum that has left the range of i64. Like any negative sum, it is refused. */
-const OUT_OF_RANGE: i64 = -1;
+/** Counters are summed a batch at a time, so that each source is read sequentially. */
+const BATCH_COUNTERS: u32 = 512;
+/** An i64 for each counter of a batch. */
+const SUMS: u32 = <u32>memory.data(BATCH_COUNTERS * 8, 8);
 
 /** A term is a u32 entry, and an i64 weight at COUNT_MIN_TERM_WEIGHT. */
 // @ts-ignore: decorator
@@ -20,26 +22,45 @@ function sourceOf(term: u32): Sketch {
   return sketchOf(load<u32>(term));
 }
 
-function productOverflows(value: u64, weight: i64): bool {
-  const magnitude = <u64>abs<i64>(weight);
-  if (magnitude == 0 || clz<u64>(value) + clz<u64>(magnitude) > 64) return false;
-  return value > (<u64>i64.MAX_VALUE + <u64>(weight < 0)) / magnitude;
+/** Adds `weight` times each of the numbers of type `T` at `values` to SUMS; false if i64 overflows. */
+function accumulate<T>(values: u32, count: u32, weight: i64): bool {
+  if (weight == 0) return true;
+  const valueMax = (<u64>i64.MAX_VALUE + <u64>(weight < 0)) / <u64>abs<i64>(weight);
+  for (let i: u32 = 0; i < count; i++) {
+    const value = <u64>load<T>(values + i * <u32>sizeof<T>());
+    const product = <i64>value * weight;
+    const sum = load<i64>(SUMS + (i << 3));
+    const next = sum + product;
+    if (value > valueMax || ((sum ^ next) & (product ^ next)) < 0) return false;
+    store<i64>(SUMS + (i << 3), next);
+  }
+  return true;
 }
 
-/** The weighted sum of the counters at an offset, or of the total counts if `T` is u64. */
-function weightedSum<T>(terms: u32, end: u32, offset: u32): i64 {
-  let sum: i64 = 0;
+/** Sets SUMS to the weighted sums of `count` numbers at an offset in each source; false if i64 overflows. */
+function sumBatch<T>(terms: u32, end: u32, offset: u32, count: u32): bool {
+  memory.fill(SUMS, 0, count << 3);
   for (let term = terms; term != end; term += COUNT_MIN_TERM_BYTES) {
-    const source = sourceOf(term);
-    const value = sizeof<T>() == 8 ? source.count : <u64>load<u32>(countersOf(source) + offset);
-    const weight = load<i64>(term, COUNT_MIN_TERM_WEIGHT);
-    if (productOverflows(value, weight)) return OUT_OF_RANGE;
-    const product = <i64>value * weight;
-    const next = sum + product;
-    if (((sum ^ next) & (product ^ next)) < 0) return OUT_OF_RANGE;
-    sum = next;
+    const values = changetype<u32>(sourceOf(term)) + offset;
+    if (!accumulate<T>(values, count, load<i64>(term, COUNT_MIN_TERM_WEIGHT))) return false;
   }
-  return sum;
+  return true;
+}
+
+/** Computes all counters, and stores them if `isStored`; false if one is negative or too large. */
+function sumCounters(target: Sketch, terms: u32, end: u32, isStored: bool): bool {
+  const total = target.width * target.depth;
+  for (let first: u32 = 0; first < total; first += BATCH_COUNTERS) {
+    const count = min<u32>(total - first, BATCH_COUNTERS);
+    const counters = countersOf(target) + first * COUNT_MIN_COUNTER_BYTES;
+    if (!sumBatch<u32>(terms, end, counters - changetype<u32>(target), count)) return false;
+    for (let i: u32 = 0; i < count; i++) {
+      const sum = load<u64>(SUMS + (i << 3));
+      if (sum > <u64>COUNTER_MAX) return false;
+      if (isStored) store<u32>(counters + i * COUNT_MIN_COUNTER_BYTES, <u32>sum);
+    }
+  }
+  return true;
 }
 
 /** Sets `target` to the sum of an array of terms. Returns COUNT_MIN_*. */
@@ -48,16 +69,14 @@ export function sketchMerge(target: Sketch, terms: u32, termCount: u32): i32 {
   for (let term = terms; term != end; term += COUNT_MIN_TERM_BYTES) {
     if (sourceOf(term).width != target.width || sourceOf(term).depth != target.depth) unreachable();
   }
-  const count = weightedSum<u64>(terms, end, 0);
-  if (count < 0) return COUNT_MIN_OVERFLOW;
-  const bytes = counterBytes(target);
-  for (let offset: u32 = 0; offset < bytes; offset += COUNT_MIN_COUNTER_BYTES) {
-    if (<u64>weightedSum<u32>(terms, end, offset) > <u64>COUNTER_MAX) return COUNT_MIN_OVERFLOW;
+  const countOffset = <u32>offsetof<Sketch>("count");
+  if (!sumBatch<u64>(terms, end, countOffset, 1)) return COUNT_MIN_OVERFLOW;
+  const count = load<i64>(SUMS);
+  if (count < 0 || !sumCounters(target, terms, end, false)) return COUNT_MIN_OVERFLOW;
+  if (!undoReserve(2) || !undoBytes(countersOf(target), counterBytes(target))) {
+    return COUNT_MIN_NO_MEMORY;
   }
-  if (!undoReserve(2) || !undoBytes(countersOf(target), bytes)) return COUNT_MIN_NO_MEMORY;
-  for (let offset: u32 = 0; offset < bytes; offset += COUNT_MIN_COUNTER_BYTES) {
-    store<u32>(countersOf(target) + offset, <u32>weightedSum<u32>(terms, end, offset));
-  }
-  put64(changetype<u32>(target) + <u32>offsetof<Sketch>("count"), <u64>count);
+  sumCounters(target, terms, end, true);
+  put64(changetype<u32>(target) + countOffset, <u64>count);
   return COUNT_MIN_DONE;
 }

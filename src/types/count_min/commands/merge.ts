@@ -51,10 +51,13 @@ function mergeHandler(call: Call): void {
   const { reply, x } = call;
   const target = needSketchToWrite(call);
   if (target === undefined) return;
-  const weights = parseWeights(call);
-  if (typeof weights === "string") return reply.error(weights);
+  const count = parseSourceCount(call);
+  if (typeof count === "string") return reply.error(count);
+  const hasWeights = call.argc > FIRST_SOURCE + count;
   const terms: Term[] = [];
-  for (const [i, weight] of weights.entries()) {
+  for (let i = 0; i < count; i++) {
+    const weight = hasWeights ? call.argInteger(call.argc - count + i) : 1n;
+    if (weight === undefined) return reply.error("CMS: invalid weight value");
     const source = needSketch(call, FIRST_SOURCE + i);
     if (source === undefined) return;
     if (
@@ -70,8 +73,8 @@ function mergeHandler(call: Call): void {
   reply.ok();
 }
 
-/** The weight of each source, or the error in the arguments. */
-function parseWeights(call: Call): readonly bigint[] | string {
+/** The number of sources if the other arguments agree with it, or else the error. */
+function parseSourceCount(call: Call): number | string {
   const keyCount = call.argInteger(2);
   if (keyCount === undefined) return "CMS: invalid numkeys";
   if (keyCount < 1) return "CMS: Number of keys must be positive";
@@ -79,20 +82,11 @@ function parseWeights(call: Call): readonly bigint[] | string {
   const end = FIRST_SOURCE + count;
   const index = indexOfWord(call, "weights");
   if (index === undefined) {
-    return call.argc === end
-      ? new Array(count).fill(1n)
-      : "CMS: wrong number of keys";
+    return call.argc === end ? count : "CMS: wrong number of keys";
   }
-  if (index !== end || call.argc !== end + 1 + count) {
-    return "CMS: wrong number of keys/weights";
-  }
-  const weights: bigint[] = [];
-  for (let i = end + 1; i < call.argc; i++) {
-    const weight = call.argInteger(i);
-    if (weight === undefined) return "CMS: invalid weight value";
-    weights.push(weight);
-  }
-  return weights;
+  return index === end && call.argc === end + 1 + count
+    ? count
+    : "CMS: wrong number of keys/weights";
 }
 
 /** Writes the terms to the core's scratch area, and returns its address. */

@@ -77,6 +77,7 @@ checkRecorded("CMS.MERGE checks its arguments in order", [
     "CMS.MERGE k 1 s",
     "-WRONGTYPE Operation against a key holding the wrong kind of value",
   ],
+  ["CMS.MERGE k 2 wide a WEIGHTS 1 x", "-CMS: width/depth is not equal"],
   ["CMS.MERGE k 2 wide a", "-CMS: width/depth is not equal"],
 ]);
 

@@ -68,7 +68,7 @@ Deno.test("an estimate is never too low, and too high by the error with at most 
 Deno.test("a weighted merge is the sketch of the weighted counts", async () => {
   const random = new SeededRandom(testSeed());
   const node = await LocalNode.start();
-  for (const key of ["a", "b", "sum"]) send(node, `CMS.INITBYDIM ${key} 37 4`);
+  for (const key of ["a", "b", "sum"]) send(node, `CMS.INITBYDIM ${key} 337 4`);
   const [a, b] = times(2, () => times(200, () => random.integer(0, 1000)));
   count(node, "a", a);
   count(node, "b", b);
