@@ -8,8 +8,11 @@
  * A code knows how far it is from its vector, so two codes give a lower bound of the
  * distance of their vectors. For COSINE a code is of the normalized vector, where
  * 1 - cosine is half the squared Euclidean distance.
+ *
+ * A query is compared with many codes, so its bytes are widened to i16 once: a *wide code*.
  */
 import { Graph } from "../../structures/hnsw/layout";
+import { CACHE_LINE_BYTES } from "../arrays";
 import { COSINE, dotProduct, IP, normalize, padded, sumOfLanes } from "./exact";
 import { codeOf, Field } from "./layout";
 
@@ -110,9 +113,35 @@ function quantizedProduct(dimension: u32, one: Code, other: Code): f64 {
     x = i32x4.add(x, i32x4.dot_i16x8_s(v128.load8x8_s(a), v128.load8x8_s(b)));
     y = i32x4.add(y, i32x4.dot_i16x8_s(v128.load8x8_s(a, 8), v128.load8x8_s(b, 8)));
   }
-  x = i32x4.add(x, y);
-  const sum = i32x4.extract_lane(x, 0) + i32x4.extract_lane(x, 1) +
-    (i32x4.extract_lane(x, 2) + i32x4.extract_lane(x, 3));
+  return scaledSum(i32x4.add(x, y), one, other);
+}
+
+/** `quantizedProduct` of a wide code and a code. */
+// @ts-ignore: decorator
+@inline
+function wideProduct(dimension: u32, wide: Code, other: Code): f64 {
+  let a = changetype<u32>(wide) + HEADER_BYTES;
+  let b = changetype<u32>(other) + HEADER_BYTES;
+  let x = i32x4.splat(0);
+  let y = i32x4.splat(0);
+  for (const end = b + (padded(dimension) & ~31); b < end; a += 64, b += 32) {
+    x = i32x4.add(x, i32x4.dot_i16x8_s(v128.load(a), v128.load8x8_s(b)));
+    y = i32x4.add(y, i32x4.dot_i16x8_s(v128.load(a, 16), v128.load8x8_s(b, 8)));
+    x = i32x4.add(x, i32x4.dot_i16x8_s(v128.load(a, 32), v128.load8x8_s(b, 16)));
+    y = i32x4.add(y, i32x4.dot_i16x8_s(v128.load(a, 48), v128.load8x8_s(b, 24)));
+  }
+  if (padded(dimension) & 16) {
+    x = i32x4.add(x, i32x4.dot_i16x8_s(v128.load(a), v128.load8x8_s(b)));
+    y = i32x4.add(y, i32x4.dot_i16x8_s(v128.load(a, 16), v128.load8x8_s(b, 8)));
+  }
+  return scaledSum(i32x4.add(x, y), wide, other);
+}
+
+// @ts-ignore: decorator
+@inline
+function scaledSum(sums: v128, one: Code, other: Code): f64 {
+  const sum = i32x4.extract_lane(sums, 0) + i32x4.extract_lane(sums, 1) +
+    (i32x4.extract_lane(sums, 2) + i32x4.extract_lane(sums, 3));
   return <f64>sum * (<f64>one.scale * <f64>other.scale);
 }
 
@@ -128,15 +157,15 @@ function shortSum(dimension: u32, a: u32, b: u32, isProduct: bool): f64 {
   return sumOfLanes(sums);
 }
 
-/** The inner product of two codes for IP, and otherwise their squared Euclidean distance. */
+/** The inner product of two codes for IP, and otherwise their squared Euclidean distance. The first may be wide. */
 // @ts-ignore: decorator
 @inline
-function measure(field: Field, a: u32, b: u32): f64 {
+function measure(field: Field, a: u32, b: u32, isWide: bool): f64 {
   const dimension = field.components;
   if (dimension <= SHORT_MAX) return shortSum(dimension, a, b, field.metric == IP);
   const one = changetype<Code>(a);
   const other = changetype<Code>(b);
-  const product = quantizedProduct(dimension, one, other);
+  const product = isWide ? wideProduct(dimension, one, other) : quantizedProduct(dimension, one, other);
   return field.metric == IP ? product : one.squares + other.squares - 2 * product;
 }
 
@@ -145,12 +174,43 @@ function measure(field: Field, a: u32, b: u32): f64 {
 @global
 export function ownDistance(graph: Graph, a: u32, b: u32): f32 {
   const field = changetype<Field>(graph);
-  const measured = measure(field, a, b);
+  return orderOf(field, measure(field, a, b, false));
+}
+
+// @ts-ignore: decorator
+@inline
+function orderOf(field: Field, measured: f64): f32 {
   const distance = <f32>(field.metric == IP ? -measured : measured);
   return distance < f32.MAX_VALUE ? distance : f32.MAX_VALUE;
 }
 
-const CACHE_LINE_BYTES: u32 = 64;
+/** Room for a wide code. */
+// @ts-ignore: decorator
+@global
+export function ownQueryBytes(graph: Graph): u32 {
+  return graph.vectorBytes << 1;
+}
+
+/** Writes the wide form of a code. A short code is its own. */
+// @ts-ignore: decorator
+@global
+export function ownQueryWrite(graph: Graph, code: u32, to: u32): void {
+  const isShort = changetype<Field>(graph).components <= SHORT_MAX;
+  memory.copy(to, code, isShort ? graph.vectorBytes : HEADER_BYTES);
+  if (isShort) return;
+  for (let at: u32 = 0; at < graph.vectorBytes - HEADER_BYTES; at += 8) {
+    v128.store(to + (at << 1), v128.load8x8_s(code + at, HEADER_BYTES), HEADER_BYTES);
+  }
+}
+
+/** `ownDistance` of a wide code and a code. */
+// @ts-ignore: decorator
+@global
+export function ownQueryDistance(graph: Graph, wide: u32, code: u32): f32 {
+  const field = changetype<Field>(graph);
+  return orderOf(field, measure(field, wide, code, true));
+}
+
 /** The processor's own prefetcher takes over in a longer code. */
 const PREFETCH_BYTES_MAX: u32 = 2048;
 /** Receives the bytes that `ownPrefetch` has loaded, so that no compiler drops the loads. */
@@ -177,16 +237,16 @@ export function ownPrefetch(graph: Graph, batch: u32, end: u32): void {
 }
 
 /**
- * A distance that the vectors of two codes have at least. With a `share` of 1 that is
- * certain, by the Cauchy-Schwarz inequality. A smaller share assumes that only so much
- * of the codes' errors lies in the one direction that matters.
+ * A distance that the vectors of a wide code and a code have at least. With a `share` of 1
+ * that is certain, by the Cauchy-Schwarz inequality. A smaller share assumes that only so
+ * much of the codes' errors lies in the one direction that matters.
  */
 export function lowerBound(field: Field, a: u32, b: u32, share: f64): f32 {
   const one = changetype<Code>(a);
   const other = changetype<Code>(b);
   const oneError = <f64>one.error;
   const otherError = <f64>other.error;
-  const measured = measure(field, a, b);
+  const measured = measure(field, a, b, true);
   const rounding = (one.squares + other.squares) * CANCELLATION;
   if (field.metric == IP) {
     const margin = oneError * Math.sqrt(other.squares) +

@@ -43,7 +43,7 @@ export function vectorsNew(
   efConstruction: u32,
 ): u32 {
   const block = alloc(<u32>offsetof<Field>());
-  const scratch = alloc(CODE * (padded(dimension) << 3) + codeBytes(dimension));
+  const scratch = alloc(CODE * (padded(dimension) << 3) + 3 * codeBytes(dimension));
   const field = changetype<Field>(block);
   if (block != 0 && scratch != 0) {
     memory.fill(block, 0, offsetof<Field>());

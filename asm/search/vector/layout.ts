@@ -8,7 +8,7 @@
  *
  *   firsts    u32 for each document ID: the number of a node, or NO_NODE
  *   scratch   +0 the components as TypeScript has written them, with room for f64
- *             then two padded vectors (exact.ts), then a code
+ *             then two padded vectors (exact.ts), then a code, then the query's wide code
  *
  * The field owns both blocks. `scratch` holds nothing across a yield.
  */
@@ -45,6 +45,11 @@ export const INPUT: u32 = 0;
 export const QUERY: u32 = 1;
 export const VECTOR: u32 = 2;
 export const CODE: u32 = 3;
+
+/** The address of the query's wide code (code.ts), which follows CODE. */
+export function wideQueryAt(field: Field): u32 {
+  return scratchAt(field, CODE) + field.vectorBytes;
+}
 
 export function scratchAt(field: Field, part: u32): u32 {
   return field.scratch + part * (padded(field.components) << 3);

@@ -21,7 +21,8 @@ import {
   searchRun,
   SEARCH_DONE,
 } from "../../structures/hnsw/search";
-import { encode, likelyShare, lowerBound, ownPrefetch } from "./code";
+import { touch } from "../arrays";
+import { encode, likelyShare, lowerBound, ownPrefetch, ownQueryWrite } from "./code";
 import { exactDistance, padded, widen } from "./exact";
 import {
   CODE,
@@ -33,6 +34,7 @@ import {
   QUERY,
   scratchAt,
   VECTOR,
+  wideQueryAt,
 } from "./layout";
 
 /** Makes the vector in the input the query, until the next query or `vectorsPut`. */
@@ -43,6 +45,7 @@ export function vectorsQuery(index: u32): void {
   widen(field.component, field.components, scratchAt(field, INPUT), query);
   memory.copy(copy, query, padded(field.components) << 3);
   encode(field, copy, scratchAt(field, CODE));
+  ownQueryWrite(field, scratchAt(field, CODE), wideQueryAt(field));
 }
 
 /** The exact distance of the vector in the input from the query. */
@@ -69,7 +72,7 @@ function sortCandidates(heap: u32, count: u32): void {
 const BATCH_IDS: u32 = 16;
 const BATCH = <u32>memory.data(BATCH_IDS << 3, 8);
 
-/** Prefetches the first code of each of at most BATCH_IDS documents. */
+/** Prefetches the first node of each of at most BATCH_IDS documents. */
 function prefetch(field: Field, ids: u32, count: u32): void {
   let end = BATCH;
   for (let i: u32 = 0; i < count; i++) {
@@ -77,6 +80,7 @@ function prefetch(field: Field, ids: u32, count: u32): void {
     store<u32>(end, number);
     if (number != NO_NODE) end += 8;
   }
+  for (let at = BATCH; at < end; at += 8) touch(nextSlot(field, load<u32>(at)));
   ownPrefetch(field, BATCH, end);
 }
 
@@ -96,7 +100,7 @@ export function vectorsScan(
   foundMax: u32,
 ): u32 {
   const field = changetype<Field>(index);
-  const query = scratchAt(field, CODE);
+  const query = wideQueryAt(field);
   const share = isCertain ? 1 : likelyShare(field.components);
   let foundCount: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
@@ -125,8 +129,8 @@ export function vectorsScan(
  */
 export function vectorsTraverse(index: u32, ef: u32, candidates: u32): u32 {
   const field = changetype<Field>(index);
-  const query = scratchAt(field, CODE);
-  const search = searchBegin(field, query, 0, ef);
+  const query = wideQueryAt(field);
+  const search = searchBegin(field, scratchAt(field, CODE), 0, ef);
   if (!search) return 0;
   searchLayer(search, 0, descend(search, 0));
   const count = searchRun(search) == SEARCH_DONE ? search.foundCount : 0;

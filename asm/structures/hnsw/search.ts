@@ -8,7 +8,8 @@
  * its graph must be neither changed nor traversed by anything else.
  *
  *   a search   +0 the fields of `Search`
- *              +QUERY_OFFSET  a copy of the query, as a node stores it
+ *              +QUERY_OFFSET  a copy of the query, as a node stores it or as the
+ *                             module's `ownQueryWrite` makes it
  *              then u64 for each node found (near.ts)
  */
 import { alloc, free, usableSize } from "../../base/memory";
@@ -91,7 +92,8 @@ export function searchBegin(
   queryRange: f32,
   foundMax: u32,
 ): Search | null {
-  const foundOffset = QUERY_OFFSET + graph.vectorBytes;
+  const foundOffset = QUERY_OFFSET +
+    (isDefined(ownQueryBytes) ? ownQueryBytes(graph) : graph.vectorBytes);
   const block = alloc(foundOffset + (foundMax << 3));
   const open = alloc(OPEN_MIN << 3);
   if (block == 0 || open == 0) {
@@ -100,7 +102,8 @@ export function searchBegin(
     return null;
   }
   memory.fill(block, 0, QUERY_OFFSET);
-  memory.copy(block + QUERY_OFFSET, query, graph.vectorBytes);
+  if (isDefined(ownQueryWrite)) ownQueryWrite(graph, query, block + QUERY_OFFSET);
+  else memory.copy(block + QUERY_OFFSET, query, graph.vectorBytes);
   const search = changetype<Search>(block);
   search.graph = graph;
   search.queryRange = queryRange;
@@ -150,6 +153,9 @@ function openReserve(search: Search, more: u32): bool {
 function distanceTo(search: Search, number: u32): f32 {
   const graph = search.graph;
   const node = nodeAt(graph, number);
+  if (isDefined(ownQueryDistance)) {
+    return ownQueryDistance(graph, changetype<u32>(search) + QUERY_OFFSET, vectorOf(graph, node));
+  }
   return distanceOf(
     graph,
     changetype<u32>(search) + QUERY_OFFSET,

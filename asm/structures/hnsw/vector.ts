@@ -7,8 +7,8 @@
  * rounding where vectors are not quantised.
  *
  * A module with a stored form of its own defines the global function `ownDistance`,
- * which replaces these distances when it is compiled, and may define `ownPrefetch`
- * (asm/search/vector/code.ts).
+ * which replaces these distances when it is compiled. It may define `ownPrefetch`, and
+ * the three `ownQuery` functions for a faster form of a query (asm/search/vector/code.ts).
  */
 import {
   Graph,
