@@ -3,14 +3,18 @@
  * block. A cursor is valid until its index changes.
  */
 import { varintRead, varintValue } from "../lsm/varint";
-import { setWord, wordAt } from "./arrays";
+import { CACHE_LINE_BYTES, setWord, touch, wordAt } from "./arrays";
 import { Renumbering } from "./numbering";
 import { Block, BLOCK_POSTINGS, COUNT_SHIFT, HAS_MASK, HAS_SURPLUS, Term, unpack } from "./postings";
 
 /** The size of a cursor with its two arrays. */
 export const CURSOR_BYTES: u32 = offsetof<Cursor>() + (2 * BLOCK_POSTINGS + 1 << 2);
 
-const NO_BLOCK: u32 = u32.MAX_VALUE;
+export const NO_BLOCK: u32 = u32.MAX_VALUE;
+
+/** A cursor that advances by at most so many blocks prefetches the next ones. */
+const PREFETCH_STEP_MAX: u32 = 3;
+const PREFETCH_BLOCKS: u32 = 8;
 
 /** Postings and positions read since the caller last reset it, which is a measure of time. */
 export let effort: u32 = 0;
@@ -44,6 +48,8 @@ export class Cursor {
   count: u32;
   /** The posting at which `seek` has stopped. */
   at: u32;
+  /** The blocks before this one have been prefetched or skipped. */
+  prefetchedEnd: u32;
   hasStarts: bool;
   /** The fields of the tail's posting that `parse` has read. */
   surplus: u32;
@@ -68,6 +74,7 @@ export class Cursor {
     this.term = term;
     this.renumbering = renumbering;
     this.index = NO_BLOCK;
+    this.prefetchedEnd = 0;
     this.count = 0;
     this.at = 0;
   }
@@ -104,6 +111,7 @@ export class Cursor {
   load(index: u32): void {
     this.at = 0;
     if (index == this.index) return;
+    if (index >= this.prefetchedEnd && index - this.index <= PREFETCH_STEP_MAX) this.prefetch(index);
     this.index = index;
     const previous = index == 0 ? 0 : this.term.skip(index - 1).last;
     if (index < this.term.blockCount) this.loadBlock(this.term.skip(index).block, previous);
@@ -112,6 +120,17 @@ export class Cursor {
     const renumbering = this.renumbering;
     if (!renumbering) return;
     for (let i: u32 = 0; i < this.count; i++) setWord(this.docs, i, renumbering.toOld(this.doc(i)));
+  }
+
+  /** Each block is an allocation of its own, which the processor's prefetcher cannot foresee. */
+  private prefetch(index: u32): void {
+    this.prefetchedEnd = min(index + PREFETCH_BLOCKS, this.term.blockCount);
+    for (; index < this.prefetchedEnd; index++) {
+      const skip = this.term.skip(index);
+      touch(changetype<u32>(skip.block));
+      touch(changetype<u32>(skip.block) + min<u32>(CACHE_LINE_BYTES, skip.bytes - 4));
+      touch(changetype<u32>(skip.block) + min<u32>(2 * CACHE_LINE_BYTES, skip.bytes - 4));
+    }
   }
 
   private loadBlock(block: Block, doc: u32): void {
@@ -223,7 +242,7 @@ export class Cursor {
     }
   }
 
-  private findStarts(block: Block): void {
+  findStarts(block: Block): void {
     const starts = this.starts;
     const counts = block.counts;
     const width = <u32>block.countWidth;

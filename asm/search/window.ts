@@ -25,6 +25,14 @@ export function setBit(bits: u32, index: u32): void {
   store<u8>(at, <u32>load<u8>(at) | 1 << (index & 7));
 }
 
+/** Sets a bit if `condition` is 1, without a branch. */
+// @ts-ignore: decorator
+@inline
+export function setBitIf(bits: u32, index: u32, condition: u32): void {
+  const at = bits + (index >> 3);
+  store<u8>(at, <u32>load<u8>(at) | condition << (index & 7));
+}
+
 // @ts-ignore: decorator
 @inline
 export function clearBit(bits: u32, index: u32): void {
@@ -82,6 +90,24 @@ export function windowOr(target: u32, source: u32): void {
   for (let at: u32 = 0; at < WINDOW_BYTES; at += 16) {
     v128.store(target + at, v128.or(v128.load(target + at), v128.load(source + at)));
   }
+}
+
+/** The offsets that `windowList` has written, as words. */
+export const LISTED = <u32>memory.data(WINDOW + 1 << 2, 4);
+
+/** Writes the offsets of the set bits to `LISTED`, and returns their end. */
+export function windowList(bits: u32): u32 {
+  let end = LISTED;
+  for (let at: u32 = 0; at < WINDOW_BYTES; at += 8) {
+    let word = load<u64>(bits + at);
+    // Most words of a sparse window have no bit or one, and these take no branch.
+    do {
+      store<u32>(end, (at << 3) + <u32>ctz(word));
+      end += <u32>(word != 0) << 2;
+      word &= word - 1;
+    } while (word != 0);
+  }
+  return end;
 }
 
 export function windowCount(bits: u32): u32 {

@@ -2,26 +2,33 @@
  * Finds the matches of a node in the current window. Each node is given the candidates
  * that are left, so a rare term lets its siblings skip blocks, cells and positions.
  */
+import { touch } from "../arrays";
 import { boxData, boxLength, boxOf, isNumber } from "../column";
 import { PLAN_ALL, PLAN_AND, PLAN_EXPANSION, PLAN_NOT, PLAN_OPTIONAL, PLAN_OR } from "../constants";
 import { addEffort, Cursor } from "../cursor";
 import {
   clearBit,
+  LISTED,
   nextBit,
+  setBitIf,
   WINDOW,
   WINDOW_BYTES,
   windowAnd,
   windowAndNot,
   windowClear,
   windowCopy,
+  windowCount,
+  windowList,
   windowOr,
 } from "../window";
 import { latitudeBits, metresFrom } from "./geo";
 import { CircleNode, Node, PLAN_CIRCLE, PLAN_SET, PLAN_TERM, Query, RangeNode, SetNode, TermNode } from "./plan";
-import { isWithinSlop } from "./proximity";
+import { isOrderedPair, isWithinSlop, matchOrderedPair } from "./proximity";
 
 /** From this many candidates among 64 on, comparing all their cells with SIMD is faster. */
 const DENSE_CANDIDATES: u64 = 12;
+/** Up to this many candidates in a window, few of their cells share a cache line. */
+const SPARSE_CANDIDATES: u32 = 384;
 
 /** Sets the node's bits to those of the candidates that match, and returns whether there are any. */
 export function matchNode(query: Query, node: Node, candidates: u32): bool {
@@ -64,6 +71,7 @@ function matchIntersection(query: Query, node: Node, candidates: u32): bool {
   const bits = node.bits;
   windowCopy(bits, candidates);
   if (node.slop < 0) return true;
+  if (isOrderedPair(node)) return matchOrderedPair(query, node);
   let hasMatches = false;
   for (let offset = nextBit(bits, 0); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
     if (isWithinSlop(query, node, offset)) hasMatches = true;
@@ -85,6 +93,7 @@ function matchUnion(query: Query, node: Node, candidates: u32): bool {
 function matchTerm(node: TermNode, base: u32, end: u32, candidates: u32): bool {
   if (node.nextDoc >= end) return false;
   const cursor = node.cursor;
+  if (node.probesMax != 0 && windowCount(candidates) <= node.probesMax) return probeTerm(node, base, candidates);
   let isCleared = false;
   let offset = nextBit(candidates, 0);
   while (offset < WINDOW) {
@@ -106,6 +115,24 @@ function matchTerm(node: TermNode, base: u32, end: u32, candidates: u32): bool {
   }
   addEffort(32);
   return isCleared && windowAnd(node.bits, node.bits, candidates);
+}
+
+/** Looks each of a few candidates up, instead of marking all postings of their blocks. */
+function probeTerm(node: TermNode, base: u32, candidates: u32): bool {
+  const cursor = node.cursor;
+  const end = windowList(candidates);
+  let any: u32 = 0;
+  windowClear(node.bits);
+  for (let at = LISTED; at < end; at += 4) {
+    const offset = load<u32>(at);
+    if (!cursor.seek(base + offset)) break;
+    if (node.fieldMask != u32.MAX_VALUE && (cursor.maskAt(cursor.at) & node.fieldMask) == 0) continue;
+    const isMatch = <u32>(cursor.doc(cursor.at) == base + offset);
+    setBitIf(node.bits, offset, isMatch);
+    any |= isMatch;
+  }
+  addEffort(32 + (end - LISTED));
+  return any != 0;
 }
 
 /**
@@ -137,6 +164,9 @@ function matchColumn(node: RangeNode, base: u32, candidates: u32): bool {
   const isCircle = node.kind == PLAN_CIRCLE;
   if (!column.mayHold(base, node.least, isCircle ? Infinity : node.greatest)) return false;
   const comparesInBulk = !isCircle && column.boxBytes == 0;
+  if (comparesInBulk && base + WINDOW <= column.limit && windowCount(candidates) <= SPARSE_CANDIDATES) {
+    return probeColumn(node, base, candidates);
+  }
   let any: u64 = 0;
   for (let at: u32 = 0; at < WINDOW_BYTES; at += 8) {
     const first = base + (at << 3);
@@ -152,6 +182,25 @@ function matchColumn(node: RangeNode, base: u32, candidates: u32): bool {
     any |= word;
   }
   addEffort(isCircle ? 4 * WINDOW : WINDOW >> 1);
+  return any != 0;
+}
+
+/** Compares the cells of a few candidates in a loop without branches, so that their cache misses overlap. */
+function probeColumn(node: RangeNode, base: u32, candidates: u32): bool {
+  const cells = node.column.cells + (base << 3);
+  const least = node.least;
+  const greatest = node.greatest;
+  const end = windowList(candidates);
+  let any: u32 = 0;
+  windowClear(node.bits);
+  for (let at = LISTED; at < end; at += 4) touch(cells + (load<u32>(at) << 3));
+  for (let at = LISTED; at < end; at += 4) {
+    const value = load<f64>(cells + (load<u32>(at) << 3));
+    const isMatch = <u32>(value >= least) & <u32>(value <= greatest);
+    setBitIf(node.bits, load<u32>(at), isMatch);
+    any |= isMatch;
+  }
+  addEffort(64 + (end - LISTED));
   return any != 0;
 }
 

@@ -25,6 +25,8 @@ export const PLAN_SET: u32 = 9;
 /** Documents are evaluated in spans in which all nodes together expect this many matches. */
 const SPAN_MATCHES: u64 = 1 << 18;
 const SPAN_MIN: u64 = 16;
+/** Looking a candidate up takes as long as marking this many postings. */
+const PROBE_POSTINGS: u32 = 16;
 
 @unmanaged
 export class Node {
@@ -62,6 +64,8 @@ export class TermNode extends Node {
   textLength: u32;
   /** The term has no posting between the current candidates and this number. */
   nextDoc: u32;
+  /** Up to this many candidates in a window are looked up one by one. */
+  probesMax: u32;
 
   @inline get cursor(): Cursor {
     return changetype<Cursor>(changetype<u32>(this) + offsetof<TermNode>());
@@ -111,6 +115,12 @@ export class Query extends Scan {
   lengthFactor: f64;
   /** One bit for each 64 documents of the window, set if any of them may have been scored. */
   scoredWords: u64;
+  /** The product of the weights from the root down to `singleTerm`. */
+  singleFactor: f64;
+  /** The one term that the query amounts to (`single_term.ts`), or null. */
+  singleTerm: TermNode;
+  /** The block of that term that begins at `position`, if it is known. */
+  nextBlock: u32;
   scorer: u32;
   /** The first document number of the current window. */
   base: u32;
@@ -236,7 +246,9 @@ export function bindNodes(query: Query): bool {
 function bindTerm(index: SearchIndex, node: TermNode): void {
   const term = index.dictionary.find(node.text, node.textLength);
   node.nextDoc = term ? 0 : u32.MAX_VALUE;
-  if (term) node.cursor.open(term, index.renumberingOf(term));
+  if (!term) return;
+  node.cursor.open(term, index.renumberingOf(term));
+  node.probesMax = <u32>(<u64>term.count * (WINDOW / PROBE_POSTINGS) / index.documents.limit);
 }
 
 function bindSet(index: SearchIndex, node: SetNode): bool {

@@ -5,9 +5,11 @@
  *
  *   scratch: | Run, one per child with positions | the positions of the runs |
  */
-import { sortWords } from "../arrays";
+import { sortWords, wordAt } from "../arrays";
 import { PLAN_AND, PLAN_NOT, PLAN_OR } from "../constants";
-import { addEffort } from "../cursor";
+import { addEffort, Cursor } from "../cursor";
+import { unpack } from "../postings";
+import { LISTED, setBitIf, windowClear, windowList } from "../window";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
 
 /** A query that needs more for the positions in one document fails for lack of memory. */
@@ -86,6 +88,59 @@ export function isWithinSlop(query: Query, node: Node, offset: u32): bool {
   const spanMax = <u64>node.slop + count - 1;
   const scratch = query.index.scratch;
   return node.isInOrder ? hasOrderedSpan(scratch, count, spanMax) : hasSpan(scratch, count, spanMax);
+}
+
+/** Whether an intersection is of two terms in order, as most phrases are. */
+export function isOrderedPair(node: Node): bool {
+  return node.isInOrder && node.childCount == 2 && node.firstChild.kind == PLAN_TERM && node.lastChild.kind == PLAN_TERM;
+}
+
+/** Keeps those of an ordered pair's bits for which `isWithinSlop` holds, and returns whether there are any. */
+export function matchOrderedPair(query: Query, node: Node): bool {
+  const left = changetype<TermNode>(node.firstChild).cursor;
+  const right = changetype<TermNode>(node.lastChild).cursor;
+  const end = windowList(node.bits);
+  let any: u32 = 0;
+  windowClear(node.bits);
+  for (let at = LISTED; at < end; at += 4) {
+    const offset = load<u32>(at);
+    left.seek(query.base + offset);
+    right.seek(query.base + offset);
+    const isMatch = <u32>(left.block && right.block
+      ? followsWithin(left, right, <u32>node.slop + 1)
+      : isWithinSlop(query, node, offset));
+    setBitIf(node.bits, offset, isMatch);
+    any |= isMatch;
+  }
+  return any != 0;
+}
+
+/** `hasOrderedSpan` for the current postings of two blocks, whose positions are read in place. */
+// @ts-ignore: decorator
+@inline
+function followsWithin(left: Cursor, right: Cursor, spanMax: u32): bool {
+  if (!left.hasStarts) left.findStarts(left.block);
+  if (!right.hasStarts) right.findStarts(right.block);
+  let i = wordAt(left.starts, left.at);
+  let j = wordAt(right.starts, right.at);
+  const leftEnd = wordAt(left.starts, left.at + 1);
+  const rightEnd = wordAt(right.starts, right.at + 1);
+  addEffort(8 + (leftEnd - i) + (rightEnd - j));
+  if (i == leftEnd || j == rightEnd) return true;
+  const leftGaps = left.block.positions;
+  const rightGaps = right.block.positions;
+  const leftWidth = <u32>left.block.positionWidth;
+  const rightWidth = <u32>right.block.positionWidth;
+  let first = unpack(leftGaps, leftWidth, i++);
+  let second = unpack(rightGaps, rightWidth, j++);
+  while (<u64>second - <u64>first > <u64>spanMax) {
+    // Both are mostly at their ends, and one branch for that is predicted better than two.
+    if (<u32>(i == leftEnd) & <u32>(j == rightEnd)) return false;
+    if (second < first ? j == rightEnd : i == leftEnd) return false;
+    if (second < first) second += unpack(rightGaps, rightWidth, j++);
+    else first += unpack(leftGaps, leftWidth, i++);
+  }
+  return true;
 }
 
 /** Whether one position of each run, none before that of the previous run, fits in a span. */

@@ -1,23 +1,18 @@
 /** Runs a query in steps of about a millisecond, between which its index may change. */
 import { free } from "../../base/memory";
-import { allocZeroed, wordAt } from "../arrays";
+import { allocZeroed, setWord, wordAt } from "../arrays";
 import { SEARCH_DONE, SEARCH_MORE, SEARCH_OUT_OF_MEMORY } from "../constants";
 import { addEffort, effort, resetEffort } from "../cursor";
 import { Scan, SearchIndex } from "../search_index";
 import { clearBit, nextBit, WINDOW, WINDOW_BYTES, windowCopy, windowCount } from "../window";
+import { isAccepted } from "./host";
 import { matchNode } from "./match";
 import { bindNodes, freeNodes, Node, Query } from "./plan";
 import { scoreWindow, setAverageLength, takeScore } from "./score";
+import { collectBlock, findSingleTerm } from "./single_term";
 import { Hit, TopK } from "./top_k";
 
-/** Whether the running query may return the document with this id. */
-// @ts-ignore: declared by the host
-@external("host", "accepts")
-declare function hostAccepts(id: u32): bool;
-
 const STEP_EFFORT_MAX: u32 = 250_000;
-/** The effort of a call to the host. */
-const HOST_EFFORT: u32 = 100;
 /** A step of a query without a limit ends when it has this many hits. */
 const BATCH_HITS: u32 = 1024;
 
@@ -77,10 +72,17 @@ export function queryStep(handle: u32, root: u32): u32 {
   const query = changetype<Query>(handle);
   const documents = query.index.documents;
   query.root = changetype<Node>(root);
-  if (query.version != query.index.version && !bindNodes(query)) return SEARCH_OUT_OF_MEMORY;
+  if (query.version != query.index.version) {
+    if (!bindNodes(query)) return SEARCH_OUT_OF_MEMORY;
+    findSingleTerm(query);
+  }
   resetEffort();
   while (query.position < documents.limit && effort < STEP_EFFORT_MAX && !query.isOutOfMemory) {
     if (query.hits.limit < 0 && query.hits.count >= BATCH_HITS) break;
+    if (query.singleTerm) {
+      collectBlock(query);
+      continue;
+    }
     query.base = query.position & ~(WINDOW - 1);
     query.end = min(query.base + WINDOW, query.position + query.span);
     if (matchWindow(query)) collectWindow(query);
@@ -106,8 +108,7 @@ function matchWindow(query: Query): bool {
   const bits = query.root.bits;
   const firstAsked = query.asksHost ? 0 : max(query.startLimit, base) - base;
   for (let offset = nextBit(bits, firstAsked); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
-    addEffort(HOST_EFFORT);
-    if (!hostAccepts(wordAt(documents.ids, base + offset))) clearBit(bits, offset);
+    if (!isAccepted(query, base + offset)) clearBit(bits, offset);
   }
   return true;
 }
@@ -142,6 +143,17 @@ export function queryMatchCount(handle: u32): u32 {
 export function queryPopHit(handle: u32): u32 {
   const hits = changetype<Query>(handle).hits;
   return hits.count == 0 ? 0 : changetype<u32>(hits.pop());
+}
+
+/** Removes all hits of a query without a limit, and writes their ids as words. */
+export function queryTakeIds(handle: u32, target: u32): void {
+  const hits = changetype<Query>(handle).hits;
+  for (let i: u32 = 0; i < hits.count; i++) setWord(target, i, hits.hit(i).id);
+  hits.count = 0;
+}
+
+export function queryHitCount(handle: u32): u32 {
+  return changetype<Query>(handle).hits.count;
 }
 
 export function hitId(hit: u32): u32 {

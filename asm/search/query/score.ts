@@ -5,8 +5,9 @@
  * blocks in which no document can beat the worst hit so far (block-max pruning, Ding and
  * Suel, 2011). A document in a skipped block gets too low a score, but loses either way.
  */
-import { wordAt } from "../arrays";
+import { touch, wordAt } from "../arrays";
 import {
+  PLAN_AND,
   PLAN_EXPANSION,
   PLAN_NOT,
   PLAN_OR,
@@ -19,7 +20,7 @@ import {
 } from "../constants";
 import { addEffort } from "../cursor";
 import { SPARSITY_SCALE, Term } from "../postings";
-import { hasBit, nextBit, WINDOW, windowAnd, windowAndNot, windowOr } from "../window";
+import { hasBit, LISTED, nextBit, WINDOW, windowAnd, windowAndNot, windowCount, windowList, windowOr } from "../window";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
 import { distancePenalty } from "./proximity";
 
@@ -30,7 +31,10 @@ const B: f64 = 0.75;
 const LEGACY_B: f64 = 0.5;
 
 /** Covers the rounding errors of a bound. */
-const BOUND_MARGIN: f64 = 1 + 1e-9;
+export const BOUND_MARGIN: f64 = 1 + 1e-9;
+
+/** Up to this many matches in a window, few of their lengths share a cache line. */
+const SPARSE_MATCHES: u32 = 256;
 
 /** The sums of the leaves' scores by offset in the window. All are 0 between windows. */
 const SUMS = <u32>memory.data(WINDOW << 3, 8);
@@ -38,7 +42,7 @@ const SUMS = <u32>memory.data(WINDOW << 3, 8);
 /** The score of a leaf of weight 1. */
 // @ts-ignore: decorator
 @inline
-function leafScore(query: Query, frequency: f64, doc: u32): f64 {
+export function leafScore(query: Query, frequency: f64, doc: u32): f64 {
   if (query.scorer == SCORER_BM25STD) {
     const length = <f64>wordAt(query.index.documents.lengths, doc);
     return frequency * K1_PLUS_1 / (frequency + K1 * (1 - B) + query.lengthFactor * length);
@@ -53,9 +57,15 @@ export function setAverageLength(query: Query, length: f64): void {
 }
 
 /** An upper bound of BM25STD's `leafScore` in a block or the tail. */
-function blockBound(query: Query, term: Term, block: u32): f64 {
+export function blockBound(query: Query, term: Term, block: u32): f64 {
+  return frequencyBound(query, term, block, block == term.blockCount ? term.frequencyMax : term.skip(block).frequencyMax);
+}
+
+/** The same for the postings up to a frequency. */
+// @ts-ignore: decorator
+@inline
+export function frequencyBound(query: Query, term: Term, block: u32, frequency: u32): f64 {
   const isTail = block == term.blockCount;
-  const frequency = isTail ? term.frequencyMax : term.skip(block).frequencyMax;
   const sparsity = <f64>(isTail ? term.sparsityMin : term.skip(block).sparsityMin) / SPARSITY_SCALE;
   const saturation = frequency == u16.MAX_VALUE ? 0 : K1 * (1 - B) / frequency;
   return K1_PLUS_1 / (1 + saturation + query.lengthFactor * sparsity);
@@ -95,9 +105,24 @@ export function scoreWindow(query: Query, threshold: f64): u64 {
     const scoreMax = query.index.documents.scoreMax;
     if (bound * scoreMax <= threshold) return 0;
     excess = bound - threshold / scoreMax;
+    if (!keepRequired(query.root, query.root.bits, excess)) return 0;
   }
   addScores(query, query.root, 1, excess);
   return query.scoredWords;
+}
+
+/**
+ * Removes the matches that lack a descendant without which no document beats the threshold
+ * (the required terms of MaxScore, Turtle and Flood, 1995). Returns whether any are left.
+ */
+function keepRequired(node: Node, bits: u32, excess: f64): bool {
+  if (node.kind == PLAN_NOT) return true;
+  for (let child = node.firstChild; child; child = child.nextSibling) {
+    if (!child.hasMatches || !(child.bound > excess)) continue;
+    if (node.kind != PLAN_AND && !windowAnd(bits, bits, child.bits)) return false;
+    if (!keepRequired(child, bits, excess)) return false;
+  }
+  return true;
 }
 
 /** Adds a node's scores to the sums. Blocks whose bound is `excess` below the node's are skipped. */
@@ -106,7 +131,9 @@ function addScores(query: Query, node: Node, factor: f64, excess: f64): void {
   if (factor == 0 || node.kind == PLAN_NOT) return;
   const bits = node.bits;
   if (node.kind == PLAN_TERM) {
-    addTermScores(query, changetype<TermNode>(node), factor, node.bound - excess);
+    const term = changetype<TermNode>(node);
+    if (windowCount(bits) <= SPARSE_MATCHES) addSparseScores(query, term, factor, node.bound - excess);
+    else addTermScores(query, term, factor, node.bound - excess);
   } else if (!node.firstChild) {
     query.scoredWords = u64.MAX_VALUE;
     for (let offset = nextBit(bits, 0); offset < WINDOW; offset = nextBit(bits, offset + 1)) {
@@ -131,6 +158,35 @@ function addScores(query: Query, node: Node, factor: f64, excess: f64): void {
 @inline
 function addToSum(offset: u32, score: f64): void {
   store<f64>(SUMS + (offset << 3), load<f64>(SUMS + (offset << 3)) + score);
+}
+
+/** As `addTermScores`, but looks each match up, and loads their lengths together. */
+function addSparseScores(query: Query, node: TermNode, factor: f64, boundMin: f64): void {
+  const cursor = node.cursor;
+  const base = query.base;
+  const end = windowList(node.bits);
+  let kept = LISTED;
+  let last: u32 = 0;
+  let isSkipped = false;
+  for (let at = LISTED; at < end; at += 4) {
+    const offset = load<u32>(at);
+    if (base + offset > last) {
+      const block = cursor.blockOf(base + offset);
+      last = cursor.lastOf(block);
+      isSkipped = boundMin >= 0 && factor * blockBound(query, cursor.term, block) <= boundMin;
+    }
+    store<u32>(kept, offset);
+    kept += <u32>!isSkipped << 2;
+  }
+  const lengths = query.index.documents.lengths + (base << 2);
+  for (let at = LISTED; at < kept; at += 4) touch(lengths + (load<u32>(at) << 2));
+  for (let at = LISTED; at < kept; at += 4) {
+    const offset = load<u32>(at);
+    cursor.seek(base + offset);
+    addToSum(offset, factor * leafScore(query, cursor.frequencyAt(cursor.at), base + offset));
+    query.scoredWords |= <u64>1 << (offset >> 6);
+  }
+  addEffort(32 + (end - LISTED));
 }
 
 function addTermScores(query: Query, node: TermNode, factor: f64, boundMin: f64): void {

@@ -154,7 +154,8 @@ export class Execution implements PlanContext {
   }
 
   *#begin(node: PlanNode, options: PassOptions): Work<Pass> {
-    const pass = new Pass(this.store, options, (id) => this.#isVisible(id));
+    const isVisible = (id: number) => this.#visibleKeyOf(id) !== undefined;
+    const pass = new Pass(this.store, options, isVisible);
     this.#passes.add(pass);
     yield* pass.plan(this, node);
     return pass;
@@ -185,9 +186,12 @@ export class Execution implements PlanContext {
     return this.#added.has(id) ? undefined : this.store.keyOf(id);
   }
 
-  #isVisible(id: number): boolean {
+  /** The key of an id, if the query may return it. */
+  #visibleKeyOf(id: number): string | undefined {
     const key = this.#keyOf(id);
-    return key !== undefined && this.#options.accepts?.(key) !== false;
+    const isVisible = key !== undefined &&
+      this.#options.accepts?.(key) !== false;
+    return isVisible ? key : undefined;
   }
 
   #hitOf({ id, score }: Match): Hit | undefined {
@@ -242,16 +246,23 @@ export class Execution implements PlanContext {
 
   /** The ids of a node's matches, ascending. */
   *#idsOf(node: PlanNode): Work<Uint32Array> {
-    const ids = new IdSet();
-    yield* this.#list(node, undefined, ({ id }) => ids.add(id));
+    const ids = new IdSet(this.store.x.indexIdLimit(this.store.handle));
+    const pass = yield* this.#begin(node, {});
+    while (true) {
+      const isComplete = pass.step();
+      ids.addAll(pass.takeListedIds());
+      if (isComplete) break;
+      yield;
+    }
+    this.#end(pass);
     return ids.toArray();
   }
 
   #readerOf({ field }: VectorQuery): VectorReader {
-    return (id) =>
-      this.#isVisible(id)
-        ? this.#readVectors(this.#keyOf(id)!, field)
-        : undefined;
+    return (id) => {
+      const key = this.#visibleKeyOf(id);
+      return key === undefined ? undefined : this.#readVectors(key, field);
+    };
   }
 
   #keepDistances(query: VectorQuery, neighbors: readonly Neighbor[]): void {

@@ -113,6 +113,15 @@ export class Pass {
     return matches.reverse();
   }
 
+  /** As `takeListed`, for the ids alone. The result is valid until the module is called again. */
+  takeListedIds(): Uint32Array {
+    const { core, x } = this.#store;
+    const count = x.queryHitCount(this.#query);
+    const input = this.#store.input(4 * count);
+    x.queryTakeIds(this.#query, input);
+    return core.u32.subarray(input / 4, input / 4 + count);
+  }
+
   close(): void {
     if (this.#query !== 0) this.#store.x.queryFree(this.#query);
     this.#query = 0;

@@ -10,6 +10,7 @@ import {
   price,
   Random,
   sizes,
+  termOf,
   title,
 } from "./_documents.ts";
 import { matchesPattern, Model } from "./_model.ts";
@@ -36,8 +37,8 @@ function assertQuery(
   model: Model,
   random: Random,
   hasExactScores = true,
+  root = random.query(random.below(4)),
 ) {
-  const root = random.query(random.below(4));
   const query = { root, knn: undefined };
   const scorer = random.below(2) ? "BM25STD" : random.pick(SCORERS);
   const label = `${scorer} ${
@@ -160,6 +161,36 @@ Deno.test("queries over several windows equal a brute-force scan, also while gar
   while (index.statistics().collectionCount === 0) {
     for (let i = 0; i < 500; i++) write(index, model, random, 9000);
     assertQuery(index, model, random, false);
+  }
+});
+
+Deno.test("single terms, pairs and phrases over many blocks equal a brute-force scan, with and without garbage", () => {
+  const [random, model, index] = [new Random(11), new Model(), newIndex()];
+  for (let i = 0; i < 9000; i++) {
+    const document = { ...random.document(), score: 1 };
+    index.put(`k${i}`, document);
+    model.put(`k${i}`, document);
+  }
+  const [frequent, other, rare] = ["a", "b", "abc"].map((word) => termOf(word));
+  const and = (children: QueryNode[], slop?: number): QueryNode => (
+    { kind: "and", weight: 1, children, slop, isInOrder: slop !== undefined }
+  );
+  const or = (...children: QueryNode[]): QueryNode => (
+    { kind: "or", weight: 2, children }
+  );
+  const roots = [
+    frequent,
+    or(termOf("absent"), frequent),
+    or(frequent, rare),
+    and([frequent, rare]),
+    and([frequent, other], 0),
+    and([other, frequent], 2),
+  ];
+  for (const isClean of [true, false]) {
+    for (const root of [...roots, ...roots]) {
+      assertQuery(index, model, random, isClean, root);
+    }
+    for (let i = 0; i < 500; i++) write(index, model, random, 9000);
   }
 });
 
