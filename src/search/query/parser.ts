@@ -5,7 +5,7 @@ import { SearchError } from "../model/errors.ts";
 import type { TermPattern } from "../model/query.ts";
 import type { TextField } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
-import { stopWordsOf } from "../text/stop_words.ts";
+import { type StopWords, stopWordsOf } from "../text/stop_words.ts";
 import { normalize, Words } from "../text/words.ts";
 import { parseAttributes } from "./attributes.ts";
 import { errorAt, type Lexer, type Token, unescaped } from "./lexer.ts";
@@ -40,7 +40,7 @@ class Parser {
   readonly #operands: Operands;
   readonly #tokens: Lexer;
   readonly #precedence: Precedence;
-  readonly #stopWords: ReadonlySet<string>;
+  readonly #stopWords: Pick<StopWords, "has">;
   /** The text fields of the enclosing modifiers. */
   #fields: readonly TextField[] | undefined;
   #depth = 0;

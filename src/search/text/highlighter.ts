@@ -6,7 +6,7 @@ import type { Query, QueryNode, TermNode } from "../model/query.ts";
 import type { Field, Schema, TextField } from "../model/schema.ts";
 import { matchesPattern } from "./patterns.ts";
 import { stemmerOf } from "./stemmer.ts";
-import { stopWordsOf } from "./stop_words.ts";
+import { type StopWords, stopWordsOf } from "./stop_words.ts";
 import {
   leadOf,
   marked,
@@ -39,7 +39,7 @@ function termNodesOf(node: QueryNode): TermNode[] {
 }
 
 export class Highlighter {
-  readonly #stopWords: ReadonlySet<string>;
+  readonly #stopWords: StopWords;
   readonly #terms: TextTerms;
   readonly #exact = new Map<string, TermNode[]>();
   readonly #patterns: TermNode[] = [];

@@ -4,6 +4,7 @@ import { SYNONYM_MARK, type TextValue } from "../model/document.ts";
 import type { TextField } from "../model/schema.ts";
 import type { DocumentSize } from "./field_values.ts";
 import type { Stemmer } from "./stemmer.ts";
+import type { StopWords } from "./stop_words.ts";
 import type { Synonyms } from "./synonyms.ts";
 import { Words } from "./words.ts";
 
@@ -13,14 +14,14 @@ const STEMMED_BYTES_MIN = 4;
 const VALUE_GAP = 100;
 
 export class TextTerms {
-  readonly #stopWords: ReadonlySet<string>;
+  readonly #stopWords: StopWords;
   readonly #stemmer: Stemmer;
   readonly #synonyms: Synonyms;
   /** The position of the last word. It counts through all fields and skips stop words. */
   #position = 0;
 
   constructor(
-    stopWords: ReadonlySet<string>,
+    stopWords: StopWords,
     stemmer: Stemmer,
     synonyms: Synonyms,
   ) {
