@@ -65,6 +65,7 @@ export { COLD_EVICT_DONE, COLD_EVICT_NONE } from "./keyspace/cold_fetch";
 export {
   KEY_HEAD_BYTES,
   SPACE_OF_TIMES,
+  MODULE_ID_BYTES,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
   VALUE_PAGED,

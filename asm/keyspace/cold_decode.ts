@@ -3,12 +3,12 @@ import { alloc, free } from "../base/memory";
 import { decodedEntry, decodeValue } from "../rdb/decode";
 import { readActiveTimes } from "../types/stream/rdb_decode";
 import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
-import { RDB_STRING } from "../rdb/layout";
+import { RDB_MODULE_2, RDB_STRING } from "../rdb/layout";
 import { PROBLEM_LENGTH, problemNote, problemReset } from "../rdb/problem";
 import { pagedLoadHead, pagedUnload, pagingResume, pagingSuspend } from "../paged/value";
-import { NO_TYPE, typeOfRdbType } from "../types/table";
+import { NO_TYPE } from "../types/table";
 import { valueFree } from "../types/value";
-import { VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./cold_value";
+import { MODULE_ID_BYTES, storedType, VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./cold_value";
 import {
   ENCODING_INT,
   ENCODING_PAGED,
@@ -38,8 +38,9 @@ export function entryOfStored(
   const head = VALUE_HEAD_BYTES + (expires ? 8 : 0);
   const value = stored + head;
   const valueLength = bytes - head;
+  const idBytes: u32 = type == RDB_MODULE_2 ? min<u32>(MODULE_ID_BYTES, valueLength) : 0;
   const entry = flags & VALUE_PAGED
-    ? pagedEntry(type, key, length, value, valueLength, expires)
+    ? pagedEntry(storedType(stored), key, length, value + idBytes, valueLength - idBytes, expires)
     : type == RDB_STRING
     ? textEntry(key, length, value, valueLength, flags >> 4, expires)
     : collectionEntry(type, key, length, value, valueLength, flags);
@@ -84,7 +85,7 @@ function textEntry(
 }
 
 function pagedEntry(
-  type: u32,
+  tag: i32,
   key: u32,
   length: u32,
   value: u32,
@@ -92,7 +93,6 @@ function pagedEntry(
   expires: bool,
 ): u32 {
   problemReset();
-  const tag = typeOfRdbType(type);
   if (tag == NO_TYPE) problemNote(PROBLEM_LENGTH);
   const place = inputPause();
   inputBegin(value, valueLength);

@@ -30,6 +30,7 @@ import { encodeActiveTimes } from "../types/stream/rdb_encode";
 import { RDB_JSON, RDB_MODULE_2, RDB_STREAM_2 } from "../rdb/layout";
 import {
   outFailed,
+  putLength,
   putRaw,
   rdbCompress,
   rdbCompresses,
@@ -53,7 +54,7 @@ import {
   valuePtr,
 } from "./entry";
 import { fieldExpiresWhen } from "./field_expires";
-import { typeOfModuleName, typeOfRdbType } from "../types/table";
+import { entryOperations, typeOfModuleName, typeOfRdbType } from "../types/table";
 
 /** Bytes of a table key before the name. */
 export const KEY_HEAD_BYTES: u32 = 10;
@@ -81,8 +82,10 @@ export function keyHead(to: u32, space: u32, name: u32, length: u32): void {
   store<u32>(to, bswap<u32>(<u32>(xxh64(name, length, seed) >> 32)), 6);
 }
 
+/** The ID of a module's type, which also precedes the head of a paged value. */
+export const MODULE_ID_BYTES: u32 = 9;
 /** Bytes at the start of a value that tell its expiry and its type, with a module's ID. */
-export const VALUE_START_BYTES: u32 = VALUE_HEAD_BYTES + 8 + 9;
+export const VALUE_START_BYTES: u32 = VALUE_HEAD_BYTES + 8 + MODULE_ID_BYTES;
 
 /** The tag of a value as the store has it, or NO_TYPE. */
 export function storedType(stored: u32): i32 {
@@ -166,6 +169,7 @@ export function coldWriteValue(entry: u32): void {
   else {
     const compresses = rdbCompresses();
     rdbCompress(false);
+    if (isPaged && form == RDB_MODULE_2) putLength(entryOperations(entry).moduleId);
     if (isPaged) pagedSaveHead(valuePtr(entry));
     else encodeAs(entry, form);
     rdbCompress(compresses);

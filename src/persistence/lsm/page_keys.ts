@@ -2,7 +2,9 @@
 
 import { strict as assert } from "node:assert";
 import {
+  MODULE_ID_BYTES,
   PAGE_KEY_BYTES,
+  RDB_MODULE_2,
   SPACE_OF_PAGES,
   VALUE_EXPIRES,
   VALUE_HEAD_BYTES,
@@ -54,7 +56,8 @@ export function idOfPage(key: Uint8Array): number {
 /** The head in the stored value of a database's key; undefined if the value is not paged. */
 export function pagedHeadOf(value: Uint8Array): PagedHead | undefined {
   if ((value[1] & VALUE_PAGED) === 0) return undefined;
-  const at = VALUE_HEAD_BYTES + ((value[1] & VALUE_EXPIRES) !== 0 ? 8 : 0);
+  const at = VALUE_HEAD_BYTES + ((value[1] & VALUE_EXPIRES) !== 0 ? 8 : 0) +
+    (value[0] === RDB_MODULE_2 ? MODULE_ID_BYTES : 0);
   const view = new DataView(value.buffer, value.byteOffset, value.length);
   return {
     id: Number(view.getBigUint64(at, true)),
