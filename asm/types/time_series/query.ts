@@ -22,7 +22,7 @@ export class Query {
   latestValue: f64;
   bucketMs: i64;
   alignMs: i64;
-  /** What `BUCKETTIMESTAMP` adds to the start of a bucket. */
+  /** The time that `BUCKETTIMESTAMP` adds to the start of a bucket. */
   offsetMs: i64;
   timestampCount: u32;
   aggregatorCount: u32;

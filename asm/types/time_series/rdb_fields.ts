@@ -9,7 +9,7 @@ const VERSION_OLDEST: u32 = 6;
 /** One bit for each version that is read. */
 export const VERSIONS_READ: u32 = (2 << VERSION) - (1 << VERSION_OLDEST);
 /** The versions that changed a field. */
-export const VERSION_WITH_PLAIN_LAST: u32 = 7;
+export const VERSION_WITH_PLAIN_VALUES: u32 = 7;
 export const VERSION_WITH_IGNORE: u32 = 8;
 export const VERSION_WITH_NAN: u32 = 9;
 

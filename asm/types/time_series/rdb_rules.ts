@@ -4,7 +4,6 @@ import { putModuleDouble, putModuleString, putModuleUnsigned } from "../../rdb/m
 import { Accumulator, aggregate, average, hasInput, NO_TIME, SUM_SCALE, timeAfter } from "./accumulator";
 import {
   TS_AVG,
-  TS_COUNT,
   TS_COUNT_ALL,
   TS_COUNT_NAN,
   TS_FIRST,
@@ -28,7 +27,7 @@ import {
   readTime,
   readUnsigned,
   VERSION_WITH_NAN,
-  VERSION_WITH_PLAIN_LAST,
+  VERSION_WITH_PLAIN_VALUES,
 } from "./rdb_fields";
 import { bucketOf, bucketTime } from "./rules";
 import { holderOf, ruleNew } from "./series";
@@ -127,12 +126,13 @@ function loadState(state: Accumulator, aggregator: u32, version: u32): void {
     const first = readDouble();
     state.count = <u64>!readFlag();
     if (state.count != 0) state.first = first;
-  } else if (aggregator == TS_LAST) {
-    state.last = readDouble();
-    if (version < VERSION_WITH_PLAIN_LAST) readFlag();
-  } else if (aggregator == TS_SUM) state.sum = readDouble();
-  else if (aggregator == TS_COUNT || aggregator == TS_COUNT_ALL) state.count = readCounted();
-  else if (aggregator == TS_COUNT_NAN) state.nanCount = readCounted();
+  } else {
+    if (aggregator == TS_LAST) state.last = readDouble();
+    else if (aggregator == TS_SUM) state.sum = readDouble();
+    else if (aggregator == TS_COUNT_NAN) state.nanCount = readCounted();
+    else state.count = readCounted();
+    if (version < VERSION_WITH_PLAIN_VALUES) readFlag();
+  }
 }
 
 export function saveRule(rule: Rule): void {

@@ -17,7 +17,7 @@ export interface Bounds {
   readonly to: bigint;
 }
 
-/** What follows the word `AGGREGATION`. */
+/** The arguments after the word `AGGREGATION`. */
 export interface Bucketing {
   readonly aggregators: readonly AggregatorName[];
   readonly bucketMs: bigint;

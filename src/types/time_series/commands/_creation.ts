@@ -33,7 +33,7 @@ interface NewCompaction extends NewSeries {
   readonly rule: PolicyRule;
 }
 
-/** What a command creates. */
+/** The series that a command creates. */
 export interface Plan {
   readonly series: NewSeries;
   readonly compactions: readonly NewCompaction[];

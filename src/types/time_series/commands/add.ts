@@ -210,16 +210,20 @@ function increment(call: Call, sign: number): void {
     return reply.error("ERR TSDB: invalid increase/decrease value");
   }
   const index = findWord(call, "timestamp", 3);
-  const timestamp = index < 0
+  let timestamp = index < 0
     ? BigInt(Math.floor(call.nowMs))
     : timestampAt(call, index + 1);
   if (timestamp === undefined || timestamp < 0n) {
     return reply.error(INVALID_TIMESTAMP);
   }
   if (entry !== 0 && timestamp < x.tsLastTime(entry)) {
-    return reply.error(
-      "TSDB: timestamp must be equal to or higher than the maximum existing timestamp",
-    );
+    if (!call.isReplay) {
+      return reply.error(
+        "TSDB: timestamp must be equal to or higher than the maximum existing timestamp",
+      );
+    }
+    // Redis propagates the command without its time, and this clock may be behind.
+    timestamp = x.tsLastTime(entry);
   }
   const last = entry === 0 ? 0 : x.tsLastValue(entry);
   if (Number.isNaN(last)) {

@@ -23,7 +23,7 @@ import {
 } from "../links.ts";
 import { parseBucketing } from "../range_options.ts";
 import { choice } from "./_definition.ts";
-import { needSeries } from "./_series.ts";
+import { isSeries, needSeries } from "./_series.ts";
 
 const LINKING = {
   since: "1.0.0",
@@ -101,12 +101,14 @@ function createruleHandler(call: Call): void {
   }
   const alignMs = call.argc === 7 ? timeAt(call, 6) : 0n;
   if (alignMs === undefined) return reply.error(unparsable("alignTimestamp"));
-  if (call.argText(1) === call.argText(2)) {
+  const found = call.lookupWrite(1);
+  const isWrongType = found !== 0 && !isSeries(call, found);
+  if (!isWrongType && call.argText(1) === call.argText(2)) {
     return reply.error(
       "ERR TSDB: the source key and destination key should be different",
     );
   }
-  const source = needSeries(call, call.lookupWrite(1));
+  const source = needSeries(call, found);
   const destination = source && needSeries(call, call.lookupWrite(2));
   if (source === undefined || destination === undefined) return;
   const links = destinationsOf(call, source);
