@@ -26,7 +26,7 @@ export const TIME_SERIES: DataType = {
   },
   oldestServer: {
     form: "redis-8.8",
-    release: "Redis 8.6",
+    release: "Redis 8.8",
     infoField: "time_series",
     count: (x) => x.timeSeriesTotal(),
   },
