@@ -7,7 +7,6 @@
  */
 
 export const MODULE_CATEGORIES: ReadonlySet<string> = new Set([
-  "@timeseries",
   "@bloom",
   "@cuckoo",
   "@cms",

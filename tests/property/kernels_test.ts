@@ -464,11 +464,11 @@ async function compare(
     await open.server.elapse(ms);
     await closed.server.elapse(ms);
   }
-  // Bloom filters have such a test of their own.
+  // Bloom filters and time series have such tests of their own.
   const names = [...open.server.server.core.kernels.keys()];
   assert.deepEqual(
     open.ranInLane,
-    names.filter((name) => !name.startsWith("bf.")),
+    names.filter((name) => !/^(bf|ts)\./.test(name)),
   );
   assert.deepEqual(closed.ranInLane, []);
   const digest = ["DEBUG DIGEST"];

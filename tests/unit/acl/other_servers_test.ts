@@ -40,7 +40,7 @@ Deno.test("@json is the category of the JSON commands", () => {
 
 Deno.test("rules for commands of other servers change nothing, and are kept", () => {
   const rules =
-    "-ft.add +ft.debug|help -_ft.debug +@timeseries -ts.add +@cuckoo -cf.add +@cms -cms.merge +@topk -topk.add +@tdigest -tdigest.add";
+    "-ft.add +ft.debug|help -_ft.debug -timeseries.refreshcluster +@cuckoo -cf.add +@cms -cms.merge +@topk -topk.add +@tdigest -tdigest.add";
   assert.deepEqual(allowedBy(`+get ${rules}`), ["get"]);
   assert.deepEqual(allowedBy(`+@all ${rules}`), allowedBy("+@all"));
   const users = new Users(wholeContext());
@@ -50,9 +50,12 @@ Deno.test("rules for commands of other servers change nothing, and are kept", ()
     described(users, "u"),
     `off sanitize-payload resetchannels -@all ${all}`,
   );
-  assert.deepEqual(loadWarnings(userOf("+@timeseries (-ts.add +get)")), [
-    "The ACL user 'u' has rules for commands that AiKv does not support: @timeseries, ts.add. The rules are kept but have no effect.",
-  ]);
+  assert.deepEqual(
+    loadWarnings(userOf("+ft.add (-timeseries.refreshcluster +get)")),
+    [
+      "The ACL user 'u' has rules for commands that AiKv does not support: ft.add, timeseries.refreshcluster. The rules are kept but have no effect.",
+    ],
+  );
 });
 
 Deno.test("a later rule for an absent command replaces the earlier one", () => {

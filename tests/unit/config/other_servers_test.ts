@@ -41,14 +41,14 @@ Deno.test("the modules of Redis 8 and their options are reported, and survive a 
     ...["redisbloom", "redisearch", "rejson", "redistimeseries"].map((name) =>
       `loadmodule "/usr/local/lib/redis/modules//${name}.so"`
     ),
-    ...["search-_numeric-compress no", 'ts-compaction-policy ""'],
+    ...["search-_numeric-compress no", "ts-libmr-protocol INTERNAL"],
     ...["bf-error-rate 0.01", "cf-bucket-size 2"],
   ];
   const text = `${lines.join("\n")}\n`;
   loadText(config, text);
   assert.equal(logged.filter((one) => / is not loaded: /.test(one)).length, 4);
   assert.deepEqual(config.ineffective().map(({ name }) => name), [
-    "search-_numeric-compress ts-compaction-policy cf-bucket-size",
+    "search-_numeric-compress ts-libmr-protocol cf-bucket-size",
   ]);
   assert(rewriteContent(text, config).startsWith(text));
 });

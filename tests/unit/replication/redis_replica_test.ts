@@ -177,6 +177,7 @@ for (
     ["arrays", "ARSET a 0 v"],
     ["vector sets", "VADD a VALUES 2 1 2 v"],
     ["Bloom filters", "BF.ADD a v"],
+    ["time series", "TS.ADD a 1 1"],
   ]
 ) {
   Deno.test(`a Redis is sent ${name} in the form of 8.8, and refused if it cannot load that`, async () => {

@@ -15,7 +15,7 @@ import { FIXTURES } from "./_fixtures.ts";
 import { LocalNode, settingsOf } from "./_node.ts";
 
 /** Reads whose replies depend on chance or on the layout of a value in memory. */
-const VARYING = /RAND|SCAN|DEBUG/;
+const VARYING = /RAND|SCAN|DEBUG|TS\.INFO/;
 
 /** The words of a reply, whatever their order. A vector set gets a new number whenever it is loaded. */
 function wordsOf(reply: Reply): string[] {
