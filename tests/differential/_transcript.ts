@@ -37,7 +37,7 @@ const VERSION =
   /(version\r\n)\$\d+\r\n[\d.]+(\r\n\$5\r\nproto\r\n:\d\r\n\$2\r\nid\r\n):\d+/g;
 /** The modules in HELLO whose commands are built in, and which the reference lacks. */
 const MODULES =
-  /(modules\r\n\*)4\r\n(?:(?:%4|\*8)\r\n\$4\r\nname\r\n\$\d\r\n(?:ReJSON|vectorset|bf|search)\r\n\$3\r\nver\r\n:\d+\r\n\$4\r\npath\r\n\$0\r\n\r\n\$4\r\nargs\r\n\*0\r\n){4}/g;
+  /(modules\r\n\*)5\r\n(?:(?:%4|\*8)\r\n\$4\r\nname\r\n\$\d+\r\n(?:ReJSON|vectorset|bf|search|timeseries)\r\n\$3\r\nver\r\n:\d+\r\n\$4\r\npath\r\n\$0\r\n\r\n\$4\r\nargs\r\n\*0\r\n){5}/g;
 /**
  * "Everything": Redis writes the null of the protocol of the client that
  * tracks, AiKv that of the client that reads it.

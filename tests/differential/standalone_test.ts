@@ -139,7 +139,7 @@ Deno.test("modules may not be loaded unless the configuration says so, but liste
     const modules = [["ReJSON", 20600], ["vectorset", 1], ["bf", 80800], [
       "search",
       21020,
-    ]].map((
+    ], ["timeseries", 80800]].map((
       [name, version],
     ) => ["name", name, "ver", version, "path", "", "args", []]);
     assert.deepEqual(await client.call("MODULE", "LIST"), modules);

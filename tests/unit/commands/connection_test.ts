@@ -45,7 +45,7 @@ Deno.test("HELLO applies the last of each option and says who is there", async (
   assert.match(reply, /\$5\r\nproto\r\n:3\r\n/);
   assert.match(
     reply,
-    /\$7\r\nmodules\r\n\*4\r\n%4\r\n.*ReJSON.*vectorset.*bf.*search/s,
+    /\$7\r\nmodules\r\n\*5\r\n%4\r\n.*ReJSON.*vectorset.*bf.*search.*timeseries/s,
   );
   assert.match(await client.send("CLIENT INFO"), / name=me .* resp=3 /);
   assert.match(

@@ -155,3 +155,14 @@ Deno.test("invalid options are refused", async () => {
     /Invalid value/,
   );
 });
+
+Deno.test("options among the labels count, and reach a replica that has other defaults", async () => {
+  const [master, replica] = [
+    await TypeServer.start(),
+    await TypeServer.start({ "ts-retention-policy": "7" }),
+  ];
+  const { effects } = master.run("TS.ADD ignore 1 1 LABELS a b IGNORE 5 2");
+  for (const effect of effects) replica.run(effect);
+  assert.match(master.reply("TS.INFO ignore"), /ignoreMaxTimeDiff :5/);
+  assert.equal(replica.reply("DEBUG DIGEST"), master.reply("DEBUG DIGEST"));
+});
