@@ -464,11 +464,11 @@ async function compare(
     await open.server.elapse(ms);
     await closed.server.elapse(ms);
   }
-  // The types of the `bf` module have such a test of their own.
+  // Time series and the types of the `bf` module have such tests of their own.
   const names = [...open.server.server.core.kernels.keys()];
   assert.deepEqual(
     open.ranInLane,
-    names.filter((name) => !/^(bf|cf|cms|topk|tdigest)\./.test(name)),
+    names.filter((name) => !/^(bf|cf|cms|topk|tdigest|ts)\./.test(name)),
   );
   assert.deepEqual(closed.ranInLane, []);
   const digest = ["DEBUG DIGEST"];
