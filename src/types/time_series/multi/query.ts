@@ -126,7 +126,20 @@ function parseRange(call: Call, name: string, first: number): RangeQuery {
     );
   }
   const isReverse = name === "ts.mrevrange";
-  return { kind: "range", filter, shown, options, isReverse, grouping };
+  const read = isReverse && grouping !== undefined
+    ? inTimeOrder(options)
+    : options;
+  return { kind: "range", filter, shown, options: read, isReverse, grouping };
+}
+
+/** In a reverse query, `first` is a bucket's newest sample. With `GROUPBY`, Redis takes the oldest. */
+function inTimeOrder(options: RangeOptions): RangeOptions {
+  const { aggregation } = options;
+  if (aggregation === undefined) return options;
+  const aggregators = aggregation.aggregators.map((name) =>
+    name === "first" ? "last" : name === "last" ? "first" : name
+  );
+  return { ...options, aggregation: { ...aggregation, aggregators } };
 }
 
 function parseGrouping(call: Call, name: string, at: number): Grouping {

@@ -442,3 +442,18 @@ checkRecorded("a query that matches an unreadable key is refused", 2, [
     "*1 *3 a *0 *3 *2 :1 +1.5 *2 :2 +3 *2 :11 +4",
   ],
 ]);
+
+checkRecorded(
+  "a reverse GROUPBY takes first and last in the order of time",
+  2,
+  [
+    [
+      "TS.MREVRANGE - + AGGREGATION last 10 FILTER t=2",
+      "*1 *3 a *0 *2 *2 :10 +4 *2 :0 +1.5",
+    ],
+    [
+      "TS.MREVRANGE - + AGGREGATION last 10 FILTER t=2 GROUPBY t REDUCE max",
+      "*1 *3 t=2 *0 *2 *2 :10 +4 *2 :0 +3",
+    ],
+  ],
+);
