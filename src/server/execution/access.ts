@@ -57,6 +57,7 @@ const SHARD_COMMANDS = new Set([
   "ft._shard",
   "ft._inspect",
   "ft._spellcheck",
+  "ts._labels",
   "ts._shard",
 ]);
 

@@ -8,7 +8,12 @@ import { POLICIES } from "../../forwarding/policies.ts";
 import type { Result, Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
-import { gather, sortPatternsOf, sortWithPatterns } from "./gather.ts";
+import {
+  gather,
+  gatherSeries,
+  sortPatternsOf,
+  sortWithPatterns,
+} from "./gather.ts";
 import { moveInLists, moveInSets, moveInSortedSets } from "./moves.ts";
 import { popFirst, readStreams } from "./pops.ts";
 import { type Split, splitPlainly, writeAllOrNone } from "./split.ts";
@@ -29,6 +34,7 @@ const STRATEGIES: ReadonlyMap<string, Strategy> = new Map([
   ...all(writeAllOrNone, "msetnx msetex json.mset"),
   ...all(popFirst, "blpop brpop lmpop blmpop bzpopmin bzpopmax zmpop bzmpop"),
   ...all(readStreams, "xread xreadgroup"),
+  ...all(gatherSeries, "ts.nrange ts.nrevrange"),
   ...all(moveInLists, "lmove blmove lmovem blmovem rpoplpush brpoplpush"),
   ...all(moveInSets, "smove"),
   ...all(moveInSortedSets, "zmove bzmove zmovemember"),

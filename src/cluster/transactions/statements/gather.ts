@@ -9,7 +9,14 @@ import { Refusal, TOO_LARGE } from "../errors.ts";
 import { DISCARD, QUIET, type Result, type Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, derived, type Key, type Outcome } from "./context.ts";
-import { bulkOf, isError, isNull, lineOf, stringsOf } from "./resp.ts";
+import {
+  bulkOf,
+  errorReply,
+  isError,
+  isNull,
+  lineOf,
+  stringsOf,
+} from "./resp.ts";
 
 const EVALUATED = DISCARD | QUIET;
 
@@ -201,4 +208,19 @@ export async function sortWithPatterns(
   });
   await context.locate(reached);
   return await gather(context, statement, [...keys, ...reached]);
+}
+
+/** TS.NRANGE and TS.NREVRANGE. The open bucket of a compaction is in its source, which is not copied. */
+export function gatherSeries(
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+): Promise<Outcome> {
+  const options = statement.args.slice(keys.at(-1)!.index + 1);
+  if (!options.some((word) => word.toLowerCase() === "latest")) {
+    return gather(context, statement, keys);
+  }
+  return Promise.resolve({
+    reply: errorReply("CROSSSLOT LATEST needs all series in one shard"),
+  });
 }

@@ -34,7 +34,7 @@ export const tsQuerylabels: CommandSpec = {
       token("labels", "LABELS"),
       string("label", { token: "VALUES" }),
     ]),
-    string("filterExpr", { token: "FILTER", multiple: true, optional: true }),
+    string("filter", { token: "FILTER", multiple: true, optional: true }),
   ],
   handler: withClientErrors(queryHandler),
 };

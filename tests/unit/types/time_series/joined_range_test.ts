@@ -69,4 +69,8 @@ Deno.test("a forwarding port joins series of several shards", () =>
       `TS.NRANGE 2 ${a} ${b} - +`,
     );
     assert.deepEqual(replies[2], [[1, ["5", "NaN"]], [2, ["NaN", "6"]]]);
+    assert.deepEqual(
+      await pipeline(client, `TS.NREVRANGE 2 ${a} ${b} - + LATEST`),
+      ["-CROSSSLOT LATEST needs all series in one shard"],
+    );
   }));

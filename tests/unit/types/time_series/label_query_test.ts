@@ -52,4 +52,11 @@ Deno.test("TS.QUERYLABELS covers all shards", () =>
       "TS.QUERYLABELS VALUES own FILTER all=1 own!=1",
     );
     assert.deepEqual(replies.slice(3), [["all", "own"], ["0", "2"]]);
+    const limited = await pipeline(
+      client,
+      `ACL SETUSER u on nopass +ts.querylabels ~${cluster.key(1)}`,
+      "AUTH u x",
+      "TS.QUERYLABELS VALUES own",
+    );
+    assert.deepEqual(limited[2], ["1"]);
   }));
