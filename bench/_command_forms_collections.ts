@@ -45,6 +45,7 @@ const HASH: readonly Form[] = [
   ]),
   ...forms(HASHES, [
     "HMSET k:# f:1 one f:@ two",
+    "HIMPORT PREPARE u a b c d; HIMPORT SET d:# u 1 2 3 @",
     "HEXISTS k:# f:@",
     "HINCRBYFLOAT k:# f:@ 0.1",
     "HKEYS k:#",
