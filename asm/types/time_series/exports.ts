@@ -1,10 +1,10 @@
 /**
  * The primitives of the `TS.*` commands. Those that change a series need an open undo log,
- * and throw when out of memory. A write ends with `tsTouch`. A `destination` is the entry
- * that a rule writes to, or 0 if its link is broken.
+ * and throw when out of memory. A write ends with `tsTouch` or `tsTouchSamples`. A
+ * `destination` is the entry that a rule writes to, or 0 if its link is broken.
  */
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
-import { touched } from "../../keyspace/touched";
+import { touched, touchedUnobserved } from "../../keyspace/touched";
 import { CURSOR_BYTES } from "../../paged/cursor";
 import { entryOperations } from "../table";
 import { hasInput, NO_TIME } from "./accumulator";
@@ -41,6 +41,11 @@ function seriesOrNull(entry: u32): Series | null {
 
 export function tsTouch(db: u32, entry: u32): void {
   touched(db, entry, 1);
+}
+
+/** `tsTouch` after a change to samples alone, which the label index need not hear of. */
+export function tsTouchSamples(db: u32, entry: u32): void {
+  touchedUnobserved(db, entry, 1);
 }
 
 // --------------------------------------------------------------------- samples

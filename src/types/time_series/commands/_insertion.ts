@@ -71,9 +71,9 @@ export class Insertion {
   /** Reports the changes of `apply`, except for the series' own event, and replies. */
   finish(call: Call, { entry }: Target): void {
     const { db, isReplay, reply, x } = call;
-    if (this.hasChanged) x.tsTouch(db, entry);
+    if (this.hasChanged) x.tsTouchSamples(db, entry);
     for (const destination of this.#written ?? []) {
-      x.tsTouch(db, destination);
+      x.tsTouchSamples(db, destination);
       if (this.#result === TS_APPENDED) {
         notifyEntry(call, "ts.add:dest", destination);
       }

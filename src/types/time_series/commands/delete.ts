@@ -52,8 +52,8 @@ function delHandler(call: Call): void {
     return count;
   });
   if (deleted !== 0) {
-    x.tsTouch(db, entry);
-    for (const { other } of intact) x.tsTouch(db, other);
+    x.tsTouchSamples(db, entry);
+    for (const { other } of intact) x.tsTouchSamples(db, other);
   }
   call.notify("module", "ts.del", 1);
   reply.integer(deleted);
