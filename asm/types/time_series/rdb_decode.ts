@@ -4,6 +4,7 @@ import { alloc, free, resize, usableSize } from "../../base/memory";
 import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
 import { pagingBytes } from "../../paged/value";
 import { textLength, textPtr } from "../../rdb/input";
+import { expect, expectMemory, readAtMost, readDouble, readFlag, readText, readTime, readUnsigned } from "../../rdb/module_checks";
 import { readModuleEnd } from "../../rdb/module_value";
 import { problem, PROBLEM_MODULE_CORRUPT } from "../../rdb/problem";
 import { loaded } from "../table";
@@ -12,18 +13,7 @@ import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN, TS_POLICY_SUM, TS_RULES_MAX } f
 import { chunkIsValid, timestampAt, valueBitsAt } from "./decoder";
 import { Series, TEXT_HEADER_BYTES, textBytes, textEnd } from "./layout";
 import { giveHead, pagedSeriesFreeSome } from "./paged";
-import {
-  expect,
-  expectMemory,
-  OPTION_UNCOMPRESSED,
-  readAtMost,
-  readDouble,
-  readFlag,
-  readText,
-  readTime,
-  readUnsigned,
-  VERSION_WITH_IGNORE,
-} from "./rdb_fields";
+import { OPTION_UNCOMPRESSED, VERSION_WITH_IGNORE } from "./rdb_fields";
 import { loadRule } from "./rdb_rules";
 import { seal, sealInPages } from "./sealed";
 import { seriesFree, seriesNew, textNew } from "./series";

@@ -1,5 +1,6 @@
 /** Compaction rules in RDB. Each has the part of its accumulator that its aggregator needs. */
 import { textLength, textPtr } from "../../rdb/input";
+import { expect, expectMemory, readAtMost, readDouble, readFlag, readText, readTime, readUnsigned } from "../../rdb/module_checks";
 import { putModuleDouble, putModuleString, putModuleUnsigned } from "../../rdb/module_value";
 import { Accumulator, aggregate, average, hasInput, NO_TIME, SUM_SCALE, timeAfter } from "./accumulator";
 import {
@@ -17,18 +18,7 @@ import {
   TS_VAR_S,
 } from "./constants";
 import { accumulatorOf, Rule, Series, TEXT_HEADER_BYTES, textBytes } from "./layout";
-import {
-  expect,
-  expectMemory,
-  readAtMost,
-  readDouble,
-  readFlag,
-  readText,
-  readTime,
-  readUnsigned,
-  VERSION_WITH_NAN,
-  VERSION_WITH_PLAIN_VALUES,
-} from "./rdb_fields";
+import { VERSION_WITH_NAN, VERSION_WITH_PLAIN_VALUES } from "./rdb_fields";
 import { bucketOf, bucketTime } from "./rules";
 import { holderOf, ruleNew } from "./series";
 

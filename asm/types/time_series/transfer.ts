@@ -11,6 +11,7 @@ import { entryKey, entryKeyLength } from "../../keyspace/entry";
 import { CURSOR_BYTES } from "../../paged/cursor";
 import { pagedRest } from "../../paged/layout";
 import { readLength } from "../../rdb/input";
+import { expect } from "../../rdb/module_checks";
 import { putModuleId } from "../../rdb/module_value";
 import { outFail, putLength } from "../../rdb/out";
 import { bulk, bulkKey, bulkWord, command } from "../../rewrite/out";
@@ -21,7 +22,7 @@ import { chunkBytes, writeRecord } from "./chunk";
 import { Series, seriesOf } from "./layout";
 import { loadSeries } from "./rdb_decode";
 import { savePieceAfter, saveUnsealed } from "./rdb_encode";
-import { expect, MODULE_TYPE, VERSION } from "./rdb_fields";
+import { MODULE_TYPE, VERSION } from "./rdb_fields";
 import { chunkAfter } from "./sealed";
 
 /** A series in memory with more bytes than this is rewritten chunk by chunk. */
