@@ -201,10 +201,7 @@ export class Loader {
   /** A bundled module is not loaded; its line stays for a Redis that needs it. */
   #loadModule(args: readonly string[]): string | null {
     const [path] = args;
-    const remark = bundledModuleRemark(
-      path,
-      (name) => this.#hooks.commandExists?.(name) ?? false,
-    );
+    const remark = bundledModuleRemark(path);
     if (remark === undefined) return "AiKv does not load modules";
     this.#config.environment.log(
       "warning",

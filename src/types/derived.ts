@@ -15,7 +15,7 @@ export const OPTION_TABLE: OptionTable = new OptionTable(
   [...DATA_TYPES.flatMap(({ options }) => options), ...SEARCH_OPTIONS],
 );
 
-/** The modules that are built in, wholly or in part. The types of one module share its description. */
+/** The modules that are built in. The types of one module share its description. */
 export const BUILT_IN_MODULES: readonly RedisModule[] = [
   ...new Set(DATA_TYPES.flatMap(({ module }) => module ?? [])),
 ];

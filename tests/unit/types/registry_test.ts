@@ -1,5 +1,4 @@
 import { strict as assert } from "node:assert";
-import { MODULE_CATEGORIES } from "../../../src/acl/absent.ts";
 import { BITS_MAX, CommandTable } from "../../../src/commands/entries.ts";
 import type { CommandSpec } from "../../../src/commands/spec.ts";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
@@ -82,11 +81,11 @@ Deno.test("a tag or an option that is declared twice is refused", () => {
 });
 
 Deno.test("there is a bit for the ACL categories of all bundled modules", () => {
-  const categories = new Set([
-    ...COMMAND_TABLE.categoryBits.keys(),
-    ...[...MODULE_CATEGORIES].map((name) => name.slice(1)),
-  ]);
-  assert(categories.size <= BITS_MAX);
+  const { categoryBits } = COMMAND_TABLE;
+  for (const name of "bloom cuckoo cms topk tdigest timeseries".split(" ")) {
+    assert(categoryBits.has(name), name);
+  }
+  assert(categoryBits.size <= BITS_MAX);
 });
 
 const ADD: CommandSpec = {
@@ -161,16 +160,10 @@ Deno.test("aikv-follow warns of the types of a module that the new AiKv lacks", 
   assert.equal(warning(valkey, "sketches:0", both), "sk", "another format");
 });
 
-Deno.test("the remark on a bundled module says which of its commands are built in", () => {
-  const remark = (exists: (name: string) => boolean) =>
-    bundledModuleRemark("/modules/redisbloom.so", exists);
+Deno.test("the remark on a bundled module says that it is built in", () => {
   assert.equal(
-    remark(() => false),
-    "AiKv has no probabilistic types (BF.*, CF.*, CMS.*, TOPK.*, TDIGEST.*).",
+    bundledModuleRemark("/modules/redisbloom.so"),
+    "AiKv has probabilistic types built in.",
   );
-  assert.equal(
-    remark((name) => name.startsWith("bf.")),
-    "AiKv has BF.* built in, but not CF.*, CMS.*, TOPK.*, TDIGEST.*.",
-  );
-  assert.equal(remark(() => true), "AiKv has probabilistic types built in.");
+  assert.equal(bundledModuleRemark("/modules/redisgraph.so"), undefined);
 });
