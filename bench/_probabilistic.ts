@@ -2,6 +2,7 @@
 
 import { parseArgs } from "node:util";
 import { Redis } from "ioredis";
+import { runLoad } from "./_keyed_load.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
 import { inTurn, Medians } from "./_rounds.ts";
 
@@ -67,20 +68,8 @@ export async function measureLoad(
   range: number,
   pipeline: number,
 ): Promise<Rate> {
-  const run = async (requests: number): Promise<Rate> => {
-    const beforeNs = server.cpuNs();
-    const { stdout } = await new Deno.Command("redis-benchmark", {
-      args: [
-        ...["-p", server.port, "-n", requests, "-r", range, "-P", pipeline],
-        ...["--csv", ...command.split(" ")],
-      ].map(String),
-      stderr: "inherit",
-    }).output();
-    const rate = /^"[^"]*","([0-9.]+)"/m.exec(new TextDecoder().decode(stdout));
-    if (rate === null) throw new Error(`redis-benchmark failed for ${command}`);
-    const cpuUs = (server.cpuNs() - beforeNs) / 1000 / requests;
-    return { perSecond: Number(rate[1]), cpuUs };
-  };
+  const run = (requests: number): Promise<Rate> =>
+    runLoad(server, command, range, pipeline, requests);
   await run(Math.ceil(requestsFor(pipeline) / 4));
   return await run(requestsFor(pipeline));
 }
