@@ -17,13 +17,15 @@ import { markdownTable, median } from "./_statistics.ts";
 
 const { values } = parseArgs({
   options: {
-    rounds: { type: "string", default: "200" },
+    rounds: { type: "string", default: "100" },
     server: { type: "string", default: DEFAULT_SERVER },
   },
 });
 
 const PIPELINE = 1000;
-const PIPELINES_PER_ROUND = 10;
+const PIPELINES_PER_ROUND = 40;
+/** These refill the caches after an index has been created or dropped. */
+const SETTLING_PIPELINES = 5;
 const WARM_UP_ROUNDS = 20;
 
 /** The index covers the hashes whose names begin with `product:`. */
@@ -37,11 +39,15 @@ await using server = await BenchServer.start("AiKv", values.server);
 using client = await server.connect();
 
 async function timed(pipeline: Uint8Array): Promise<number> {
+  const send = async (count: number): Promise<void> => {
+    for (let i = 0; i < count; i++) {
+      await client.write(pipeline);
+      await client.pingAfterOthers("end");
+    }
+  };
+  await send(SETTLING_PIPELINES);
   const startNs = server.mainThreadCpuNs();
-  for (let i = 0; i < PIPELINES_PER_ROUND; i++) {
-    await client.write(pipeline);
-    await client.pingAfterOthers("end");
-  }
+  await send(PIPELINES_PER_ROUND);
   return (server.mainThreadCpuNs() - startNs) / PIPELINES_PER_ROUND / PIPELINE;
 }
 
