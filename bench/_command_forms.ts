@@ -40,6 +40,9 @@ export const LEFT_OUT: Readonly<Record<string, string>> = {
   pfselftest: "It is a debugging aid.",
   script: "It administers scripts.",
   function: "It administers functions.",
+  "ts._labels": "Only the nodes of a cluster send it.",
+  "ts._shard": "Only the nodes of a cluster send it.",
+  "ts.loadchunk": "AOF rewrites and slot migration send it.",
   wait: "It waits for replicas.",
   waitaof: "It waits for the disk.",
 };

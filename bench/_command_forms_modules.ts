@@ -1,4 +1,4 @@
-/** Forms of the commands that Redis has in modules: vector sets, JSON and probabilistic types. */
+/** Forms of the commands that Redis has in modules: vector sets, JSON, probabilistic types and time series. */
 
 import {
   each,
@@ -192,6 +192,40 @@ const T_DIGEST: readonly Form[] = [
   ...forms(values(""), ["TDIGEST.CREATE k:#"], REBUILDS),
 ];
 
+/** Each pair of keys shares a label's value, so a query by it finds two series. */
+const SERIES_SETUP = ["k:#", "j:#"].flatMap((key) => [
+  `TS.CREATE ${key} DUPLICATE_POLICY LAST LABELS pair #`,
+  `TS.MADD ${each(`${key} @ @`, 16)}`,
+]);
+const SERIES = small("", ...SERIES_SETUP);
+const TIME_SERIES: readonly Form[] = [
+  ...forms(SERIES, [
+    "TS.GET k:#",
+    "TS.INFO k:#",
+    "TS.RANGE k:# - +",
+    "TS.RANGE k:# - + AGGREGATION avg 4",
+    "TS.REVRANGE k:# - + COUNT 4",
+    "TS.READ k:# 12",
+    "TS.NRANGE 2 k:# j:# - +",
+    "TS.NREVRANGE 2 k:# j:# - + COUNT 4",
+    "TS.MGET FILTER pair=#",
+    "TS.MRANGE - + FILTER pair=#",
+    "TS.MREVRANGE - + COUNT 4 FILTER pair=#",
+    "TS.QUERYINDEX pair=#",
+    "TS.QUERYLABELS LABELS FILTER pair=#",
+    "TS.ALTER k:# RETENTION 0",
+    "TS.CREATERULE k:# j:# AGGREGATION avg 4; TS.DELETERULE k:# j:#",
+  ]),
+  ...forms(SERIES, [
+    "TS.ADD k:# 100% @",
+    "TS.MADD k:# 100% @ j:# 100% @",
+    "TS.INCRBY k:# 1 TIMESTAMP 100%",
+    "TS.DECRBY k:# 1 TIMESTAMP 100%",
+    "TS.DEL k:# @ @",
+  ], REBUILDS),
+  ...forms(values(""), ["TS.CREATE k:#"], REBUILDS),
+];
+
 /** The forms of this file. */
 export const MODULE_FORMS: readonly Form[] = [
   ...VECTOR_SET,
@@ -201,4 +235,5 @@ export const MODULE_FORMS: readonly Form[] = [
   ...COUNT_MIN,
   ...TOP_K,
   ...T_DIGEST,
+  ...TIME_SERIES,
 ];

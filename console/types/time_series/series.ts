@@ -5,7 +5,7 @@ import type { Caller, Reply } from "../../session.ts";
 /** A longer range is shown as this many buckets. */
 const POINTS_MAX = 1000;
 
-/** What the console shows of a series. Times are milliseconds of Unix time. */
+/** The settings and points of a series. Times are milliseconds of Unix time. */
 export interface Series {
   readonly sampleCount: number;
   readonly retentionMs: number;

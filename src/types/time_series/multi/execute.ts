@@ -39,7 +39,7 @@ import {
 
 export const SHARD_COMMAND = "ts._shard";
 
-/** What a series counts towards the limit of a query, besides its key, labels and samples. */
+/** The bytes that a series counts towards the limit of a query, besides its key, labels and samples. */
 const RESULT_BYTES = 256;
 
 const UNREADABLE =
