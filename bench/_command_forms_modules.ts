@@ -1,6 +1,7 @@
 /** Forms of the commands that Redis has in modules: vector sets, JSON, probabilistic types and time series. */
 
 import {
+  ALLOWS_NULL,
   each,
   type Fixture,
   type Form,
@@ -150,21 +151,22 @@ const COUNT_MIN: readonly Form[] = [
   ], REBUILDS),
 ];
 
+const SKETCHES = small(
+  "",
+  "TOPK.RESERVE k:# 10 100 5 0.9",
+  `TOPK.ADD k:# ${each("m:@", 16)}`,
+);
 const TOP_K: readonly Form[] = [
+  ...forms(SKETCHES, [
+    "TOPK.QUERY k:# m:@",
+    "TOPK.COUNT k:# m:@",
+    "TOPK.LIST k:# WITHCOUNT",
+    "TOPK.INFO k:#",
+  ]),
   ...forms(
-    small(
-      "",
-      "TOPK.RESERVE k:# 10 100 5 0.9",
-      `TOPK.ADD k:# ${each("m:@", 16)}`,
-    ),
-    [
-      "TOPK.QUERY k:# m:@",
-      "TOPK.COUNT k:# m:@",
-      "TOPK.LIST k:# WITHCOUNT",
-      "TOPK.INFO k:#",
-      "TOPK.ADD k:# m:@",
-      "TOPK.INCRBY k:# m:@ 5",
-    ],
+    SKETCHES,
+    ["TOPK.ADD k:# m:@", "TOPK.INCRBY k:# m:@ 5"],
+    ALLOWS_NULL,
   ),
   ...forms(values(""), ["TOPK.RESERVE k:# 10"], REBUILDS),
 ];
@@ -201,7 +203,6 @@ const SERIES = small("", ...SERIES_SETUP);
 const TIME_SERIES: readonly Form[] = [
   ...forms(SERIES, [
     "TS.GET k:#",
-    "TS.INFO k:#",
     "TS.RANGE k:# - +",
     "TS.RANGE k:# - + AGGREGATION avg 4",
     "TS.REVRANGE k:# - + COUNT 4",
@@ -216,6 +217,7 @@ const TIME_SERIES: readonly Form[] = [
     "TS.ALTER k:# RETENTION 0",
     "TS.CREATERULE k:# j:# AGGREGATION avg 4; TS.DELETERULE k:# j:#",
   ]),
+  ...forms(SERIES, ["TS.INFO k:#"], ALLOWS_NULL),
   ...forms(SERIES, [
     "TS.ADD k:# 100% @",
     "TS.MADD k:# 100% @ j:# 100% @",
