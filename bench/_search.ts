@@ -35,13 +35,16 @@ export class SearchServer {
   ): Promise<number> {
     const startNs = this.#server.cpuNs();
     let count = 0;
-    let sent: Promise<unknown>[] = [];
+    let pipeline = this.client.pipeline();
     const receive = async (): Promise<void> => {
-      for (const reply of await Promise.all(sent)) onReply?.(reply);
-      sent = [];
+      for (const [error, reply] of await pipeline.exec() ?? []) {
+        if (error !== null) throw error;
+        onReply?.(reply);
+      }
+      pipeline = this.client.pipeline();
     };
     for (const [name, ...args] of commands) {
-      sent.push(this.client.call(name, ...args));
+      pipeline.call(name, ...args);
       if (++count % PIPELINE === 0) await receive();
     }
     await receive();
