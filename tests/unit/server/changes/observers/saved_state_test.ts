@@ -137,6 +137,26 @@ for (const [name, settings, save] of FILES) {
   );
 }
 
+for (const save of ["SAVE", "BGSAVE"]) {
+  mirrorTest(
+    `a state that ${save} writes in several steps is loaded by a restart and a replica`,
+    MEMORY,
+    async (world, node) => {
+      for (let n = 0; n < 20; n++) {
+        await node.call("HSET", `h:${n}`, "f", `${n}`.repeat(40_000));
+      }
+      await send(node, save);
+      await world.run(3000);
+      await restart(node);
+      await assertLoaded(world, node, "state");
+      const replica = await world.start("replica", MEMORY);
+      await send(replica, `REPLICAOF ${node.host} 6379`);
+      await world.until("it has the keys", () => "h:0" in heldBy(replica));
+      await assertLoaded(world, replica, "state");
+    },
+  );
+}
+
 mirrorTest(
   "the lines of a state fit Redis's buffer for annotations",
   COMMANDS,
