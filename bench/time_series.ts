@@ -10,7 +10,7 @@
  * Size and aggregation are those of one series with `--samples` samples, one per second.
  * Label queries run over `--series` series with three labels and ten samples each. Rates
  * are those of `redis-benchmark` with 50 clients and pipelines of 16, which adds to 10,000
- * of these series with the server's time, after the queries have built the label index.
+ * of these series with the server's time, before a query has built the label index.
  */
 
 import { parseArgs } from "node:util";
@@ -96,20 +96,25 @@ async function measureSeries(client: Redis): Promise<Figures> {
   return figures;
 }
 
-async function measureQueries(client: Redis): Promise<Figures> {
+async function createSeries(client: Redis): Promise<void> {
   for (let first = 0; first < SERIES; first += 1000) {
     await client.eval(CREATE_SCRIPT, 0, first, Math.min(first + 1000, SERIES));
   }
+}
+
+async function measureQueries(client: Redis): Promise<Figures> {
   const startMs = performance.now();
   await client.call("TS.QUERYINDEX", "id=1");
   const figures: Record<string, number> = {
     "first query ms": performance.now() - startMs,
   };
+  const range = `- ${START_MS + 10_000}`;
   const queries = {
     "QUERYINDEX of one": "TS.QUERYINDEX kind=cpu id=1",
     "MGET of 1 %": "TS.MGET FILTER rack=1",
-    "MRANGE of 1 %": "TS.MRANGE - + WITHLABELS FILTER rack=1",
-    "GROUPBY of all": "TS.MRANGE - + FILTER kind=cpu GROUPBY rack REDUCE avg",
+    "MRANGE of 1 %": `TS.MRANGE ${range} WITHLABELS FILTER rack=1`,
+    "GROUPBY of all":
+      `TS.MRANGE ${range} FILTER kind=cpu GROUPBY rack REDUCE avg`,
   };
   for (const [name, command] of Object.entries(queries)) {
     figures[`${name} ms`] = await medianMs(client, command);
@@ -149,8 +154,9 @@ for (let round = 0; round < Number(values.rounds); round++) {
     const client = new Redis({ host: "127.0.0.1", port: server.port });
     try {
       medians.add(`${label}, one series`, await measureSeries(client));
-      medians.add(`${label}, labels`, await measureQueries(client));
+      await createSeries(client);
       medians.add(`${label}, rates`, await measureRates(server));
+      medians.add(`${label}, labels`, await measureQueries(client));
     } finally {
       client.disconnect();
     }
