@@ -283,6 +283,7 @@ export {
 } from "./keyspace/touched";
 export {
   subscriptionAddPrefix, subscriptionAddType, subscriptionFree,
+  subscriptionSkipElements,
   subscriptionNew, subscriptionsLink,
 } from "./keyspace/subscriptions";
 export {

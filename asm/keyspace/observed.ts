@@ -116,6 +116,16 @@ export function observedChange(
   }
 }
 
+/** Notes a change to the elements of a key, except for the subscriptions that skip those. */
+export function observedElements(db: u32, key: u32, length: u32, type: u32): void {
+  let prefix = firstPrefixOf(db, key, length);
+  while (prefix) {
+    const subscription = prefix.subscription;
+    if (!subscription.skipsElements && subscription.observes(type)) note(subscription, key, length);
+    prefix = prefix.parent;
+  }
+}
+
 /** Notes the removal of a key whose type is not known. */
 export function observedRemoval(db: u32, key: u32, length: u32): void {
   let prefix = firstPrefixOf(db, key, length);

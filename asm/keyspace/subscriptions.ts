@@ -37,6 +37,8 @@ export class Subscription {
   reset: u32;
   /** Whether `reset` has been set since the log was trimmed. */
   wasReset: bool;
+  /** Whether it leaves out the changes that `touchedElements` notes. */
+  skipsElements: bool;
 
   @inline
   get types(): u32 {
@@ -185,6 +187,10 @@ export function subscriptionNew(id: u32, db: u32): u32 {
   subscription.id = id;
   subscription.db = db;
   return address;
+}
+
+export function subscriptionSkipElements(address: u32): void {
+  changetype<Subscription>(address).skipsElements = true;
 }
 
 export function subscriptionAddType(address: u32, type: u32): void {

@@ -18,7 +18,7 @@ import { pagingIsOn } from "../paged/value";
 import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
 import { entryKey, entryKeyLength, entryType, newMarks } from "./entry";
-import { observedChange, observedRemoval } from "./observed";
+import { observedChange, observedElements, observedRemoval } from "./observed";
 import { pagingNote } from "./paging_queue";
 import { mayBeObserved } from "./subscriptions";
 
@@ -74,13 +74,13 @@ export function touched(db: u32, entry: u32, changes: u32): void {
   if (listening) noteOver(db, entry, entry);
 }
 
-/** `touched` for a change to a part of the value that no key observer reads. */
+/** `touched` for a change to elements alone. A key observer may choose not to hear of it. */
 // @ts-ignore: decorator
 @inline
-export function touchedUnobserved(db: u32, entry: u32, changes: u32): void {
+export function touchedElements(db: u32, entry: u32, changes: u32): void {
   dirty += <f64>changes;
   changed(db, entry);
-  if (listening & TOUCHED) noteKey(db, entryKey(entry), entryKeyLength(entry));
+  if (listening) noteElements(db, entry);
 }
 
 /** `touched`, as one change, of an entry that replaces `old`, which may have another type. */
@@ -123,6 +123,14 @@ function changedAbovePool(db: u32, entry: u32): void {
 export function entryChanged(db: u32, entry: u32): void {
   changed(db, entry);
   touchedForObservers(db, entry);
+}
+
+function noteElements(db: u32, entry: u32): void {
+  const key = entryKey(entry);
+  const length = entryKeyLength(entry);
+  const type = entryType(entry);
+  if (listening & TOUCHED) noteKey(db, key, length);
+  if (listening & OBSERVED && mayBeObserved(key, length, type, type)) observedElements(db, key, length, type);
 }
 
 function noteBefore(db: u32, entry: u32, type: u32): void {

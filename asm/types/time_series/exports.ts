@@ -4,7 +4,7 @@
  * `destination` is the entry that a rule writes to, or 0 if its link is broken.
  */
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
-import { touched, touchedUnobserved } from "../../keyspace/touched";
+import { touched, touchedElements } from "../../keyspace/touched";
 import { CURSOR_BYTES } from "../../paged/cursor";
 import { entryOperations } from "../table";
 import { hasInput, NO_TIME } from "./accumulator";
@@ -45,7 +45,7 @@ export function tsTouch(db: u32, entry: u32): void {
 
 /** `tsTouch` after a change to samples alone, which the label index need not hear of. */
 export function tsTouchSamples(db: u32, entry: u32): void {
-  touchedUnobserved(db, entry, 1);
+  touchedElements(db, entry, 1);
 }
 
 // --------------------------------------------------------------------- samples

@@ -13,7 +13,7 @@ import {
 } from "../../commands/lane_common";
 import { nowMs } from "../../keyspace/clock";
 import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../../keyspace/effects_log";
-import { touchedUnobserved } from "../../keyspace/touched";
+import { touchedElements } from "../../keyspace/touched";
 import { undoOpen } from "../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyInteger } from "../../resp/reply";
@@ -73,7 +73,7 @@ export function laneTsAdd(): bool {
   const series = seriesOf(entry);
   if (series.policy == TS_POLICY_NONE || !tryAppend(series, timestamp, value)) return false;
   touchFound(entry);
-  touchedUnobserved(laneDb, entry, 1);
+  touchedElements(laneDb, entry, 1);
   if (frameArgc == 4 && !isNow) propagate();
   else if (effectsRecording()) recordAdd(timestamp);
   replyInteger(timestamp);

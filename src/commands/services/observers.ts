@@ -14,6 +14,8 @@ export interface KeySelection {
   readonly types: readonly number[];
   /** The keys that exist are left out until they change. It has no effect during a load. */
   readonly skipsBackfill?: boolean;
+  /** Changes to elements alone, such as the samples of a time series, need not be reported. */
+  readonly skipsElements?: boolean;
 }
 
 /** The owner of data that is derived from keys. Its methods must not change any key. */

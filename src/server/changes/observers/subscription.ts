@@ -34,6 +34,7 @@ function createFilter(core: Core, id: number, selection: KeySelection): number {
   const address = x.subscriptionNew(id, selection.db);
   if (address === 0) throw new OutOfMemory();
   for (const type of selection.types) x.subscriptionAddType(address, type);
+  if (selection.skipsElements) x.subscriptionSkipElements(address);
   for (const prefix of selection.prefixes) {
     const ptr = core.putText(prefix);
     if (ptr !== 0 && x.subscriptionAddPrefix(address, ptr, prefix.length)) {

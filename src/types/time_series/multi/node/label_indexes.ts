@@ -117,7 +117,7 @@ export class LabelIndexes implements SeriesFinder<Call> {
     const index = new LabelIndex((bytes) => heapRoom.take(bytes));
     const subscription = observers.subscribe(
       `the labels of time series in database ${db}`,
-      { db, prefixes: [""], types: [TYPE_TIME_SERIES] },
+      { db, prefixes: [""], types: [TYPE_TIME_SERIES], skipsElements: true },
       {
         changed: (key, entry) => {
           if (entry === 0) index.delete(key);

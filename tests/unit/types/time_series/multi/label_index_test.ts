@@ -37,6 +37,39 @@ serverTest(
 );
 
 serverTest(
+  "new samples do not make the index read a series again",
+  async (node) => {
+    await run(node, "TS.CREATE a LABELS x y");
+    await run(node, "TS.CREATE b LABELS x y");
+    await run(node, "TS.CREATERULE a b AGGREGATION max 1");
+    await run(node, "TS.QUERYINDEX x=y");
+    const { set } = LabelIndex.prototype;
+    const read: string[] = [];
+    LabelIndex.prototype.set = function (key, ...rest) {
+      read.push(key);
+      set.call(this, key, ...rest);
+    };
+    try {
+      for (
+        const write of [
+          "ADD a 1 1",
+          "ADD a 5 1",
+          "MADD a 3 1 a 6 1",
+          "INCRBY a 1",
+        ]
+      ) {
+        await run(node, `TS.${write}`);
+      }
+      assert.deepEqual(read, []);
+      await run(node, "TS.ALTER a LABELS x z");
+      assert.deepEqual(read, ["a"]);
+    } finally {
+      LabelIndex.prototype.set = set;
+    }
+  },
+);
+
+serverTest(
   "an expired series is not found before it is removed",
   async (node) => {
     await run(node, "DEBUG SET-ACTIVE-EXPIRE 0");
