@@ -133,7 +133,8 @@ Deno.test("the largest increments finish on the deepest sketch, and counts satur
     assert(Number(count) >= 100_000, `${count} with a decay of ${decay}`);
   }
   node.run("TOPK.RESERVE", "k", "1", "1", "1", "0.9");
-  node.run("TOPK.INCRBY", "k", ...times(43_000, () => ["a", "100000"]).flat());
+  const batch = times(1000, () => ["a", "100000"]).flat();
+  for (let i = 0; i < 43; i++) node.run("TOPK.INCRBY", "k", ...batch);
   assert.deepEqual(node.run("TOPK.LIST", "k", "WITHCOUNT"), [
     "a",
     `${2 ** 32 - 1}`,
