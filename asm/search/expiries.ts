@@ -52,7 +52,9 @@ const KEY_OFFSET: u32 = <u32>offsetof<Expiry>();
 export function expiriesNew(): u32 {
   const handle = allocZeroed(offsetof<Expiries>());
   if (handle == 0) return 0;
-  if (changetype<Expiries>(handle).names = Names.create(KEY_OFFSET)) return handle;
+  const expiries = changetype<Expiries>(handle);
+  expiries.names = Names.create(KEY_OFFSET);
+  if (expiries.names) return handle;
   free(handle);
   return 0;
 }

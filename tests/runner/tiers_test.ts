@@ -75,6 +75,7 @@ const THROUGH_A_SERVER = {
   "src/server/scripts/": "unit/commands/scripting",
   "src/persistence/rdb/": "unit/persistence/rdb/load",
   "src/monitoring/otel/": "smoke/monitoring",
+  "src/cluster/queries/": "unit/types/time_series/multi/cluster",
 };
 
 Deno.test("the quick tier covers every subsystem", () => {

@@ -14,7 +14,7 @@ const INSERT_RECORDS: u32 = 2;
 
 /** The state of a chain of displacements in the newest sub-filter. */
 @unmanaged
-class Chain {
+export class Chain {
   /** The fingerprint that has no slot, and the position at which it looks for one. */
   fingerprint: u32;
   position: u32;

@@ -24,7 +24,7 @@ export const VERSIONS_READ: u32 = 1 << VERSION;
 
 /** A slot of the heap in RDB. */
 @unmanaged
-class SavedSlot {
+export class SavedSlot {
   fingerprint: u32;
   length: u32;
   /** An address in the memory of the Redis that saved it, or 0. It is never read. */
