@@ -64,6 +64,8 @@ export const POLICIES: Readonly<Record<string, Policy | undefined>> = {
   mset: groups(2, 0, "first"),
   "json.mget": groups(1, 1, "places"),
   "json.mset": groups(3, 0, "first"),
+  // Each series must be written in its own shard, where its compactions are.
+  "ts.madd": groups(3, 0, "places"),
 
   dbsize: everywhere("sum"),
   keys: everywhere("elements"),

@@ -13,7 +13,7 @@ export interface Split {
   join(results: readonly Result[]): string;
 }
 
-/** A command that no key's value can make fail; undefined for any other. */
+/** A command that no key's value can make fail as a whole; undefined for any other. */
 export function splitPlainly(
   context: Context,
   statement: Statement,
@@ -33,7 +33,9 @@ export function splitPlainly(
       if (error !== undefined || policy.joining === "first") {
         return error ?? replies[0];
       }
-      if (policy.joining === "places") return interleave(groups, replies);
+      if (policy.joining === "places") {
+        return interleave(groups, replies, policy.size);
+      }
       return integerReply(
         replies.reduce((sum, reply) => sum + Number(lineOf(reply)), 0),
       );
@@ -81,11 +83,14 @@ const COUNTED = new Set(["msetex", "lmpop", "blmpop", "zmpop", "bzmpop"]);
 function interleave(
   groups: readonly (readonly Key[])[],
   replies: readonly string[],
+  size: number,
 ): string {
   const elements: string[] = [];
   groups.forEach((group, at) => {
     const found = elementsOf(replies[at]);
-    group.forEach(({ index }, place) => elements[index - 1] = found[place]);
+    group.forEach(({ index }, place) =>
+      elements[(index - 1) / size] = found[place]
+    );
   });
   return `*${elements.length}\r\n${elements.join("")}`;
 }

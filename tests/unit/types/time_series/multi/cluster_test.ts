@@ -122,3 +122,32 @@ Deno.test("queries need no forwarding and obey ACLs, but cannot wait in a script
       /not allowed in a transaction or script/,
     );
   }));
+
+Deno.test("TS.MADD over several shards writes the compactions", () =>
+  simulate(async (world) => {
+    const [node] = await startCluster(world, 2, SETTINGS);
+    const client = await node.connect();
+    for (const tag of ["{a}", "{b}"]) {
+      await run(client, `TS.CREATE ${tag}raw`);
+      await run(client, `TS.CREATE ${tag}sum`);
+      await run(client, `TS.CREATERULE ${tag}raw ${tag}sum AGGREGATION sum 10`);
+    }
+    assert.deepEqual(
+      await run(client, "TS.MADD {a}raw 1 1 {b}raw 2 2 {a}raw 3 3"),
+      [1, 2, 3],
+    );
+    const replies = await run(client, "TS.MADD {b}raw 11 4 no 1 1 {a}raw 12 5");
+    assert.match(String(replies), /^11,.*not a TSDB key,12$/);
+    await run(client, "MULTI");
+    await run(client, "TS.MADD {a}raw 21 1 {b}raw 22 1 {a}raw 23 1");
+    assert.deepEqual(await run(client, "EXEC"), [[21, 22, 23]]);
+    assert.deepEqual(await run(client, "TS.RANGE {a}sum - +"), [
+      [0, "4"],
+      [10, "5"],
+    ]);
+    assert.deepEqual(await run(client, "TS.RANGE {b}sum - +"), [
+      [0, "2"],
+      [10, "4"],
+    ]);
+    await refuses(client, "TS.MADD {a}raw 31 1 {b}raw 32", /wrong number/);
+  }));
