@@ -2,10 +2,7 @@ import { fileErrorText } from "../base/file_error.ts";
 import { didYouMean } from "../base/suggestion.ts";
 import { REDIS_VERSION } from "../base/version.ts";
 import { fromBytes, fromText, lowerCase, toText } from "../base/byte_string.ts";
-import {
-  bundledModuleRemark,
-  isBundledModuleOption,
-} from "./bundled_modules.ts";
+import { bundledModuleLine, isBundledModuleOption } from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
@@ -201,11 +198,15 @@ export class Loader {
   /** A bundled module is not loaded; its line stays for a Redis that needs it. */
   #loadModule(args: readonly string[]): string | null {
     const [path] = args;
-    const remark = bundledModuleRemark(path);
-    if (remark === undefined) return "AiKv does not load modules";
+    const line = bundledModuleLine(args);
+    if (line === undefined) return "AiKv does not load modules";
+    for (const [name, value] of line.settings) {
+      const error = this.#loadLine(`${name} ${quoteArgument(value)}`);
+      if (error) return `${name}: ${error}`;
+    }
     this.#config.environment.log(
       "warning",
-      `Module ${toText(path)} is not loaded: ${remark}`,
+      `Module ${toText(path)} is not loaded: ${line.remark}`,
     );
     this.#config.moduleLines.push(
       ["loadmodule", ...args.map(quoteArgument)].join(" "),

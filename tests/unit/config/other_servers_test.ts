@@ -53,6 +53,38 @@ Deno.test("the modules of Redis 8 and their options are reported, and survive a 
   assert(rewriteContent(text, config).startsWith(text));
 });
 
+Deno.test("the arguments of a loadmodule line set their options, or are reported", () => {
+  const { config, logged } = newConfig();
+  loadText(
+    config,
+    [
+      "loadmodule redistimeseries.so RETENTION_POLICY 5000 OSS_GLOBAL_PASSWORD secret duplicate_policy LAST COMPACTION_POLICY max:1m:1h",
+      "loadmodule redisbloom.so INITIAL_SIZE 400 ERROR_RATE 0.004 CF_MAX_EXPANSIONS 2",
+      "loadmodule redisearch.so NOGC",
+    ].join("\n"),
+  );
+  const expected = {
+    "ts-retention-policy": "5000",
+    "ts-duplicate-policy": "last",
+    "ts-compaction-policy": "max:1m:1h",
+    "bf-initial-size": "400",
+    "bf-error-rate": "0.004",
+    "cf-max-expansions": "2",
+  };
+  for (const [name, value] of Object.entries(expected)) {
+    assert.equal(get(config, name), value, name);
+  }
+  assert.deepEqual(
+    logged.map((line) => /arguments have no effect/.test(line)),
+    [true, false, true],
+  );
+  assert.doesNotMatch(logged.join(), /secret/);
+  assert.throws(
+    () => loadText(config, "loadmodule redisbloom.so INITIAL_SIZE many"),
+    /bf-initial-size/,
+  );
+});
+
 Deno.test("settings whose absence would be unsafe are refused", () => {
   assert.throws(() => reasonsFor("import-mode yes"), /keys would expire/);
   assert.match(

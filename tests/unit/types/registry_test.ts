@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { BITS_MAX, CommandTable } from "../../../src/commands/entries.ts";
 import type { CommandSpec } from "../../../src/commands/spec.ts";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
-import { bundledModuleRemark } from "../../../src/config/bundled_modules.ts";
+import { bundledModuleLine } from "../../../src/config/bundled_modules.ts";
 import { OptionTable } from "../../../src/config/mod.ts";
 import type { Core } from "../../../src/core/mod.ts";
 import { TypeTable } from "../../../src/keyspace/mod.ts";
@@ -162,8 +162,8 @@ Deno.test("aikv-follow warns of the types of a module that the new AiKv lacks", 
 
 Deno.test("the remark on a bundled module says that it is built in", () => {
   assert.equal(
-    bundledModuleRemark("/modules/redisbloom.so"),
+    bundledModuleLine(["/modules/redisbloom.so"])?.remark,
     "AiKv has probabilistic types built in.",
   );
-  assert.equal(bundledModuleRemark("/modules/redisgraph.so"), undefined);
+  assert.equal(bundledModuleLine(["/modules/redisgraph.so"]), undefined);
 });
