@@ -70,57 +70,63 @@ function peek64(data: u32, position: u32): u64 {
   return peek(data, position) | <u64>load<u8>(data + (position >> 3), 8) << 1 << <u64>(63 - (position & 7));
 }
 
-/** Fills a batch from `at` up to `end` from the bit stream; false if that is corrupt. */
+/** `peek` returns at least so many bits. */
+const PEEKED_BITS: u32 = 57;
+
+/** Applies a delta of deltas other than 0, and returns the position after it. */
+function decodeDelta(decoder: Decoder, data: u32, position: u32): u32 {
+  const word = peek(data, position);
+  const ones = <u32>ctz<u64>(~word);
+  if (ones >= LONGEST_CODE) {
+    decoder.delta += <i64>peek64(data, position + LONGEST_CODE);
+    return position + LONGEST_CODE + 64;
+  }
+  const length = ones + 1 + deltaWidth(ones);
+  decoder.delta += <i64>(word << <u64>(64 - length)) >> <i64>(64 - deltaWidth(ones));
+  return position + length;
+}
+
+/**
+ * Fills a batch from `at` up to `end` from the bit stream; false if that is corrupt. The state
+ * that seldom changes stays in the decoder, so that the rest fits in registers.
+ */
 function decodeStream(decoder: Decoder, chunk: Chunk, at: u32, end: u32): bool {
   const data = chunkData(chunk);
-  const bits = chunk.bits;
   let timestamp = decoder.timestamp;
-  let delta = decoder.delta;
   let value = decoder.value;
   let position = decoder.position;
-  let trailing = decoder.trailing;
-  let width = decoder.width;
   for (; at < end; at += SAMPLE_BYTES) {
-    let word = peek(data, position);
-    if ((word & 1) == 0) {
-      position++;
-      word >>= 1;
-    } else {
-      const ones = <u32>ctz<u64>(~word);
-      if (ones < LONGEST_CODE) {
-        const length = ones + 1 + deltaWidth(ones);
-        delta += <i64>(word << <u64>(64 - length)) >> <i64>(64 - deltaWidth(ones));
-        position += length;
-        word >>= <u64>length;
-      } else {
-        delta += <i64>peek64(data, position + LONGEST_CODE);
-        position += LONGEST_CODE + 64;
-        word = peek(data, position);
-      }
+    let word = <u32>peek(data, position);
+    if (word & 1) {
+      // The last bit of the delta takes the place of the single bit that stands for none.
+      position = decodeDelta(decoder, data, position) - 1;
+      word = <u32>peek(data, position);
     }
-    if ((word & 1) == 0) position++;
-    else {
-      position += 2;
-      if ((word & 2) != 0) {
-        width = (<u32>word >> 7 & 63) + 1;
-        trailing = 64 - width - (<u32>word >> 2 & 31);
+    position += 2;
+    if (word & 2) {
+      position++;
+      if (word & 4) {
+        decoder.width = (word >> 8 & 63) + 1;
+        decoder.trailing = 64 - decoder.width - (word >> 3 & 31);
+        if (decoder.trailing > 63) return false;
         position += WINDOW_BITS;
       }
-      if (width == 0 || trailing > 63) return false;
-      value ^= (peek64(data, position) & u64.MAX_VALUE >> <u64>(64 - width)) << <u64>trailing;
+      const width = decoder.width;
+      let xor: u64;
+      if (width - 1 < PEEKED_BITS) xor = peek(data, position);
+      else if (width != 0) xor = peek64(data, position);
+      else return false;
+      value ^= (xor & u64.MAX_VALUE >> <u64>-width) << <u64>decoder.trailing;
       position += width;
     }
-    if (position > bits) return false;
-    timestamp += delta;
+    if (position > chunk.bits) return false;
+    timestamp += decoder.delta;
     store<i64>(at, timestamp);
     store<u64>(at, value, 8);
   }
   decoder.timestamp = timestamp;
-  decoder.delta = delta;
   decoder.value = value;
   decoder.position = position;
-  decoder.trailing = trailing;
-  decoder.width = width;
   return true;
 }
 
