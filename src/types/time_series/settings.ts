@@ -1,19 +1,32 @@
 /** The settings and labels of a series in the core. */
 
 import type { Call } from "../../commands/call.ts";
-import type { Core, Exports, Reply } from "../../core/mod.ts";
+import {
+  type Core,
+  type Exports,
+  type Reply,
+  TS_POLICY_BLOCK,
+  TS_POLICY_FIRST,
+  TS_POLICY_LAST,
+  TS_POLICY_MAX,
+  TS_POLICY_MIN,
+  TS_POLICY_NONE,
+  TS_POLICY_SUM,
+} from "../../core/mod.ts";
 
-/** In the order of their numbers in the core, which start at 1. */
-export const POLICIES = [
-  "block",
-  "last",
-  "first",
-  "min",
-  "max",
-  "sum",
-] as const;
+/** The numbers of the duplicate policies in the core. */
+const POLICY_NUMBERS = {
+  block: TS_POLICY_BLOCK,
+  last: TS_POLICY_LAST,
+  first: TS_POLICY_FIRST,
+  min: TS_POLICY_MIN,
+  max: TS_POLICY_MAX,
+  sum: TS_POLICY_SUM,
+} as const;
 
-export type PolicyName = typeof POLICIES[number];
+export type PolicyName = keyof typeof POLICY_NUMBERS;
+
+export const POLICIES = Object.keys(POLICY_NUMBERS) as readonly PolicyName[];
 
 /** A label's name and value, as byte strings. */
 export type Label = readonly [name: string, value: string];
@@ -46,14 +59,18 @@ export function putText({ core, keyspace }: Call, text: string): number {
 }
 
 export function policyNumber(policy: PolicyName | undefined): number {
-  return policy === undefined ? 0 : POLICIES.indexOf(policy) + 1;
+  return policy === undefined ? TS_POLICY_NONE : POLICY_NUMBERS[policy];
+}
+
+export function policyOfNumber(number: number): PolicyName | undefined {
+  return POLICIES.find((name) => POLICY_NUMBERS[name] === number);
 }
 
 export function settingsOf(x: Exports, entry: number): Settings {
   return {
     retentionMs: x.tsRetention(entry),
     chunkSize: x.tsChunkSize(entry),
-    policy: POLICIES[x.tsPolicy(entry) - 1],
+    policy: policyOfNumber(x.tsPolicy(entry)),
     ignoreMs: x.tsIgnoreTime(entry),
     ignoreValue: x.tsIgnoreValue(entry),
   };

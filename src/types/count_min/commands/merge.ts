@@ -9,7 +9,7 @@ import {
   MULTIPLE,
 } from "../../../commands/spec.ts";
 import {
-  COUNT_MIN_NO_MEMORY,
+  COUNT_MIN_DONE,
   COUNT_MIN_OVERFLOW,
   COUNT_MIN_TERM_BYTES,
   COUNT_MIN_TERM_WEIGHT,
@@ -67,8 +67,8 @@ function mergeHandler(call: Call): void {
     terms.push([source, weight]);
   }
   const result = x.countMinMerge(target, putTerms(call, terms), terms.length);
-  if (result === COUNT_MIN_NO_MEMORY) throw new OutOfMemory();
   if (result === COUNT_MIN_OVERFLOW) return reply.error("CMS: MERGE overflow");
+  if (result !== COUNT_MIN_DONE) throw new OutOfMemory();
   x.countMinTouch(call.db, target, 1);
   reply.ok();
 }

@@ -9,7 +9,11 @@ import {
   keyAt,
   string,
 } from "../../../commands/spec.ts";
-import { CUCKOO_DONE, TYPE_CUCKOO } from "../../../core/mod.ts";
+import {
+  CUCKOO_DONE,
+  CUCKOO_UNCHANGED,
+  TYPE_CUCKOO,
+} from "../../../core/mod.ts";
 
 /** `CF.DEL` */
 export const cfDel: CommandSpec = {
@@ -64,7 +68,7 @@ function lookupFilter(call: Call): number {
 /** Runs a primitive that takes memory only for an open undo log; true if it has changed the filter. */
 function change(call: Call, entry: number, primitive: () => number): boolean {
   const result = call.x.undoIsOpen() ? allOrNone(call, primitive) : primitive();
-  assert(result >= 0);
+  assert(result === CUCKOO_DONE || result === CUCKOO_UNCHANGED);
   call.x.cuckooTouch(call.db, entry, result === CUCKOO_DONE ? 1 : 0);
   return result === CUCKOO_DONE;
 }

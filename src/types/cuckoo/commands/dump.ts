@@ -11,6 +11,7 @@ import {
 import {
   CUCKOO_DONE,
   CUCKOO_HEADER_BYTES,
+  CUCKOO_INVALID,
   CUCKOO_NO_MEMORY,
   TYPE_CUCKOO,
 } from "../../../core/mod.ts";
@@ -84,6 +85,6 @@ function loadSlots(call: Call, entry: number, iterator: bigint): void {
   const result = x.cuckooLoadChunk(entry, iterator, DATA_ARGUMENT);
   if (result === CUCKOO_NO_MEMORY) throw new OutOfMemory();
   x.cuckooTouch(call.db, entry, result === CUCKOO_DONE ? 1 : 0);
-  if (result === CUCKOO_DONE) reply.ok();
-  else reply.error("Couldn't load chunk!");
+  if (result === CUCKOO_INVALID) reply.error("Couldn't load chunk!");
+  else reply.ok();
 }

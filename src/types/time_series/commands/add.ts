@@ -17,7 +17,7 @@ import { TS_POLICY_LAST, TS_POLICY_NONE } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
 import { doubleAt, findWord, integerAt } from "../arguments.ts";
 import { INVALID_TIMESTAMP, NOT_A_SERIES, WRONG_TYPE } from "../errors.ts";
-import { POLICIES, policyNumber } from "../settings.ts";
+import { POLICIES, policyNumber, policyOfNumber } from "../settings.ts";
 import { announce, create, planWithCompactions } from "./_creation.ts";
 import {
   choice,
@@ -178,7 +178,7 @@ function propagateSample(
     call.effectArg(index + 2),
   ];
   if (policy !== TS_POLICY_NONE) {
-    effect.push("ON_DUPLICATE", POLICIES[policy - 1].toUpperCase());
+    effect.push("ON_DUPLICATE", policyOfNumber(policy)!.toUpperCase());
   }
   call.rewrite(effect);
 }
