@@ -1,23 +1,10 @@
 /** The timeout of a blocking command, read before its handler runs. */
 
+import { TIMEOUT_POSITIONS } from "../base/timeout_positions.ts";
 import type { Core } from "../core/mod.ts";
 import type { CommandEntry } from "./entries.ts";
 import { FrameArguments } from "./frame_arguments.ts";
 import type { ArgumentView } from "./metadata.ts";
-
-/** The positions of timeouts in seconds. -1 is the last argument. */
-const SECONDS_AT: Readonly<Record<string, number>> = {
-  blmove: 5,
-  blmovem: 5,
-  blmpop: 1,
-  blpop: -1,
-  brpop: -1,
-  brpoplpush: 3,
-  bzmove: 4,
-  bzmpop: 1,
-  bzpopmax: -1,
-  bzpopmin: -1,
-};
 
 /**
  * For how many milliseconds the command in the current frame may wait for keys.
@@ -30,7 +17,7 @@ export function blockingTimeoutMs(
   const args = new FrameArguments(core, 0);
   const timeoutMs = fullName === "xread" || fullName === "xreadgroup"
     ? blockOption(args)
-    : secondsArgument(core, SECONDS_AT[fullName], args.length);
+    : secondsArgument(core, TIMEOUT_POSITIONS.get(fullName), args.length);
   return timeoutMs !== undefined && timeoutMs > 0 ? timeoutMs : undefined;
 }
 
