@@ -13,6 +13,7 @@ import {
   TS_POLICY_NONE,
   TS_POLICY_SUM,
 } from "../../core/mod.ts";
+import type { Label } from "./label.ts";
 
 /** The numbers of the duplicate policies in the core. */
 const POLICY_NUMBERS = {
@@ -27,9 +28,6 @@ const POLICY_NUMBERS = {
 export type PolicyName = keyof typeof POLICY_NUMBERS;
 
 export const POLICIES = Object.keys(POLICY_NUMBERS) as readonly PolicyName[];
-
-/** A label's name and value, as byte strings. */
-export type Label = readonly [name: string, value: string];
 
 /** The settings that `TS.ALTER` can change, except the labels. */
 export interface Settings {

@@ -9,11 +9,11 @@ import { INT64_MAX } from "../../../base/int64.ts";
 import type { Call } from "../../../commands/call.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
 import { aggregatorNumber } from "../aggregators.ts";
+import type { Label } from "../label.ts";
 import { type Link, notifyEntry } from "../links.ts";
 import { type PolicyRule, TIME_SERIES_OPTIONS } from "../options.ts";
 import {
   configure,
-  type Label,
   type PolicyName,
   putText,
   setLabels,

@@ -14,12 +14,8 @@ import {
 import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN } from "../../../core/mod.ts";
 import { doubleAt, findWord, integerAt } from "../arguments.ts";
 import { INVALID_CHUNK_SIZE, unparsable } from "../errors.ts";
-import {
-  type Label,
-  POLICIES,
-  type PolicyName,
-  type Settings,
-} from "../settings.ts";
+import type { Label } from "../label.ts";
+import { POLICIES, type PolicyName, type Settings } from "../settings.ts";
 
 /** The options that a command has given. */
 export interface Definition {

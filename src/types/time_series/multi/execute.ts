@@ -3,7 +3,6 @@
  * shard parses the same arguments again, and replies in the form of results.ts.
  */
 
-import { READ } from "../../../acl/mod.ts";
 import { ClientError } from "../../../base/client_error.ts";
 import type { Call } from "../../../commands/call.ts";
 import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
@@ -36,6 +35,7 @@ import {
   NO_SAMPLES,
   type SeriesResult,
 } from "./results.ts";
+import { hasExpired, readableKeys } from "./visibility.ts";
 
 export const SHARD_COMMAND = "ts._shard";
 
@@ -94,14 +94,9 @@ function visible(
   query: Query,
   matches: readonly IndexedSeries[],
 ): IndexedSeries[] {
-  const { client, core, db, keyspace, services: { access, table } } = call;
-  const found = matches.filter(({ key, mayExpire }) =>
-    !mayExpire ||
-    keyspace.peek(db, keyspace.need(core.putText(key)), key.length) !== 0
-  );
-  if (query.kind === "keys" || client.user.runsEverything) return found;
-  const entry = table.entries.find(({ fullName }) => fullName === name)!;
-  const isReadable = access.usableKeys(client, entry, READ);
+  const found = matches.filter((series) => !hasExpired(call, series));
+  if (query.kind === "keys") return found;
+  const isReadable = readableKeys(call, name);
   if (isReadable !== undefined && !found.every(({ key }) => isReadable(key))) {
     throw new ClientError(UNREADABLE);
   }

@@ -1,10 +1,8 @@
 /** The filter expressions that select series by their labels. */
 
 import { ClientError } from "../../../base/client_error.ts";
+import type { Label } from "../label.ts";
 import { FILTER_VALUES_MAX } from "./limits.ts";
-
-/** A label's name and value, as byte strings. */
-export type LabelPair = readonly [name: string, value: string];
 
 /**
  * One condition on a label.
@@ -71,7 +69,7 @@ function parseValues(text: string): Set<string> {
 
 /** Whether the labels of a series satisfy a matcher. A series may have a name more than once. */
 export function isMatch(
-  labels: readonly LabelPair[],
+  labels: readonly Label[],
   matcher: Matcher,
 ): boolean {
   const { name, values, isNegated } = matcher;

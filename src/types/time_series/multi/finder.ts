@@ -1,11 +1,12 @@
 /** The service that finds series by their labels. node/label_indexes.ts implements it. */
 
-import type { LabelPair, Matcher } from "./filter.ts";
+import type { Label } from "../label.ts";
+import type { Matcher } from "./filter.ts";
 
 /** A series as the index knows it. */
 export interface IndexedSeries {
   readonly key: string;
-  readonly labels: readonly LabelPair[];
+  readonly labels: readonly Label[];
   /** The key has a TTL, which may have passed. */
   readonly mayExpire: boolean;
 }

@@ -8,12 +8,8 @@
 
 import { strict as assert } from "node:assert";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import {
-  isMatch,
-  isSelective,
-  type LabelPair,
-  type Matcher,
-} from "./filter.ts";
+import type { Label } from "../label.ts";
+import { isMatch, isSelective, type Matcher } from "./filter.ts";
 import { byKey, type IndexedSeries } from "./finder.ts";
 import { INDEXED_LABELS_MAX } from "./limits.ts";
 
@@ -23,7 +19,7 @@ const LABEL_BYTES = 512;
 
 interface PostingList {
   /** The one copy of the label that all members share. */
-  readonly label: LabelPair;
+  readonly label: Label;
   readonly members: Set<IndexedSeries>;
 }
 
@@ -41,7 +37,7 @@ export class LabelIndex {
   }
 
   /** Adds or replaces a series. Throws `OutOfMemory`, and then lacks the series. */
-  set(key: string, labels: readonly LabelPair[], mayExpire: boolean): void {
+  set(key: string, labels: readonly Label[], mayExpire: boolean): void {
     this.delete(key);
     if (labels.length === 0) return;
     let bytes = SERIES_BYTES + key.length;
@@ -61,7 +57,7 @@ export class LabelIndex {
     this.#labelCount += labels.length;
   }
 
-  #listOf(label: LabelPair): PostingList {
+  #listOf(label: Label): PostingList {
     const [name, value] = label;
     let byValue = this.#lists.get(name);
     if (byValue === undefined) this.#lists.set(name, byValue = new Map());

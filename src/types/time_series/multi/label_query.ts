@@ -1,6 +1,5 @@
 /** `TS.QUERYLABELS`: the distinct label names, or values of one label, of the matching series. */
 
-import { READ } from "../../../acl/mod.ts";
 import { ClientError, withClientErrors } from "../../../base/client_error.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
@@ -12,6 +11,7 @@ import {
 import { type Matcher, parseFilter } from "./filter.ts";
 import { textsOf } from "./query.ts";
 import { checkCollected } from "./results.ts";
+import { hasExpired, readableKeys } from "./visibility.ts";
 
 const NAME = "ts.querylabels";
 const SHARD_NAME = "ts._labels";
@@ -90,18 +90,14 @@ function findTexts(
   onFound: (call: Call, texts: Set<string>) => void,
 ): void {
   call.services.seriesFinder.find(call, filter, scope, (call, found) => {
-    const { client, core, db, keyspace, services: { access, table } } = call;
-    const entry = table.entries.find(({ fullName }) => fullName === NAME)!;
-    const isReadable = access.usableKeys(client, entry, READ);
+    const isReadable = readableKeys(call, NAME);
     const texts = new Set<string>();
     let bytes = 0;
-    for (const { key, labels, mayExpire } of found) {
-      if (isReadable?.(key) === false) continue;
-      if (
-        mayExpire &&
-        keyspace.peek(db, keyspace.need(core.putText(key)), key.length) === 0
-      ) continue;
-      for (const [name, value] of labels) {
+    for (const series of found) {
+      if (isReadable?.(series.key) === false || hasExpired(call, series)) {
+        continue;
+      }
+      for (const [name, value] of series.labels) {
         const text = label === undefined
           ? name
           : name === label

@@ -1,10 +1,11 @@
 /** The replies of queries over several series. RESP2 has an array of series, and RESP3 a map by key. */
 
+import { lowerCase } from "../../../base/byte_string.ts";
 import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
 import type { Call } from "../../../commands/call.ts";
+import type { Label } from "../label.ts";
 import { replySample, replySamples } from "../samples.ts";
 import { replyLabels } from "../settings.ts";
-import type { LabelPair } from "./filter.ts";
 import type {
   Grouping,
   LastQuery,
@@ -17,7 +18,7 @@ import type { SeriesResult } from "./results.ts";
 
 interface Labelled {
   readonly key: string;
-  readonly labels: readonly LabelPair[];
+  readonly labels: readonly Label[];
 }
 
 function isResp3({ reply }: Call): boolean {
@@ -49,18 +50,14 @@ export function replyEach<Item>(
   });
 }
 
-function foldCase(name: string): string {
-  return name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
-}
-
 /** The label that `SELECTED_LABELS` means by a name. As in Redis, case is ignored. */
 function selected(
-  labels: readonly LabelPair[],
+  labels: readonly Label[],
   name: string,
 ): readonly [string, string | undefined] {
   return labels.find(([own]) =>
     own === name ||
-    own.length === name.length && foldCase(own) === foldCase(name)
+    own.length === name.length && lowerCase(own) === lowerCase(name)
   ) ?? [name, undefined];
 }
 
@@ -139,7 +136,7 @@ function replyGroups(
   replyEach(call, [...groups.keys()].sort(), (value) => {
     const members = groups.get(value)!;
     const sources = members.map(({ key }) => key);
-    const labels: LabelPair[] = [[label, value]];
+    const labels: Label[] = [[label, value]];
     // RESP3 has these as notes, and as labels only if they are selected.
     if (shown === "all" ? !isResp3(call) : shown.length > 0) {
       labels.push(["__reducer__", reducer], ["__source__", sources.join()]);

@@ -9,20 +9,20 @@ import { strict as assert } from "node:assert";
 import { concatenated, toBytes } from "../../../base/byte_string.ts";
 import { ClientError } from "../../../base/client_error.ts";
 import type { Samples } from "../samples.ts";
-import type { LabelPair } from "./filter.ts";
+import type { Label } from "../label.ts";
 import { byKey } from "./finder.ts";
 import { COLLECTED_BYTES_MAX } from "./limits.ts";
 
 /** A series with the samples that a query selects. */
 export interface SeriesResult {
   readonly key: string;
-  readonly labels: readonly LabelPair[];
+  readonly labels: readonly Label[];
   readonly samples: Samples;
 }
 
 type Heading = [
   key: string,
-  labels: readonly LabelPair[],
+  labels: readonly Label[],
   count: number,
   width: number,
 ];

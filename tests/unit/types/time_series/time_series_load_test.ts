@@ -3,11 +3,10 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { FOOTER_BYTES, restore } from "../_bf_module.ts";
 import { LocalNode } from "../suite/_node.ts";
 import { chunkOfOne, moduleValue, type Part } from "./_payloads.ts";
 
-/** The RDB version and the checksum. */
-const FOOTER_BYTES = 10;
 const SAMPLES = [["100", "1.5"], ["110", "1.5"], ["120", "2.5"], [
   "5000",
   "-7",
@@ -51,23 +50,6 @@ function partsOf(changes: Fields = {}): Part[] {
 /** The fields before the count of chunks, and those of the one chunk. */
 const HEAD = partsOf().slice(0, -12);
 const CHUNK = partsOf().slice(-11);
-
-function restore(node: LocalNode, value: string): string {
-  const { core } = node.server;
-  const body = `${value}\x0a\x00`;
-  const checksum = Buffer.alloc(8);
-  const crc = core.x.crc64(0n, core.putText(body), body.length);
-  checksum.writeBigUInt64LE(BigInt.asUintN(64, crc));
-  return String(
-    node.step([
-      "RESTORE",
-      "k",
-      "0",
-      body + checksum.toString("latin1"),
-      "REPLACE",
-    ]),
-  );
-}
 
 Deno.test("a payload of Redis loads, and the same series is dumped as the same bytes", async () => {
   const node = await LocalNode.start();
