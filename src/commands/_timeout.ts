@@ -8,11 +8,11 @@ import type { Call } from "./call.ts";
  * for ever. Replies and returns undefined if the argument is no timeout.
  */
 export function readTimeout(call: Call, index: number): number | undefined {
-  const { x } = call;
-  if (x.parseF64(x.argPtr(index), x.argLength(index), 0) === 0) {
+  const seconds = call.argDouble(index);
+  if (seconds === undefined) {
     return refuse(call, "ERR timeout is not a float or out of range");
   }
-  return checked(call, Math.ceil(x.parsedF64() * 1000));
+  return checked(call, Math.ceil(seconds * 1000));
 }
 
 /** As `readTimeout`, of an argument in whole milliseconds (XREAD BLOCK). */

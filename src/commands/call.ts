@@ -147,6 +147,15 @@ export class Call {
     return x.parsedI64();
   }
 
+  /** An argument as a floating-point number, which may be infinite but not NaN; or undefined. */
+  argDouble(index: number): number | undefined {
+    const { core, x } = this;
+    if (!x.parseF64(core.argPtr(index), core.argLength(index), 0)) {
+      return undefined;
+    }
+    return x.parsedF64();
+  }
+
   /**
    * An argument as a 64-bit integer; if it is none, replies "value is not an
    * integer or out of range" and returns undefined.

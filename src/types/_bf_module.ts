@@ -60,13 +60,6 @@ export function valueBytesMax(call: Call, sizeBytes: number): number {
   return Math.min(heapBytesMax, sizeBytes + free);
 }
 
-/** An argument as a floating-point number, or undefined. */
-export function argDouble(call: Call, index: number): number | undefined {
-  const { x } = call;
-  const isParsed = x.parseF64(x.argPtr(index), x.argLength(index), 0) !== 0;
-  return isParsed ? x.parsedF64() : undefined;
-}
-
 /**
  * The first argument that is a word. Redis also takes the key's name for an option, and
  * the same command has to build the same value.

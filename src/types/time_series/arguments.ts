@@ -26,8 +26,5 @@ export function timeAt(call: Call, index: number): bigint | undefined {
 
 /** An argument as a number, which may be infinite but not NaN. */
 export function doubleAt(call: Call, index: number): number | undefined {
-  const { x } = call;
-  if (index >= call.argc) return undefined;
-  const isParsed = x.parseF64(x.argPtr(index), x.argLength(index), 0) !== 0;
-  return isParsed ? x.parsedF64() : undefined;
+  return index < call.argc ? call.argDouble(index) : undefined;
 }

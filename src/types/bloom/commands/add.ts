@@ -22,7 +22,7 @@ import {
   BLOOM_TOO_LARGE,
   TYPE_BLOOM,
 } from "../../../core/mod.ts";
-import { argDouble, createdEntry, NOT_FOUND } from "../../_bf_module.ts";
+import { createdEntry, NOT_FOUND } from "../../_bf_module.ts";
 import { CAPACITY_MAX, EXPANSION_MAX, isErrorRate } from "../options.ts";
 import {
   createFilter,
@@ -126,7 +126,7 @@ function parseInsertOptions(call: Call): InsertOptions | string {
     if (word[0] !== "e" && word[0] !== "c") return "Unknown argument received";
     if (++i === call.argc) break;
     if (word.startsWith("er")) {
-      parameters.errorRate = argDouble(call, i) ?? NaN;
+      parameters.errorRate = call.argDouble(i) ?? NaN;
       if (!isErrorRate(parameters.errorRate)) return "Bad error rate";
       continue;
     }

@@ -12,7 +12,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { BLOOM_DONE, TYPE_BLOOM } from "../../../core/mod.ts";
-import { argDouble, indexOfWord, ITEM_EXISTS } from "../../_bf_module.ts";
+import { indexOfWord, ITEM_EXISTS } from "../../_bf_module.ts";
 import { CAPACITY_MAX, EXPANSION_MAX, isErrorRate } from "../options.ts";
 import {
   createFilter,
@@ -62,7 +62,7 @@ function reserveHandler(call: Call): void {
 /** The parameters that the arguments give, or the error in them. */
 function parseParameters(call: Call): Parameters | string {
   if (call.argc > ARGUMENTS_MAX) return errors.wrongArityOf(call.entry);
-  const errorRate = argDouble(call, 2);
+  const errorRate = call.argDouble(2);
   if (errorRate === undefined) return "ERR bad error rate";
   if (!isErrorRate(errorRate)) {
     return "ERR error rate must be in the range (0.000000, 1.000000)";

@@ -14,7 +14,7 @@ import {
   COUNT_MIN_DEPTH_MAX,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { argDouble, valueBytesMax } from "../../_bf_module.ts";
+import { valueBytesMax } from "../../_bf_module.ts";
 import { CMS } from "./_sketches.ts";
 
 const CREATING = {
@@ -92,9 +92,9 @@ function parseDimensions(call: Call): Dimensions | string {
  * Markov's inequality. Redis computes the number of rows in single precision.
  */
 function parseTolerances(call: Call): Dimensions | string {
-  const error = argDouble(call, 2) ?? 0;
+  const error = call.argDouble(2) ?? 0;
   if (error <= 0 || error >= 1) return "CMS: invalid overestimation value";
-  const probability = argDouble(call, 3) ?? 0;
+  const probability = call.argDouble(3) ?? 0;
   if (probability <= 0 || probability >= 1) return "CMS: invalid prob value";
   const width = Math.ceil(2 / error);
   const depth = Math.ceil(

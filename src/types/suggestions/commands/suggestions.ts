@@ -100,7 +100,6 @@ interface Addition {
 
 /** The arguments of `FT.SUGADD`, or the error in them. */
 function parseAddition(call: Call): Addition | string {
-  const { x } = call;
   let isIncrement = false;
   let payloadIndex = 0;
   for (let i = 4; i < call.argc; i++) {
@@ -118,8 +117,9 @@ function parseAddition(call: Call): Addition | string {
   ) {
     return `ERR a suggestion must have 1 to ${SUGGESTION_BYTES_MAX} bytes, none of them zero`;
   }
-  if (!x.parseF64(call.argPtr(3), call.argLength(3), 0)) return INVALID_SCORE;
-  return { score: Math.fround(x.parsedF64()), isIncrement, payloadIndex };
+  const score = call.argDouble(3);
+  if (score === undefined) return INVALID_SCORE;
+  return { score: Math.fround(score), isIncrement, payloadIndex };
 }
 
 function addHandler(call: Call): void {

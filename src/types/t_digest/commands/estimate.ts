@@ -8,7 +8,6 @@ import {
   key,
   MULTIPLE,
 } from "../../../commands/spec.ts";
-import { argDouble } from "../../_bf_module.ts";
 import { Distribution } from "../distribution.ts";
 import { needDigest, READING } from "./_digests.ts";
 
@@ -134,7 +133,7 @@ export const tdigestTrimmedMean: CommandSpec = {
 };
 
 function parseQuantile(call: Call, index: number): number | string {
-  const fraction = argDouble(call, index);
+  const fraction = call.argDouble(index);
   if (fraction === undefined) return "ERR T-Digest: error parsing quantile";
   return isFraction(fraction)
     ? fraction
@@ -142,11 +141,11 @@ function parseQuantile(call: Call, index: number): number | string {
 }
 
 function parseCdfValue(call: Call, index: number): number | string {
-  return argDouble(call, index) ?? "ERR T-Digest: error parsing cdf";
+  return call.argDouble(index) ?? "ERR T-Digest: error parsing cdf";
 }
 
 function parseValue(call: Call, index: number): number | string {
-  return argDouble(call, index) ?? "ERR T-Digest: error parsing value";
+  return call.argDouble(index) ?? "ERR T-Digest: error parsing value";
 }
 
 function parseRank(call: Call, index: number): number | string {
@@ -204,11 +203,11 @@ function trimmedMeanHandler(call: Call): void {
   const { reply } = call;
   const entry = needDigest(call);
   if (entry === undefined) return;
-  const low = argDouble(call, 2);
+  const low = call.argDouble(2);
   if (low === undefined) {
     return reply.error("ERR T-Digest: error parsing low_cut_percentile");
   }
-  const high = argDouble(call, 3);
+  const high = call.argDouble(3);
   if (high === undefined) {
     return reply.error("ERR T-Digest: error parsing high_cut_percentile");
   }

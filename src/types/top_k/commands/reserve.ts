@@ -17,7 +17,7 @@ import {
   TOP_K_ITEMS_MAX,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { argDouble, valueBytesMax } from "../../_bf_module.ts";
+import { valueBytesMax } from "../../_bf_module.ts";
 import { TOPK } from "./_sketches.ts";
 
 /** `TOPK.RESERVE` */
@@ -85,7 +85,7 @@ function parseParameters(call: Call): Parameters | string {
   if (width === undefined) return "TopK: invalid width";
   const depth = argDimension(call, 4);
   if (depth === undefined) return "TopK: invalid depth";
-  const decay = argDouble(call, 5) ?? 0;
+  const decay = call.argDouble(5) ?? 0;
   return decay > 0 && decay <= 1
     ? { k, width, depth, decay }
     : "TopK: invalid decay value. must be '<= 1' & '> 0'";

@@ -169,14 +169,9 @@ function readDistance(
   index: number,
   options: SearchOptions,
 ): string | undefined {
-  const { x } = call;
-  if (
-    !x.parseF64(call.argPtr(index), call.argLength(index), 0) ||
-    x.parsedF64() <= 0
-  ) {
-    return "ERR invalid EPSILON";
-  }
-  options.distance = x.parsedF64();
+  const epsilon = call.argDouble(index);
+  if (epsilon === undefined || epsilon <= 0) return "ERR invalid EPSILON";
+  options.distance = epsilon;
 }
 
 function readFilter(

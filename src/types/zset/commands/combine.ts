@@ -276,14 +276,14 @@ function readWeights(
   first: number,
   count: number,
 ): number[] | undefined {
-  const { x } = call;
   const weights: number[] = [];
   for (let i = first; i < first + count; i++) {
-    if (!x.parseF64(x.argPtr(i), x.argLength(i), 0)) {
+    const weight = call.argDouble(i);
+    if (weight === undefined) {
       call.reply.error("ERR weight value is not a float");
       return undefined;
     }
-    weights.push(x.parsedF64());
+    weights.push(weight);
   }
   return weights;
 }

@@ -68,10 +68,9 @@ export function readNumber(
   index: number,
   error: string,
 ): number | undefined {
-  const { x } = call;
-  if (x.parseF64(x.argPtr(index), x.argLength(index), 0)) return x.parsedF64();
-  call.reply.error(error);
-  return undefined;
+  const value = call.argDouble(index);
+  if (value === undefined) call.reply.error(error);
+  return value;
 }
 
 /** The longitude and latitude from an argument on; replies and returns undefined. */
