@@ -19,7 +19,7 @@ export class Load {
       image: "aikv",
       network: engine.connect(),
       user: "999:999",
-      entrypoint: ["/image/deno", "run", "-A", "--no-lock", "--cached-only"],
+      entrypoint: ["/image/deno", "run", "-A", "--frozen", "--cached-only"],
       args: ["/app/tests/e2e/deploy/_load_program.ts"],
       variables: {
         LOAD: JSON.stringify(settings),
