@@ -108,6 +108,10 @@ export const fixture: Fixture = {
   type: "hash",
   samples: SAMPLES,
   writes: WRITES,
+  extraWrites: [
+    (r) => ["HIMPORT", "SET", r.key(), "pair", r.value(), r.value()],
+  ],
+  setUp: [["HIMPORT", "PREPARE", "pair", "m2", "m1"]],
   reads: (key) => [
     `HGET ${key} m1`,
     `HMGET ${key} m1 m2`,

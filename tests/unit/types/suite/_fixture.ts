@@ -37,8 +37,10 @@ export interface Fixture {
   readonly samples: readonly Sample[];
   /** Together with `extraWrites`, they produce every write command of the type. */
   readonly writes: readonly Maker[];
-  /** Writes that only the suite runs, because they may block or are very long. */
+  /** Writes that only the suite runs, because they may block, are very long or need `setUp`. */
   readonly extraWrites?: readonly Maker[];
+  /** Commands that give a connection the state that some writes need. */
+  readonly setUp?: readonly Command[];
   /** A valid call of every other command that takes a key, with spaces between words. */
   readonly reads: (key: string) => readonly string[];
   /** Commands, in lower case, that may accept a key of another type. */

@@ -21,7 +21,7 @@ import {
   type Sample,
   sorted,
 } from "./_fixture.ts";
-import { fixtureOf } from "./_fixtures.ts";
+import { fixtureOf, FIXTURES } from "./_fixtures.ts";
 import { parseReplies } from "./_reply.ts";
 
 /** Options of the configuration, by name. */
@@ -132,6 +132,9 @@ export class LocalNode extends Node {
   private constructor(readonly test: TestServer) {
     super(test.server);
     test.stopRecording();
+    for (const { setUp = [] } of FIXTURES) {
+      for (const command of setUp) this.run(...command);
+    }
   }
 
   static async start(settings: Settings = {}): Promise<LocalNode> {

@@ -103,9 +103,12 @@ export const fixture: Fixture = {
     `TS.INFO ${key} DEBUG`,
     `TS.RANGE ${key} - + AGGREGATION twa 100 EMPTY`,
     `TS.REVRANGE ${key} 0 1000 LATEST`,
+    `TS.NRANGE 2 ${key} ${key} - +`,
+    `TS.NREVRANGE 1 ${key} - + COUNT 3`,
+    `TS.READ ${key} 0`,
   ],
   acceptsOtherTypes: ["ts.madd"],
   wrongTypeError:
-    /^ERR (WRONGTYPE|TSDB: (the key is not a TSDB key|key already exists))/,
+    /^((ERR )?WRONGTYPE|ERR TSDB: (the key is not a TSDB key|key already exists))/,
   show,
 };
