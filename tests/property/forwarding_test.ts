@@ -97,6 +97,8 @@ class Commands {
       if (UNEQUAL.has(words[0]) || /^PEXPIRE .* 1$| CLAIM /.test(text)) {
         continue;
       }
+      // A rule needs keys of one slot (tests/unit/types/time_series/multi/cluster_test.ts).
+      if (words[0] === "TS.CREATERULE" && words[1] !== words[2]) continue;
       if (this.areMovedAtOnce && DELETING.test(text)) continue;
       // The payload that MIGRATE sends does not carry a blessing.
       if (!this.areMovedAtOnce && words[0] === "BLESS") continue;

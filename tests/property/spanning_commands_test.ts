@@ -14,12 +14,13 @@ import { addReplicas, untilAgreed } from "../unit/cluster/node/_nodes.ts";
 
 const COUNT = scaled(1500, "AIKV_SPANNING_COMMANDS");
 
-/** In a template, `l`, `s`, `z`, `k`, `x`, `h`, `g` and `j` stand for keys of a type. */
+/** In a template, `l`, `s`, `z`, `k`, `x`, `h`, `g`, `j`, `c`, `d` and `t` stand for keys of a type. */
 const FILLERS = [
   ...["RPUSH l # # #", "SADD s # # #", "ZADD z # # # #", "SET k #"],
   ...["XADD x @ f #", "PFADD h # #", "GEOADD g 13.# 38.# #", "SET w_# #"],
   ...["PEXPIREAT ? 9000000000000", "DEL ?", 'JSON.SET j $ {"a":#}'],
-  "XGROUP CREATE x group 0",
+  ...["XGROUP CREATE x group 0", "CMS.INITBYDIM c 8 2", "CMS.INCRBY c # 3"],
+  ...["TDIGEST.CREATE d", "TDIGEST.ADD d # #", "TS.ADD t #0 #"],
 ];
 const TEMPLATES = [
   ...["MSET k # k # k #", "MSETNX k # k #", "MGET k ? k", "DEL ? ?"],
@@ -54,9 +55,15 @@ const TEMPLATES = [
   ...["HIMPORT PREPARE one|two b a|b|cc", "HIMPORT DISCARD one|two"],
   ...["HIMPORT SET ? one|two # #", "HIMPORT SET ? one|two # #"],
   ...["JSON.MGET j j $", "JSON.MSET j $|$.a.b # j $ #|{", "DBSIZE"],
+  ...["CMS.MERGE c 2 c c", "CMS.MERGE c 2 c c WEIGHTS # #"],
+  ...["TDIGEST.MERGE d 2 d d", "TDIGEST.MERGE d 1 d COMPRESSION #0 OVERRIDE"],
+  ...["TS.MADD t #0 # t #5 # t #7 #|x", "TS.DELETERULE t t"],
+  ...["TS.NRANGE 2 t t - +", "TS.NREVRANGE 3 t t t - + COUNT #"],
   ...["SPUBLISH ? #", "PUBLISH ? #"],
 ];
-const KEY_TYPES = "lszkxhgj";
+const KEY_TYPES = "lszkxhgjcdt";
+/** They cannot span shards: `MIGRATE` is for one node, and a compaction rule for one slot. */
+const WITHIN_A_SHARD = ["migrate", "ts.createrule"];
 const SCRIPT = `
   local replies, at = {}, 2
   while at <= #ARGV do
@@ -113,7 +120,7 @@ Deno.test("the commands that are tried include all that name several keys", () =
     (keys.length > 1 ||
       keys.some(({ findKeys }) => findKeys.lastKey !== 0)) &&
     !["scripting", "pubsub", "transactions"].includes(group) &&
-    name !== "migrate" && !tried.has(name)
+    !WITHIN_A_SHARD.includes(name) && !tried.has(name)
   );
   assert.deepEqual(missing.map(({ name }) => name), []);
 });

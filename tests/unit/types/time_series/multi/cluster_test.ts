@@ -151,3 +151,26 @@ Deno.test("TS.MADD over several shards writes the compactions", () =>
     ]);
     await refuses(client, "TS.MADD {a}raw 31 1 {b}raw 32", /wrong number/);
   }));
+
+Deno.test("a compaction rule cannot span slots, and ends with a RENAME to another", () =>
+  simulate(async (world) => {
+    const [node] = await startCluster(world, 2, SETTINGS);
+    // The slot of c is in the shard of b, and that of a is not.
+    for (const key of ["a", "b", "c", "{b}sum"]) {
+      await run(node, `TS.CREATE ${key}`);
+    }
+    const rulesOf = async (key: string) => {
+      const info = await run(node, `TS.INFO ${key}`) as unknown[];
+      return info[info.indexOf("rules") + 1];
+    };
+    for (const key of ["a", "c"]) {
+      const command = `TS.CREATERULE b ${key} AGGREGATION sum 10`;
+      await refuses(node, command, /^CROSSSLOT/);
+    }
+    assert.deepEqual(await rulesOf("b"), []);
+    await run(node, "TS.CREATERULE b {b}sum AGGREGATION sum 10");
+    await run(node, "RENAME b {b}raw");
+    assert.deepEqual(await rulesOf("{b}raw"), [["{b}sum", 10, "SUM", 0]]);
+    await run(node, "RENAME {b}raw {a}raw");
+    assert.deepEqual(await rulesOf("{a}raw"), []);
+  }));
