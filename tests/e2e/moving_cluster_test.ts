@@ -13,14 +13,13 @@ import {
   sleep,
   type TestServer,
 } from "../_support/mod.ts";
-import { ConnectionClosedError } from "../_support/resp_client.ts";
 import { slotOfKey } from "../_support/slots.ts";
+import { Breaker } from "./_breaker.ts";
 
 const SLOTS = 16384;
 const WRITERS = 4;
 /** Groups of keys that a writer uses in turn, each in a slot of its own. */
 const GROUPS = 50;
-const BREAK_MS = 250;
 const SETTLE_MS_MAX = 10_000;
 
 async function follow(
@@ -100,53 +99,13 @@ class Writers {
   }
 }
 
-/** Breaks connections of a kind again and again, once the program follows. */
-class Breaker {
-  #isEnding = false;
-  readonly #done: Promise<void>;
-
-  /** @param to where the program can be seen */
-  constructor(
-    { nodes }: TestCluster,
-    kind: "normal" | "replica",
-    to: TestCluster,
-  ) {
-    this.#done = this.#run(nodes, kind, to);
-  }
-
-  async #run(
-    nodes: readonly TestServer[],
-    kind: string,
-    { nodes: [seen] }: TestCluster,
-  ): Promise<void> {
-    let isFollowed = false;
-    for (let turn = 0; !this.#isEnding; turn++) {
-      await sleep(BREAK_MS);
-      if (!isFollowed) {
-        using client = await seen.connect();
-        const reply = await client.call("PUBSUB", "NUMSUB", "aikv-follow");
-        isFollowed = Number((reply as unknown[])[1]) > 0;
-        continue;
-      }
-      using client = await nodes[turn % nodes.length].connect();
-      await client.call("CLIENT", "KILL", "TYPE", kind).catch((error) => {
-        // The cutover disconnects all clients of the old cluster, this one too.
-        if (!(error instanceof ConnectionClosedError)) throw error;
-      });
-    }
-  }
-
-  async end(): Promise<void> {
-    this.#isEnding = true;
-    await this.#done;
-  }
-}
-
 /** Digests of all keys, whatever nodes have them. */
 async function digestsOf({ nodes }: TestCluster): Promise<string[]> {
   const digests: string[] = [];
   for (const node of nodes) {
     using client = await node.connect();
+    // After this, a node that forwards lists only its own keys.
+    await client.call("CLUSTER", "NODES");
     const keys = await client.call("KEYS", "*") as string[];
     const values = await client.call("DEBUG", "DIGEST-VALUE", ...keys);
     keys.forEach((key, i) => digests.push(`${key} ${(values as string[])[i]}`));
@@ -196,36 +155,40 @@ async function assertRefuses(cluster: TestCluster): Promise<void> {
   }
 }
 
-redisTest(
-  "a live cluster moves to AiKv and back, and every write is there once",
-  async () => {
-    const options = ["--repl-diskless-sync-delay", "0"];
-    await using redis = await TestCluster.create(3, {
-      binary: redisBinary(),
-      options,
-    });
-    await using aikv = await TestCluster.create(2, { options });
-    for (
-      const [name, from, to, ...more] of [
-        ["there", redis, aikv],
-        ["back", aikv, redis, "--replace"],
-      ] as const
-    ) {
-      const writers = new Writers(from, name);
-      const breakers = [
-        new Breaker(to, "normal", to),
-        new Breaker(from, "replica", to),
-      ];
-      let text: string;
-      try {
-        text = await follow(from, to, "--switch", ...more);
-      } finally {
-        await Promise.all([writers, ...breakers].map((one) => one.end()));
+for (const forwards of ["no", "yes"]) {
+  redisTest(
+    `a live cluster moves to AiKv and back, and every write is there once (cluster-forward ${forwards})`,
+    async () => {
+      const options = ["--repl-diskless-sync-delay", "0"];
+      await using redis = await TestCluster.create(3, {
+        binary: redisBinary(),
+        options,
+      });
+      await using aikv = await TestCluster.create(2, {
+        options: [...options, "--cluster-forward", forwards],
+      });
+      for (
+        const [name, from, to, ...more] of [
+          ["there", redis, aikv],
+          ["back", aikv, redis, "--replace"],
+        ] as const
+      ) {
+        const writers = new Writers(from, name);
+        const breakers = [
+          new Breaker(to, "normal", to),
+          new Breaker(from, "replica", to),
+        ];
+        let text: string;
+        try {
+          text = await follow(from, to, "--switch", ...more);
+        } finally {
+          await Promise.all([writers, ...breakers].map((one) => one.end()));
+        }
+        assert.match(text, /Switched: the new cluster has all the data\./);
+        await assertWritten(writers, to);
+        await assertSame(from, to);
+        await assertRefuses(from);
       }
-      assert.match(text, /Switched: the new cluster has all the data\./);
-      await assertWritten(writers, to);
-      await assertSame(from, to);
-      await assertRefuses(from);
-    }
-  },
-);
+    },
+  );
+}

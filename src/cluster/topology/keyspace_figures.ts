@@ -46,12 +46,12 @@ export function ownKeyspaceField(lines: readonly string[]): string {
   return `${OWN_FIELD}:${entries.join()}`;
 }
 
-/** A reply to INFO with the node's own `db` lines in place of the cluster's. */
+/** A reply to INFO with the node's own `db` lines in place of the cluster's and of that field. */
 export function withOwnKeyspace(info: string): string {
   const own = new RegExp(`^${OWN_FIELD}:(.*)`, "m").exec(info)?.[1];
   if (own === undefined) return info;
   const lines = (own.match(/\d+=[\d/]+/g) ?? [])
     .map((entry) => `${lineOf(entry.split(/[=/]/))}\r\n`);
-  return info.replace(/^db\d+:.*\r\n/gm, "")
+  return info.replace(new RegExp(`^(db\\d+|${OWN_FIELD}):.*\\r\\n`, "gm"), "")
     .replace(/^# Keyspace\r\n/m, (title) => title + lines.join(""));
 }
