@@ -22,6 +22,7 @@ export interface TlsPaths {
 
 /** Names of the warnings that `--waive` takes. */
 export const RISKS = [
+  "compactions",
   "memory",
   "modules",
   "scripts",

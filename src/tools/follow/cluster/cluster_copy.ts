@@ -107,6 +107,7 @@ export class ClusterCopy {
       },
       onConfusion: () => this.#signal.notify(),
       onProblem: (problem) => this.problem = problem,
+      onWarning: (text) => this.warnings.add(text),
       onCrash: (error) => {
         this.#crash = error;
         this.#signal.notify();

@@ -17,6 +17,7 @@ import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
 import { Cluster } from "./cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
+import { checkCompactions } from "./compactions.ts";
 import { ClusterFigures } from "./figures.ts";
 import {
   type ClusterFacts,
@@ -107,6 +108,9 @@ class ClusterMove {
         { ...newFacts, settings: unfenced(newFacts.settings) },
         this.#options,
       ),
+      ...from.isSingle && !to.isSingle
+        ? await checkCompactions(this.#parts.open, from.endpoint, oldFacts.info)
+        : [],
       ...datatypeNotes(oldFacts.info, newFacts.info),
     ];
     const exitCode = tellFindings(screen, findings, this.#options);

@@ -3,12 +3,15 @@
  * Nothing of the stream is dealt with meanwhile, so a copy is never older than it.
  */
 
-import { fromBytes } from "../../../../base/byte_string.ts";
-import { SLOTS } from "../../../../base/key_slot.ts";
+import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
+import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
 import { dueAfter, SOON_MS, type Times } from "./dispatcher.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
-import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";
+import { databaseOf, type KeyId, keyIdOf } from "./key_id.ts";
+import { readFamily, readingOf } from "./readings.ts";
+import { brokenRuleText } from "../compactions.ts";
+import { isSeries, linkingCommands } from "../source/series_links.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
 import { bulkOf, lineOf } from "../links/reply.ts";
 import type { SourceReader } from "../source/source_reader.ts";
@@ -40,10 +43,14 @@ export interface CopierParts {
   readonly databases: Set<number>;
   /** The target reads what AiKv alone has. */
   readonly isAikv: boolean;
+  /** The source's `DUMP` includes compaction rules, which Redis's does not. */
+  readonly dumpsRules: boolean;
   /** A connection to the master; undefined if there is none at the moment. */
   reader(): Promise<SourceReader | undefined>;
   /** The master has not given what it was asked for. */
   onRefusal(problem: string): void;
+  /** The target will differ from the source. */
+  onWarning(text: string): void;
 }
 
 /** See the top of the file. */
@@ -86,8 +93,12 @@ export class Copier {
     }
     if (keys.length === 0) return wereListed;
     const before = source.receivedBytes;
-    await Promise.all(
+    const series = await Promise.all(
       this.#groupsOf(keys).map((group) => this.#copy(source, group, isFinal)),
+    );
+    await Promise.all(
+      [...Map.groupBy(series.flat(), placeOf).values()]
+        .map((group) => this.#copySeries(source, group, isFinal)),
     );
     this.#learn(
       keys.length,
@@ -114,7 +125,7 @@ export class Copier {
     const groups: DoubtfulKey[][] = [];
     const open = new Map<number, DoubtfulKey[]>();
     for (const key of keys) {
-      const place = databaseOf(key.id) * SLOTS + key.slot;
+      const place = placeOf(key);
       const group = open.get(place);
       if (group !== undefined && group.length < groupMax) group.push(key);
       else {
@@ -126,44 +137,90 @@ export class Copier {
     return groups;
   }
 
+  /** Copies a group of keys, and returns the time series among them, which it leaves out. */
   #copy(
     source: SourceReader,
     keys: readonly DoubtfulKey[],
     isFinal: boolean,
-  ): Promise<void> {
-    const { writes, times, doubts, codec, isAikv, onRefusal } = this.#parts;
-    const commands = keys.flatMap(({ id }) => {
-      const name = nameOf(id);
-      return [["DUMP", name], ["PEXPIRETIME", name]];
-    });
+  ): Promise<DoubtfulKey[]> {
+    const { writes, onRefusal } = this.#parts;
     return new Promise((resolve) =>
       source.read(
         databaseOf(keys[0].id),
-        commands,
+        keys.flatMap(readingOf),
         (results, offset, problem) => {
           if (results === undefined) {
             for (const key of keys) writes.postpone(key);
             onRefusal(problem);
-            return resolve();
+            return resolve([]);
           }
-          const targetMs = times.targetMs();
+          const series: DoubtfulKey[] = [];
           keys.forEach((key, index) => {
             const payload = bulkOf(results[2 * index]);
-            const expiryMs = Number(lineOf(results[2 * index + 1]));
-            const leftMs = expiryMs < 0 ? Infinity : expiryMs - targetMs;
-            const isGone = payload === undefined || expiryMs === NO_KEY_MS;
-            if (isGone) writes.copy(key, offset, undefined, 0);
-            else if (leftMs > SOON_MS || isFinal) {
-              const readable = isAikv
-                ? payload
-                : codec.withoutDocument(payload);
-              writes.copy(key, offset, readable, Math.max(0, expiryMs));
-            } else doubts.addKey(key.slot, key.id, dueAfter(times, leftMs));
+            if (payload !== undefined && isSeries(payload)) series.push(key);
+            else {
+              this.#send(key, payload, results[2 * index + 1], offset, isFinal);
+            }
           });
-          resolve();
+          resolve(series);
         },
       )
     );
+  }
+
+  /** Sends a key that was read at an offset; false if it is about to expire, and so is put off. */
+  #send(
+    key: DoubtfulKey,
+    payload: Uint8Array | undefined,
+    expiry: Uint8Array,
+    offset: number,
+    isFinal: boolean,
+  ): boolean {
+    const { writes, times, doubts, codec, isAikv } = this.#parts;
+    const expiryMs = Number(lineOf(expiry));
+    const leftMs = expiryMs < 0 ? Infinity : expiryMs - times.targetMs();
+    if (payload === undefined || expiryMs === NO_KEY_MS) {
+      writes.copy(key, offset, undefined, 0);
+    } else if (leftMs > SOON_MS || isFinal) {
+      const readable = isAikv ? payload : codec.withoutDocument(payload);
+      writes.copy(key, offset, readable, Math.max(0, expiryMs));
+    } else {
+      doubts.addKey(key.slot, key.id, dueAfter(times, leftMs));
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Copies series of one slot and database together with all that compaction rules link
+   * them with, since a command that was skipped for a source has changed those too.
+   */
+  async #copySeries(
+    source: SourceReader,
+    keys: readonly DoubtfulKey[],
+    isFinal: boolean,
+  ): Promise<void> {
+    const { doubts, writes, dumpsRules, onWarning } = this.#parts;
+    const family = await readFamily(source, keys, this.#parts.onRefusal);
+    if (family === undefined) {
+      return keys.forEach((key) => writes.postpone(key));
+    }
+    const { members, offset } = family;
+    const sent = new Set<string>();
+    for (const { key, name, payload, expiry } of members) {
+      doubts.addKey(key.slot, key.id);
+      if (this.#send(key, payload, expiry, offset, isFinal)) sent.add(name);
+    }
+    for (const { key, name, links } of members) {
+      for (const { destination } of links.rules) {
+        if (keySlot(toBytes(destination)) === key.slot) continue;
+        onWarning(brokenRuleText(name, destination));
+      }
+      if (dumpsRules || !sent.has(name)) continue;
+      const rules = links.rules.filter((rule) => sent.has(rule.destination));
+      const commands = linkingCommands(name, { ...links, rules });
+      if (!writes.load(key, ...commands)) writes.postpone(key);
+    }
   }
 
   /** Lists the keys of some slots in doubt; false if there is none that can be listed. */
@@ -187,15 +244,15 @@ export class Copier {
     slot: number,
     node: TargetNode,
   ): Promise<void> {
-    const { doubts, databases } = this.#parts;
+    const { doubts, databases, onRefusal } = this.#parts;
     const command = ["CLUSTER", "GETKEYSINSLOT", String(slot), ALL_KEYS];
     const numbers = [...databases];
     const there = Promise.all(numbers.map((db) => node.ask(db, command)));
-    const here = await this.#read(source, [
+    const here = await source.readCopy(0, [
       ...numbers.flatMap((db) => [["SELECT", String(db)], command]),
       ["SELECT", "0"],
       ["INFO", "keyspace"],
-    ]);
+    ], onRefusal);
     const others = await there;
     if (here === undefined || others.includes(undefined)) return;
     const { results, offset } = here;
@@ -215,23 +272,11 @@ export class Copier {
     });
     doubts.list(slot, offset, ids);
   }
+}
 
-  #read(
-    source: SourceReader,
-    commands: readonly (readonly string[])[],
-  ): Promise<{ results: readonly Uint8Array[]; offset: number } | undefined> {
-    const { onRefusal } = this.#parts;
-    return new Promise((resolve) =>
-      source.read(0, commands, (results, offset, problem) => {
-        if (results === undefined) {
-          onRefusal(problem);
-          return resolve(undefined);
-        }
-        // They are valid during the call.
-        resolve({ results: results.map((result) => result.slice()), offset });
-      })
-    );
-  }
+/** A number for each pair of a database and a slot. */
+function placeOf({ id, slot }: DoubtfulKey): number {
+  return databaseOf(id) * SLOTS + slot;
 }
 
 /** The keys of a database in a reply. */

@@ -67,6 +67,8 @@ export interface FollowerParts {
   onCrash(error: unknown): void;
   /** Something does not get on by itself. */
   onProblem(problem: string): void;
+  /** The target will differ from the source. */
+  onWarning(text: string): void;
 }
 
 /** See the top of the file. */
@@ -135,6 +137,8 @@ export class ShardFollower {
       codec: parts.codec,
       databases: parts.databases,
       isAikv: parts.isAikv,
+      dumpsRules: parts.isAikv || parts.form !== undefined,
+      onWarning: parts.onWarning,
       reader: () => this.#openReader(),
       onRefusal: onConfusion,
     });

@@ -94,6 +94,22 @@ export class SourceReader {
     );
   }
 
+  /** Like `read`, with results that stay valid. Undefined after `onProblem` was called. */
+  readCopy(
+    db: number,
+    commands: readonly (readonly Part[])[],
+    onProblem: (problem: string) => void,
+  ): Promise<{ results: Uint8Array[]; offset: number } | undefined> {
+    return new Promise((resolve) =>
+      this.read(db, commands, (results, offset, problem) => {
+        if (results === undefined) onProblem(problem);
+        resolve(
+          results && { results: results.map((one) => one.slice()), offset },
+        );
+      })
+    );
+  }
+
   close(): void {
     this.#pipeline.close("no longer needed");
   }

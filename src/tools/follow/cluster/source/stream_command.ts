@@ -1,6 +1,6 @@
 /** Commands of a master's stream as they stand there: arrays of bulk strings. */
 
-import { fromBytes, lowerCase } from "../../../../base/byte_string.ts";
+import { fromBytes, lowerCase, toBytes } from "../../../../base/byte_string.ts";
 
 const ARRAY = 0x2a;
 const BULK = 0x24;
@@ -51,6 +51,19 @@ export class StreamCommand {
   integer(index: number): number | undefined {
     const text = this.text(index);
     return /^(0|-?[1-9]\d*)$/.test(text) ? Number(text) : undefined;
+  }
+
+  /** A command of the same name with some consecutive arguments of this one. */
+  withOnly(first: number, count: number): StreamCommand {
+    let text = `*${1 + count}\r\n`;
+    const places: number[] = [];
+    for (let at = 0; at <= count; at++) {
+      const word = this.text(at === 0 ? 0 : first + at - 1);
+      text += `$${word.length}\r\n`;
+      places.push(text.length, text.length + word.length);
+      text += `${word}\r\n`;
+    }
+    return new StreamCommand(toBytes(text), places);
   }
 
   /** The same, on memory of its own. */

@@ -152,3 +152,15 @@ Deno.test("an unknown subcommand does not hide the keys of known ones", () => {
   take("XGROUP FOO s g", "XGROUP CREATE s g 0");
   assert.deepEqual([heard, sent], [["everything"], ["XGROUP CREATE s g 0"]]);
 });
+
+Deno.test("each sample of a TS.MADD goes to its own slot, unless its key is in doubt", () => {
+  const { take, sent, doubts, due } = start();
+  doubts.addKey(slotOf("{a}x"), "{a}x");
+  take("TS.MADD a 1 2 b 3 4 {a}x 5 6");
+  take("MULTI", "TS.MADD a 7 8 a 9 0 b 7 1", "EXEC");
+  assert.deepEqual(sent, [
+    ...["TS.MADD a 1 2", "TS.MADD b 3 4"],
+    ...["TS.MADD a 7 8; TS.MADD a 9 0", "TS.MADD b 7 1"],
+  ]);
+  assert.deepEqual(due(), ["{a}x"]);
+});

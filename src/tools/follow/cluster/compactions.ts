@@ -1,0 +1,101 @@
+/** Finds the compaction rules of a standalone server that a cluster cannot keep. */
+
+import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
+import type { Stream } from "../../../base/interfaces.ts";
+import { keySlot } from "../../../base/key_slot.ts";
+import type { Part } from "../../../cluster/bus/frame_writer.ts";
+import { elementsOf } from "../../../cluster/forwarding/reply_scanner.ts";
+import { count } from "../_words.ts";
+import { type Found, risk } from "../finding.ts";
+import { modulesOf } from "../modules.ts";
+import type { Endpoint } from "../options.ts";
+import { type Info, ServerError } from "../server.ts";
+import { bulkOf } from "./links/reply.ts";
+import { SERIES_TYPE, seriesLinksOf } from "./source/series_links.ts";
+import { SourceReader } from "./source/source_reader.ts";
+
+const SCAN_COUNT = "1000";
+/** A page is read again if one of its series is deleted meanwhile. */
+const ATTEMPTS_MAX = 10;
+
+/** What becomes of a rule between two keys (byte strings) in different slots. */
+export function brokenRuleText(source: string, destination: string): string {
+  const [from, to] = [source, destination]
+    .map((name) => JSON.stringify(toText(name)));
+  return `the new cluster will stop updating ${to} from ${from}, because the keys are in different slots`;
+}
+
+/** Scans all time series of a server. Rejects with `ServerError` if it does not answer. */
+export async function checkCompactions(
+  open: (endpoint: Endpoint) => Promise<Stream>,
+  endpoint: Endpoint,
+  info: Info,
+): Promise<Found> {
+  // AiKv counts only the series that are in memory.
+  const mayHaveSeries = info.isAikv
+    ? info.get("time_series") !== "" &&
+      (info.number("time_series") > 0 || info.get("lsm_file_bytes") !== "")
+    : modulesOf(info).includes("timeseries");
+  if (!mayHaveSeries) return [];
+  const reader = await SourceReader.open(await open(endpoint), endpoint);
+  let [total, example] = [0, ""];
+  try {
+    for (const [, db] of info.lines(/^db(\d+):/gm)) {
+      for await (const [name, reply] of seriesOf(reader, Number(db))) {
+        for (const { destination } of seriesLinksOf(reply).rules) {
+          if (keySlot(toBytes(destination)) === keySlot(name)) continue;
+          example ||= brokenRuleText(fromBytes(name), destination);
+          total++;
+        }
+      }
+    }
+  } finally {
+    reader.close();
+  }
+  return total === 0 ? [] : risk(
+    "compactions",
+    `${
+      count(total, "compaction rule")
+    } will be lost. For example, ${example}. RENAME the keys of each rule to have the same hash tag.`,
+  );
+}
+
+/** The name of each series in a database, with its `TS.INFO`. */
+async function* seriesOf(
+  reader: SourceReader,
+  db: number,
+): AsyncGenerator<[name: Uint8Array, info: Uint8Array]> {
+  let cursor = "0";
+  do {
+    const page = await readPage(reader, db, cursor);
+    for (const [at, name] of page.names.entries()) yield [name, page.infos[at]];
+    cursor = page.cursor;
+  } while (cursor !== "0");
+}
+
+async function readPage(
+  reader: SourceReader,
+  db: number,
+  cursor: string,
+): Promise<{ cursor: string; names: Uint8Array[]; infos: Uint8Array[] }> {
+  let problem = "";
+  const read = (commands: Part[][]) =>
+    reader.readCopy(db, commands, (reason) => problem = reason);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const scan = await read([
+      ["SCAN", cursor, "TYPE", SERIES_TYPE, "COUNT", SCAN_COUNT],
+    ]);
+    if (scan === undefined) break;
+    const [next, keys] = elementsOf(scan.results[0])!;
+    const names = elementsOf(keys)!.map((key) => bulkOf(key)!);
+    const infos = names.length === 0
+      ? []
+      : (await read(names.map((name) => ["TS.INFO", name])))?.results;
+    if (infos !== undefined) {
+      return { cursor: fromBytes(bulkOf(next)!), names, infos };
+    }
+  }
+  throw new ServerError(
+    `The time series of the old server cannot be read: ${problem}`,
+  );
+}
