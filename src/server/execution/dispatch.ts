@@ -3,7 +3,8 @@
  * queued in a transaction, or passed to the executor.
  */
 
-import { blockingTimeoutMs } from "../../commands/blocking_timeouts.ts";
+import { blockingTimeoutMs } from "../../base/blocking_timeout.ts";
+import { FrameArguments } from "../../commands/frame_arguments.ts";
 import type { Client } from "../../commands/client.ts";
 import {
   type CommandEntry,
@@ -198,9 +199,13 @@ export class Dispatcher {
     until: { add(client: Client): void },
   ): void {
     const { clock, core } = this.#services;
-    const timeoutMs = blockingTimeoutMs(core, entry);
+    const args = new FrameArguments(core, 0);
+    const timeoutMs = blockingTimeoutMs(entry.fullName, {
+      length: args.length,
+      at: (index) => args.text(index),
+    });
     this.postpone(client, entry, until);
-    if (timeoutMs !== undefined && client.isPaused) {
+    if (timeoutMs > 0 && timeoutMs < Infinity && client.isPaused) {
       client.waitsUntilMs ??= clock.nowMs() + timeoutMs;
     }
   }

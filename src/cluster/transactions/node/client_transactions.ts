@@ -21,7 +21,7 @@ import {
 import { execute } from "../statements/execute.ts";
 import { sortPatternsOf } from "../statements/gather.ts";
 import { errorReply } from "../statements/resp.ts";
-import { timeoutMsOf } from "../statements/timeouts.ts";
+import { blockingTimeoutMs } from "../../../base/blocking_timeout.ts";
 import { Waiter, type Waiters } from "../waiters.ts";
 import { RelayedScript, type RelayedScriptParts } from "./relayed_script.ts";
 
@@ -368,7 +368,8 @@ export class ClientTransactions {
         // A wait for locks may last as long as the wait for elements.
         const isSlow = error instanceof Refusal && error.message === TOO_SLOW;
         if (!isSlow) throw error;
-        const endMs = untilMs ?? startMs + timeoutMsOf(statement);
+        const endMs = untilMs ??
+          startMs + blockingTimeoutMs(statement.name, statement.args);
         const end = await waiter.wait(endMs, 0);
         if (end === "woken") continue;
         throw end === "error" ? new Refusal(UNBLOCKED) : error;

@@ -1,7 +1,7 @@
 /** Finding the timeout among a blocking command's arguments. */
 
 import { strict as assert } from "node:assert";
-import { timeoutMsOf } from "../../../../src/cluster/transactions/statements/timeouts.ts";
+import { blockingTimeoutMs } from "../../../src/base/blocking_timeout.ts";
 
 Deno.test("a blocking command's timeout is found wherever it stands", () => {
   const expected = {
@@ -14,10 +14,11 @@ Deno.test("a blocking command's timeout is found wherever it stands", () => {
     "bzmove a b MIN 4": 4000,
     "xread COUNT 9 BLOCK 50 STREAMS a b 0 0": 50,
     "xread STREAMS block b 0 0": 0,
+    "del block 50 b": 0,
     "xreadgroup GROUP block 7 BLOCK 0 STREAMS a b > >": Infinity,
   };
   for (const [command, timeoutMs] of Object.entries(expected)) {
     const args = command.split(" ");
-    assert.equal(timeoutMsOf({ name: args[0], args }), timeoutMs, command);
+    assert.equal(blockingTimeoutMs(args[0], args), timeoutMs, command);
   }
 });
