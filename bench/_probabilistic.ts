@@ -1,10 +1,10 @@
 /** The options, servers and loads that the benchmarks of the `bf` module's types share. */
 
 import { parseArgs } from "node:util";
-import { Redis } from "ioredis";
+import type { Redis } from "ioredis";
 import { runLoad } from "./_keyed_load.ts";
-import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
-import { inTurn, Medians } from "./_rounds.ts";
+import { type BenchServer, DEFAULT_SERVER } from "./_process.ts";
+import { type Measure, measureBesideModule } from "./_module_sides.ts";
 
 const text = { type: "string" } as const;
 const { values } = parseArgs({
@@ -74,36 +74,7 @@ export async function measureLoad(
   return await run(requestsFor(pipeline));
 }
 
-/** A new server in one round. */
-export interface Side {
-  readonly label: string;
-  readonly round: number;
-  readonly server: BenchServer;
-  readonly client: Redis;
-}
-
-/** Measures AiKv, and Redis if it is given, in alternating rounds, and prints the medians. */
-export async function measureSides(
-  measure: (side: Side, medians: Medians) => Promise<void>,
-): Promise<void> {
-  const modulePath = Deno.env.get("AIKV_BENCH_REDISBLOOM");
-  const sides: [label: string, binary: string, options: string[]][] = [
-    ["AiKv", values.server, []],
-  ];
-  if (values.reference !== undefined && modulePath !== undefined) {
-    sides.push(["Redis", values.reference, ["--loadmodule", modulePath]]);
-  }
-  const medians = new Medians();
-  for (let round = 0; round < Number(values.rounds); round++) {
-    for (const [label, binary, options] of inTurn(sides, round)) {
-      await using server = await BenchServer.start(label, binary, options);
-      const client = new Redis({ host: "127.0.0.1", port: server.port });
-      try {
-        await measure({ label, round, server, client }, medians);
-      } finally {
-        client.disconnect();
-      }
-    }
-  }
-  medians.print();
+/** Measures AiKv, and Redis with RedisBloom if both are given. */
+export function measureSides(measure: Measure): Promise<void> {
+  return measureBesideModule("AIKV_BENCH_REDISBLOOM", values, measure);
 }

@@ -23,9 +23,9 @@ import {
   PIPELINES,
   type Rate,
   requestsFor,
-  type Side,
   WIDEST_RANGE,
 } from "./_probabilistic.ts";
+import type { Side } from "./_module_sides.ts";
 import { type Figures, inTurn } from "./_rounds.ts";
 
 const ERROR_RATE = 0.01;

@@ -15,9 +15,9 @@ import {
   measureSides,
   PIPELINES,
   requestsFor,
-  type Side,
   WIDEST_RANGE,
 } from "./_probabilistic.ts";
+import type { Side } from "./_module_sides.ts";
 import { type Figures, inTurn } from "./_rounds.ts";
 
 /** A command, and the range of its random numbers. */

@@ -14,10 +14,11 @@
  */
 
 import { parseArgs } from "node:util";
-import { Redis } from "ioredis";
+import type { Redis } from "ioredis";
 import { runLoad } from "./_keyed_load.ts";
-import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
-import { type Figures, inTurn, Medians } from "./_rounds.ts";
+import { measureBesideModule } from "./_module_sides.ts";
+import { type BenchServer, DEFAULT_SERVER } from "./_process.ts";
+import type { Figures } from "./_rounds.ts";
 import { median } from "./_statistics.ts";
 
 const text = { type: "string" } as const;
@@ -139,27 +140,13 @@ async function measureRates(server: BenchServer): Promise<Figures> {
   return figures;
 }
 
-const modulePath = Deno.env.get("AIKV_BENCH_REDISTIMESERIES");
-const sides: [label: string, binary: string, options: string[]][] = [
-  ["AiKv", values.server, []],
-];
-if (values.reference !== undefined && modulePath !== undefined) {
-  sides.push(["Redis", values.reference, ["--loadmodule", modulePath]]);
-}
-
-const medians = new Medians();
-for (let round = 0; round < Number(values.rounds); round++) {
-  for (const [label, binary, options] of inTurn(sides, round)) {
-    await using server = await BenchServer.start(label, binary, options);
-    const client = new Redis({ host: "127.0.0.1", port: server.port });
-    try {
-      medians.add(`${label}, one series`, await measureSeries(client));
-      await createSeries(client);
-      medians.add(`${label}, rates`, await measureRates(server));
-      medians.add(`${label}, labels`, await measureQueries(client));
-    } finally {
-      client.disconnect();
-    }
-  }
-}
-medians.print();
+await measureBesideModule(
+  "AIKV_BENCH_REDISTIMESERIES",
+  values,
+  async ({ label, server, client }, medians) => {
+    medians.add(`${label}, one series`, await measureSeries(client));
+    await createSeries(client);
+    medians.add(`${label}, rates`, await measureRates(server));
+    medians.add(`${label}, labels`, await measureQueries(client));
+  },
+);

@@ -16,10 +16,13 @@ export function checkRecorded(
   name: string,
   facts: readonly Fact[],
   protocol = 2,
+  setUp: readonly string[] = [],
 ): void {
   Deno.test(name, async () => {
     const client = (await TestServer.start({ save: "" })).connect();
-    await client.send(`HELLO ${protocol}`);
+    for (const command of [...setUp, `HELLO ${protocol}`]) {
+      await client.sendRaw(`${command}\r\n`);
+    }
     for (const [command, reply] of facts) {
       assert.equal(
         words(await client.sendRaw(`${command}\r\n`)),

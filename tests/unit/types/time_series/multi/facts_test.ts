@@ -1,8 +1,7 @@
 /** Replies of the queries by labels, as recorded from Redis 8.8 with its time series module. */
 
-import assert from "node:assert/strict";
-import { TestServer } from "../../../commands/server_harness.ts";
-import { type Fact, words } from "../../../commands/reply_facts.ts";
+import type { Fact } from "../../../commands/reply_facts.ts";
+import { checkRecorded } from "../../_bf_module.ts";
 
 const SETUP = [
   "TS.CREATE b labels x y t 1 g A",
@@ -20,27 +19,10 @@ const SETUP = [
   "TS.ADD b 11 nan",
 ];
 
-function checkRecorded(
-  name: string,
-  protocol: number,
-  facts: readonly Fact[],
-): void {
-  Deno.test(name, async () => {
-    const client = (await TestServer.start({ save: "" })).connect();
-    for (const command of [...SETUP, `HELLO ${protocol}`]) {
-      await client.sendRaw(`${command}\r\n`);
-    }
-    for (const [command, reply] of facts) {
-      assert.equal(
-        words(await client.sendRaw(`${command}\r\n`)),
-        reply,
-        command,
-      );
-    }
-  });
-}
+const checkQueries = (name: string, protocol: number, facts: readonly Fact[]) =>
+  checkRecorded(name, facts, protocol, SETUP);
 
-checkRecorded("filters select series, and malformed ones are refused", 2, [
+checkQueries("filters select series, and malformed ones are refused", 2, [
   ["TS.QUERYINDEX x=y", "*3 a b d"],
   ["TS.QUERYINDEX X=Y", "*1 e"],
   ["TS.QUERYINDEX x=Y", "*0"],
@@ -102,7 +84,7 @@ checkRecorded("filters select series, and malformed ones are refused", 2, [
   ],
 ]);
 
-checkRecorded(
+checkQueries(
   "TS.MGET shows last samples and the labels that are asked for",
   2,
   [
@@ -158,7 +140,7 @@ checkRecorded(
   ],
 );
 
-checkRecorded("TS.MRANGE checks the order of its clauses", 2, [
+checkQueries("TS.MRANGE checks the order of its clauses", 2, [
   ["TS.MRANGE - + filter", "-ERR TSDB: missing labels for filter argument"],
   ["TS.MRANGE - + x=y", "-ERR TSDB: missing FILTER argument"],
   ["TS.MRANGE - + a b", "-ERR TSDB: missing FILTER argument"],
@@ -230,7 +212,7 @@ checkRecorded("TS.MRANGE checks the order of its clauses", 2, [
   ],
 ]);
 
-checkRecorded("GROUPBY reduces the samples of each timestamp", 2, [
+checkQueries("GROUPBY reduces the samples of each timestamp", 2, [
   [
     "TS.MRANGE - + filter x=z groupby g reduce max count 1",
     "-ERR wrong number of arguments for 'ts.mrange' command",
@@ -375,7 +357,7 @@ checkRecorded("GROUPBY reduces the samples of each timestamp", 2, [
   ],
 ]);
 
-checkRecorded("LATEST includes the open bucket of a compaction", 2, [
+checkQueries("LATEST includes the open bucket of a compaction", 2, [
   ["TS.CREATE m labels is sum", "+OK"],
   ["TS.CREATERULE a m aggregation sum 10", "+OK"],
   ["TS.ADD a 21 1", ":21"],
@@ -389,7 +371,7 @@ checkRecorded("LATEST includes the open bucket of a compaction", 2, [
   ],
 ]);
 
-checkRecorded("RESP3 has maps by key", 3, [
+checkQueries("RESP3 has maps by key", 3, [
   ["TS.QUERYINDEX x=y", "~3 a b d"],
   ["TS.QUERYINDEX x=no", "~0"],
   ["TS.MGET filter x=y", "%3 a *2 %0 *2 :11 ,4 b *2 %0 *2 :11 ,nan d *2 %0 *0"],
@@ -419,7 +401,7 @@ checkRecorded("RESP3 has maps by key", 3, [
   ],
 ]);
 
-checkRecorded("a query that matches an unreadable key is refused", 2, [
+checkQueries("a query that matches an unreadable key is refused", 2, [
   ["ACL setuser u on nopass +@all ~a ~c", "+OK"],
   ["AUTH u x", "+OK"],
   ["TS.QUERYINDEX x=y", "*3 a b d"],
@@ -443,7 +425,7 @@ checkRecorded("a query that matches an unreadable key is refused", 2, [
   ],
 ]);
 
-checkRecorded(
+checkQueries(
   "a reverse GROUPBY takes first and last in the order of time",
   2,
   [
