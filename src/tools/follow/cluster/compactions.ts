@@ -18,7 +18,7 @@ const SCAN_COUNT = "1000";
 /** A page is read again if one of its series is deleted meanwhile. */
 const ATTEMPTS_MAX = 10;
 
-/** What becomes of a rule between two keys (byte strings) in different slots. */
+/** The warning for a rule between two keys (byte strings) in different slots. */
 export function brokenRuleText(source: string, destination: string): string {
   const [from, to] = [source, destination]
     .map((name) => JSON.stringify(toText(name)));

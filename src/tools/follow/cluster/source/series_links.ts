@@ -19,7 +19,7 @@ export interface Rule {
   readonly aggregation: readonly string[];
 }
 
-/** What links a series with others. */
+/** The links of a series with others. */
 export interface SeriesLinks {
   /** The series of which this one is a compaction. */
   readonly source: string | undefined;
