@@ -20,6 +20,7 @@ import {
 export const TIMED_OUT = "Timeout limit was reached";
 /** Not `TRYAGAIN`, which forwarding would repeat with the same scope. */
 const OUT_OF_SCOPE = "SEARCHSCOPE The shard's slots have changed";
+const NEW_LINE = 10;
 const RETRY_MS = 50;
 const ATTEMPTS_MAX = 100;
 /** The time that a shard has for its reply after a query's time limit. */
@@ -48,11 +49,13 @@ export function isMigrating(view: ClusterView, slot: number): boolean {
   return view.ownerOf(slot)?.migrating.has(slot) === true;
 }
 
-/** The text of a bulk string or an integer. Throws the error that a reply is. */
-function textOf(reply: Uint8Array): string {
-  const text = fromBytes(reply);
-  if (text[0] === "-") throw new ClientError(text.slice(1, -2));
-  return text.slice(text[0] === "$" ? text.indexOf("\n") + 1 : 1, -2);
+/** The bytes of a bulk string or the digits of an integer. Throws the error that a reply is. */
+function contentOf(reply: Uint8Array): Uint8Array {
+  const kind = String.fromCharCode(reply[0]);
+  const start = kind === "$" ? reply.indexOf(NEW_LINE) + 1 : 1;
+  const content = reply.subarray(start, -"\r\n".length);
+  if (kind === "-") throw new ClientError(fromBytes(content));
+  return content;
 }
 
 /** Asks all shards of this node's cluster, and tells a shard whether it may answer. */
@@ -103,7 +106,7 @@ export class ShardQueries {
     name: string,
     args: readonly string[],
     timeoutMs = 0,
-  ): Promise<string[]> {
+  ): Promise<Uint8Array[]> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       if (client.isClosed) break;
       const { isOk, shards } = this.#node.view();
@@ -130,7 +133,7 @@ export class ShardQueries {
     requests: readonly (readonly [slot: number, words: readonly string[]])[],
     isRepeatable: boolean,
     timeoutMs = 0,
-  ): Promise<string[]> {
+  ): Promise<Uint8Array[]> {
     const errands = this.#node.forwarding.errandsOf(client, isRepeatable);
     const late = Promise.withResolvers<never>();
     const timer = timeoutMs === 0 ? undefined : setTimeout(
@@ -139,7 +142,7 @@ export class ShardQueries {
     );
     try {
       const replies = requests.map(([slot, words]) =>
-        errands.run(slot, words.map(toBytes)).then(textOf)
+        errands.run(slot, words.map(toBytes)).then(contentOf)
       );
       return await Promise.race([Promise.all(replies), late.promise]);
     } catch (error) {

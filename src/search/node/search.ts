@@ -195,7 +195,8 @@ export class Search implements SearchControl<Call>, CatalogKeeper {
     timeoutMs = 0,
   ): void {
     const shards = this.#shards!;
-    const ask = () => shards.ask(call.client, name, args, timeoutMs);
+    const ask = async () =>
+      (await shards.ask(call.client, name, args, timeoutMs)).map(fromBytes);
     shards.finishLater(call, ask, onDone);
   }
 

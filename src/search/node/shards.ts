@@ -1,5 +1,6 @@
 /** The requests of search to the shards of a cluster (decision 0081). */
 
+import { fromBytes } from "../../base/byte_string.ts";
 import {
   isMigrating,
   ShardQueries,
@@ -37,7 +38,7 @@ export class Shards extends ShardQueries {
     for (
       const reply of await this.ask(client, "FT._INSPECT", ["keys", index])
     ) {
-      for (const key of JSON.parse(reply) as string[]) {
+      for (const key of JSON.parse(fromBytes(reply)) as string[]) {
         if (!isWritable(key)) throw new SearchError(NOT_WRITABLE);
         const slot = core.x.keySlot(core.putText(key), key.length);
         // Keys of a slot that moves key by key can be in two shards.

@@ -31,7 +31,7 @@ export interface SeriesFinder<Call> {
     call: Call,
     name: string,
     args: readonly string[],
-    onDone: (call: Call, replies: string[]) => void,
+    onDone: (call: Call, replies: Uint8Array[]) => void,
   ): void;
 }
 

@@ -1,5 +1,6 @@
 /** `TS.QUERYLABELS`: the distinct label names, or values of one label, of the matching series. */
 
+import { fromBytes } from "../../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../../base/client_error.ts";
 import type { Call } from "../../../commands/call.ts";
 import {
@@ -128,7 +129,9 @@ function queryHandler(call: Call): void {
     SHARD_NAME,
     textsOf(call, 1, call.argc),
     (call, replies) => {
-      const texts = replies.flatMap((reply): string[] => JSON.parse(reply));
+      const texts = replies.flatMap((reply): string[] =>
+        JSON.parse(fromBytes(reply))
+      );
       checkCollected(
         texts.reduce((sum, { length }) => sum + TEXT_BYTES + length, 0),
       );

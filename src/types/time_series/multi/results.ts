@@ -6,7 +6,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { concatenated, toBytes } from "../../../base/byte_string.ts";
+import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { ClientError } from "../../../base/client_error.ts";
 import type { Samples } from "../samples.ts";
 import type { Label } from "../label.ts";
@@ -28,6 +28,7 @@ type Heading = [
 ];
 
 const NUMBER_BYTES = 8;
+const NEW_LINE = 10;
 
 export const NO_SAMPLES: Samples = {
   timestamps: new BigInt64Array(0),
@@ -63,11 +64,11 @@ export function encodeResults(results: readonly SeriesResult[]): Uint8Array {
   return concatenated(pieces);
 }
 
-function decodeResults(reply: string): SeriesResult[] {
-  const lineEnd = reply.indexOf("\n");
-  const headings: Heading[] = JSON.parse(reply.slice(0, lineEnd));
+function decodeResults(reply: Uint8Array): SeriesResult[] {
+  const lineEnd = reply.indexOf(NEW_LINE);
+  const headings: Heading[] = JSON.parse(fromBytes(reply.subarray(0, lineEnd)));
   // A copy, because the numbers must be aligned.
-  const { buffer } = new Uint8Array(toBytes(reply.slice(lineEnd + 1)));
+  const { buffer } = reply.slice(lineEnd + 1);
   let offset = 0;
   const results = headings.map(([key, labels, count, width]) => {
     const timestamps = new BigInt64Array(buffer, offset, count);
@@ -88,7 +89,7 @@ function decodeResults(reply: string): SeriesResult[] {
 }
 
 /** The results of all shards, ordered by key. Throws `ClientError`. */
-export function mergeResults(replies: readonly string[]): SeriesResult[] {
+export function mergeResults(replies: readonly Uint8Array[]): SeriesResult[] {
   checkCollected(replies.reduce((sum, { length }) => sum + length, 0));
   const all = replies.flatMap(decodeResults).sort(byKey);
   // A key that MIGRATE moves during the query can be in two replies.

@@ -74,7 +74,7 @@ export class LabelIndexes implements SeriesFinder<Call> {
     call: Call,
     name: string,
     args: readonly string[],
-    onDone: (call: Call, replies: string[]) => void,
+    onDone: (call: Call, replies: Uint8Array[]) => void,
   ): void {
     const shards = this.#shards!;
     const { client } = call;
