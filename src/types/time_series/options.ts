@@ -35,9 +35,24 @@ const UNIT_MS: Readonly<Record<string, bigint>> = {
 
 /** A duration such as `15M` in milliseconds, or -1. */
 function parseDuration(text: string): bigint {
+  if (text === "0") return 0n;
   const match = /^(\d{1,19})([msMhd])$/.exec(text);
   const ms = match === null ? -1n : BigInt(match[1]) * UNIT_MS[match[2]];
   return ms > INT64_MAX ? -1n : ms;
+}
+
+/** A duration in the largest unit that divides it. */
+function durationText(ms: bigint): string {
+  const [unit, unitMs] = Object.entries(UNIT_MS)
+    .findLast(([, unitMs]) => ms % unitMs === 0n)!;
+  return `${ms / unitMs}${unit}`;
+}
+
+function ruleText(
+  { aggregator, bucketMs, retentionMs, alignMs }: PolicyRule,
+): string {
+  const durations = [bucketMs, retentionMs, ...alignMs > 0n ? [alignMs] : []];
+  return [aggregator, ...durations.map(durationText)].join(":");
 }
 
 function parseRule(text: string): PolicyRule | undefined {
@@ -131,7 +146,7 @@ export const TIME_SERIES_OPTIONS = [
       isMultiArgument: false,
       default: () => ({ value: [], text: "" }),
       parse: parsePolicy,
-      format: ({ text }) => text,
+      format: ({ value }) => value.map(ruleText).join(";"),
       rewrite: ({ text }) => [{
         line: `ts-compaction-policy "${text}"`,
         isForced: text !== "",

@@ -146,6 +146,11 @@ Deno.test("invalid options are refused", async () => {
       /Invalid compaction policy/,
     );
   }
+  server.reply("CONFIG SET ts-compaction-policy AVG:60s:0:0;max:1m:24h:5s;");
+  assert.match(
+    server.reply("CONFIG GET ts-compaction-policy"),
+    /\savg:1M:0d;max:1m:1d:5s\s*$/,
+  );
   assert.match(
     server.reply("CONFIG SET ts-chunk-size-bytes 50"),
     /multiple of 8/,
