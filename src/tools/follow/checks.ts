@@ -25,6 +25,8 @@ const COPIED_SETTINGS = [
   ...["appendonly", "appendfsync", "save", "notify-keyspace-events"],
   ...["client-output-buffer-limit", "min-replicas-to-write"],
 ];
+/** Redis replicates a command that creates a key of these types without their effect. */
+const TYPE_DEFAULTS = /^(?:bf|cf|ts)-(?!num-threads|libmr)/;
 const NOTHING: Found = [];
 
 /** Results of all checks, the gravest first. */
@@ -287,14 +289,18 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
       text: "requirepass: the new server has no password",
     });
   }
-  for (const name of COPIED_SETTINGS) {
+  const defaults = [...from.settings.keys()]
+    .filter((name) => TYPE_DEFAULTS.test(name)).sort();
+  for (const name of [...COPIED_SETTINGS, ...defaults]) {
     const old = from.settings.get(name);
     const present = to.settings.get(name);
     if (old === undefined || present === undefined || old === present) continue;
-    found.push({
-      kind: "copy",
-      text: `${name}: "${old}" on the old server, "${present}" on the new one`,
-    });
+    const text =
+      `${name}: "${old}" on the old server, "${present}" on the new one`;
+    if (defaults.includes(name) && !from.info.isAikv) {
+      const effect = "Keys that are created during the migration would differ";
+      found.push(...risk("defaults", `${text}. ${effect}.`));
+    } else found.push({ kind: "copy", text });
   }
   return found;
 }

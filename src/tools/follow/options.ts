@@ -23,6 +23,7 @@ export interface TlsPaths {
 /** Names of the warnings that `--waive` takes. */
 export const RISKS = [
   "compactions",
+  "defaults",
   "memory",
   "modules",
   "scripts",
@@ -31,6 +32,8 @@ export const RISKS = [
   "writable-replica",
 ] as const;
 export type Risk = typeof RISKS[number];
+/** As many of them as fit in a line of the help. */
+const NAMES_A_LINE = 5;
 
 export interface MovingOptions {
   readonly from: Endpoint;
@@ -71,7 +74,8 @@ migrated to that cluster, and aikv-follow must keep running until the cutover.
   --until-synced  exit as soon as it is safe to cut over
   --replace       allow deleting the target's data
   --waive NAME    continue despite one warning; may be repeated. Names:
-                  ${RISKS.join(", ")}
+                  ${RISKS.slice(0, NAMES_A_LINE).join(", ")},
+                  ${RISKS.slice(NAMES_A_LINE).join(", ")}
   --force         continue despite all warnings
   --cacert FILE   CA certificates to trust (PEM)
   --cert FILE     client certificate (PEM)

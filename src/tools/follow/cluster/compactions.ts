@@ -6,6 +6,7 @@ import { keySlot } from "../../../base/key_slot.ts";
 import type { Part } from "../../../cluster/bus/frame_writer.ts";
 import { elementsOf } from "../../../cluster/forwarding/reply_scanner.ts";
 import { count } from "../_words.ts";
+import type { ServerFacts } from "../facts.ts";
 import { type Found, risk } from "../finding.ts";
 import { modulesOf } from "../modules.ts";
 import type { Endpoint } from "../options.ts";
@@ -27,6 +28,22 @@ export function brokenRuleText(source: string, destination: string): string {
 
 /** Scans all time series of a server. Rejects with `ServerError` if it does not answer. */
 export async function checkCompactions(
+  open: (endpoint: Endpoint) => Promise<Stream>,
+  endpoint: Endpoint,
+  { info, settings }: ServerFacts,
+): Promise<Found> {
+  const policy = settings.get("ts-compaction-policy") ?? "";
+  return [
+    ...await checkRules(open, endpoint, info),
+    ...policy === "" ? [] : risk(
+      "compactions",
+      "The old server has a ts-compaction-policy. A cluster puts the compactions of a new series in its slot, " +
+        "so one without a hash tag gets {temp}_MAX_1000 instead of temp_MAX_1000.",
+    ),
+  ];
+}
+
+async function checkRules(
   open: (endpoint: Endpoint) => Promise<Stream>,
   endpoint: Endpoint,
   info: Info,

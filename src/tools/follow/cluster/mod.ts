@@ -8,6 +8,7 @@
 import { count } from "../_words.ts";
 import { highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
+import type { Finding } from "../finding.ts";
 import { tellFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import type { MovingOptions } from "../options.ts";
@@ -48,6 +49,11 @@ const NEW_COMMANDS = [
   ["CLIENT", "KILL", "ID", "1"],
   ["CONFIG", "SET", "notify-keyspace-events", "Ex"],
 ];
+const NO_WAY_BACK: Finding = {
+  kind: "note",
+  text:
+    "A cluster cannot be migrated back to a standalone server, only to another cluster.",
+};
 
 /** Moves as the options say; resolves to the exit code. */
 export async function moveCluster(
@@ -109,7 +115,10 @@ class ClusterMove {
         this.#options,
       ),
       ...from.isSingle && !to.isSingle
-        ? await checkCompactions(this.#parts.open, from.endpoint, oldFacts.info)
+        ? [
+          ...await checkCompactions(this.#parts.open, from.endpoint, oldFacts),
+          NO_WAY_BACK,
+        ]
         : [],
       ...datatypeNotes(oldFacts.info, newFacts.info),
     ];

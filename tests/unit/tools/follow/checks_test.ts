@@ -265,3 +265,15 @@ Deno.test("settings that keep producers from a Redis 8.8 are named", () => {
   const settings = { "repl-rdb-channel": "no" };
   assertFound(found({ info, settings }, {}), /^note: .*repl-rdb-channel no/);
 });
+
+Deno.test("defaults of Redis's modules that differ are a risk, and those of an AiKv a setting to copy", () => {
+  const from = {
+    settings: { "cf-initial-size": "4096", "ts-num-threads": "3" },
+  };
+  const to = { settings: { "cf-initial-size": "1024", "ts-num-threads": "1" } };
+  assertFound(found(from, to), /^risk: cf-initial-size: "4096" on the old/);
+  assertFound(
+    found(from, to, "", [[...AIKV, "run_id:old"], AIKV]),
+    /^copy: cf-initial-size/,
+  );
+});

@@ -11,6 +11,7 @@ import {
   expiryMsOf,
   isAbsolute,
   keyUses,
+  readsClock,
 } from "../source/command_kinds.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
 import type { Doubts } from "./doubts.ts";
@@ -185,7 +186,8 @@ export class Dispatcher {
       this.#hearRemark(command, db);
       return undefined;
     }
-    if (kind.onlyKey !== 0 && !kind.mayExpire) {
+    const isTimed = readsClock(command, kind);
+    if (kind.onlyKey !== 0 && !kind.mayExpire && !isTimed) {
       const slot = keySlot(command.argument(kind.onlyKey));
       if (!doubts.owns(slot)) return undefined;
       if (!doubts.concerns(slot)) return slot;
@@ -200,7 +202,7 @@ export class Dispatcher {
     const [{ slot }] = uses;
     const expiryMs = kind.mayExpire ? expiryMsOf(command, kind) : undefined;
     const leftMs = (expiryMs ?? Infinity) - times.targetMs();
-    const canBeSent = kind.role === "write" && leftMs > SOON_MS &&
+    const canBeSent = kind.role === "write" && leftMs > SOON_MS && !isTimed &&
       uses.every((use) => use.slot === slot);
     if (canBeSent) {
       const isSent = doubts.judge(uses, offset, isAbsolute(command, kind));

@@ -192,6 +192,21 @@ function copyDatabase(command: StreamCommand): number | undefined {
   return undefined;
 }
 
+/** Whether a command takes its timestamp from the clock of the server that runs it. */
+export function readsClock(
+  command: StreamCommand,
+  { name }: CommandKind,
+): boolean {
+  if (name !== "ts.incrby" && name !== "ts.decrby") return false;
+  for (let index = 3; index + 1 < command.length; index++) {
+    if (command.equals(index, "labels")) break;
+    if (command.equals(index, "timestamp")) {
+      return command.equals(index + 1, "*");
+    }
+  }
+  return true;
+}
+
 /** Whether a command leaves its keys the same whatever they were before. */
 export function isAbsolute(
   command: StreamCommand,

@@ -164,3 +164,11 @@ Deno.test("each sample of a TS.MADD goes to its own slot, unless its key is in d
   ]);
   assert.deepEqual(due(), ["{a}x"]);
 });
+
+Deno.test("a series is copied after a command that would read the target's clock", () => {
+  const { take, sent, due } = start();
+  take("TS.INCRBY a 1", "TS.DECRBY b 1 TIMESTAMP *");
+  take("TS.INCRBY c 1 LABELS timestamp 5", "TS.INCRBY d 1 TIMESTAMP 5");
+  assert.deepEqual(sent, ["TS.INCRBY d 1 TIMESTAMP 5"]);
+  assert.deepEqual(due(), ["a", "b", "c"]);
+});
