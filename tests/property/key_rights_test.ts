@@ -24,7 +24,23 @@ const SECRET = "SECRET";
 
 /** By how their names begin: all rights, reading, writing, none. */
 const PREFIXES = ["ok:", "ro:", "wo:", "no:"] as const;
-const KINDS = ["s", "l", "t", "z", "h", "x", "g", "j", "p", "none"] as const;
+/** Types whose commands begin with the name of their key here. */
+const PREFIXED = ["bf", "cf", "cms", "topk", "tdigest", "ts"];
+const KINDS = [
+  "s",
+  "l",
+  "t",
+  "z",
+  "h",
+  "x",
+  "g",
+  "j",
+  "p",
+  "ar",
+  "v",
+  "none",
+  ...PREFIXED,
+];
 /** Names of keys that a group's commands have a use for. */
 const KINDS_OF: Partial<Record<CommandGroup, string>> = {
   string: "s",
@@ -36,6 +52,8 @@ const KINDS_OF: Partial<Record<CommandGroup, string>> = {
   stream: "x",
   geo: "g",
   hyperloglog: "p",
+  array: "ar",
+  vector_set: "v",
 };
 
 /** The commands that take keys. Scripts are checked for each command they call. */
@@ -76,7 +94,8 @@ class CallWriter {
     this.#tokens = tokensOf(spec.arguments ?? []);
     this.#kind = spec.name.startsWith("json.")
       ? "j"
-      : KINDS_OF[spec.group] ?? random.pick(KINDS);
+      : PREFIXED.find((kind) => spec.name.startsWith(`${kind}.`)) ??
+        KINDS_OF[spec.group] ?? random.pick(KINDS);
   }
 
   write(specs: readonly ArgumentSpec[]): string[] {
@@ -144,6 +163,7 @@ class CallWriter {
     if (/^(id|last-id|start|end|min|max|stop)$/.test(name)) {
       return random.pick([">", "0", "1-1", "$", "-", "+", "[a"]);
     }
+    if (/timestamp/i.test(name)) return random.pick(["0", "5", "-", "+"]);
     if (this.#kind === "j") return random.pick(["1", '"a"', "[1]"]);
     if (name === "pattern") return random.pick(["*", "no:*", "wo:*", "#"]);
     return random.chance(0.3)
@@ -168,10 +188,20 @@ function fill(admin: DirectClient): void {
       ["GEOADD", "g", "15", "15", hidden, "15.1", "15", "a"],
       ["JSON.SET", "j", "$", `{"a":"${hidden}","b":[1]}`],
       ["PFADD", "p", "a"],
+      ["ARSET", "ar", "0", hidden],
+      ["VADD", "v", "VALUES", "1", "1", hidden],
+      ["BF.ADD", "bf", "a"],
+      ["CF.ADD", "cf", "a"],
+      ["CMS.INITBYDIM", "cms", "4", "2"],
+      ["TOPK.RESERVE", "topk", "3"],
+      ["TOPK.ADD", "topk", hidden],
+      ["TDIGEST.CREATE", "tdigest"],
+      ["TS.ADD", "ts", "1", "1", "LABELS", "a", hidden],
     ];
     for (const command of commands) {
       const at = command[0] === "XGROUP" ? 2 : 1;
-      admin.run(...command.with(at, prefix + command[at]));
+      const reply = admin.run(...command.with(at, prefix + command[at]));
+      assert.doesNotMatch(reply, /^-/, command.join(" "));
     }
   }
 }
