@@ -4,6 +4,7 @@
  * gone into them. An argument names another folder directly below `dist`.
  */
 
+import { strict as assert } from "node:assert";
 import * as esbuild from "esbuild";
 import manifest from "../package.json" with { type: "json" };
 
@@ -102,17 +103,34 @@ export * from "../../npm/server.ts";
   return source;
 }
 
+/**
+ * Shortens the names of local variables alone. Without a `format`, esbuild keeps those at
+ * the top level. It would shorten private members, so they pass as public ones meanwhile.
+ */
+async function shortenLocals(source: string): Promise<string> {
+  const mark = "__private__";
+  assert(!source.includes(mark), "the mark of private members is in use");
+  const { code } = await esbuild.transform(
+    source.replaceAll(/#(?=[a-zA-Z])/g, mark),
+    { minifyIdentifiers: true },
+  );
+  return code.replaceAll(mark, "#");
+}
+
 /** Makes JavaScript small, and such that the oldest Node.js can read it. */
 async function lower(source: string, keepsNames: boolean): Promise<string> {
-  const { code } = await esbuild.transform(source, {
-    target: "node20.16",
-    format: "cjs",
-    // AiKv's own names stay, for whoever reads a stack.
-    minifyIdentifiers: !keepsNames,
-    minifyWhitespace: true,
-    minifySyntax: true,
-    legalComments: "none",
-  });
+  const { code } = await esbuild.transform(
+    keepsNames ? await shortenLocals(source) : source,
+    {
+      target: "node20.16",
+      format: "cjs",
+      // The names of AiKv's functions, classes and methods stay, for whoever reads a stack.
+      minifyIdentifiers: !keepsNames,
+      minifyWhitespace: true,
+      minifySyntax: true,
+      legalComments: "none",
+    },
+  );
   return code;
 }
 
