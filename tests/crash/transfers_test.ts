@@ -99,6 +99,19 @@ class Cluster extends NetworkedNodes {
     }
   }
 
+  /** What each node says of its transactions and its latest migration. */
+  async describe(): Promise<string> {
+    const reports = await Promise.all(NODES.map(async (node) => {
+      const ask = (...command: string[]) =>
+        this.ask(node, ...command).catch((error) => [String(error)]);
+      const info = String(await ask("INFO", "cluster")).split("\r\n")
+        .filter((line) => line.includes("transactions_"));
+      const moves = await ask("CLUSTER", "MIGRATION", "STATUS", "ALL");
+      return `${this.places[node]}: ${info} ${(moves as unknown[])[0]}`;
+    }));
+    return reports.join("\n");
+  }
+
   /** Starts to migrate a slot to another shard, and returns that shard. */
   async migrate(
     slot: number,
@@ -209,7 +222,8 @@ async function transferThroughFaults(): Promise<void> {
   } catch (error) {
     const { stack } = error as Error;
     throw new Error(
-      `seed ${random.seed}, round ${round}: ${stack}\n${cluster.logs}`,
+      `seed ${random.seed}, round ${round}: ${stack}\n` +
+        `${await cluster.describe()}\n${cluster.logs}`,
     );
   } finally {
     end.abort();

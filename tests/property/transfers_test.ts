@@ -74,8 +74,11 @@ for (const [name, settings] of Object.entries(SETTINGS)) {
           const masters = living().filter(({ server }) =>
             server?.cluster?.view.isMaster
           );
-          await trouble.pick(masters)
-            .call("CLUSTER", "MIGRATION", "IMPORT", slot, slot).catch(() => {});
+          const target = trouble.pick(masters);
+          const shard = target.server.cluster.view.myShard.id;
+          const isImporting = await target
+            .call("CLUSTER", "MIGRATION", "IMPORT", slot, slot)
+            .then(() => true, () => false);
           await world.run(trouble.pick([0, 5, 700]));
           // The fault comes while some transaction is half committed.
           await world.time.runUntil(
@@ -85,6 +88,14 @@ for (const [name, settings] of Object.entries(SETTINGS)) {
           await makeTrouble(world, trouble, (node) => {
             if (settings !== "" || !copies.isNeeded(node)) node.kill();
           });
+          // Otherwise the next import and fault overlap with this one.
+          if (!isImporting || trouble.chance(0.5)) continue;
+          await world.until(
+            `the import of slot ${slot} has finished`,
+            () =>
+              !world.store.database.table.read(`imports/${shard}/`).entries
+                .size,
+          );
         }
         isOver = true;
       };

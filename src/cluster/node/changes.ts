@@ -2,6 +2,7 @@
 
 import type { Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
+import { inTime, UNCONFIRMED_CHANGE } from "../metadata_store/confirmation.ts";
 import { StoreError } from "../metadata_store/store.ts";
 import {
   change,
@@ -103,13 +104,7 @@ const LOCKED: Answer = {
   error: "TRYAGAIN A slot is locked by a cross-shard transaction",
 };
 
-const UNCONFIRMED: Answer = {
-  error:
-    "ERR The cluster store did not confirm the change; it may have been applied or may still be applied",
-};
-
-/** A client waits so long for the store to confirm a change. */
-const CONFIRM_MS_MAX = 30_000;
+const UNCONFIRMED: Answer = { error: UNCONFIRMED_CHANGE };
 
 /** See the top of the file. */
 export class ClusterChanges {
@@ -385,17 +380,6 @@ export class ClusterChanges {
       return OK;
     }
   }
-}
-
-/** The result of a change, or `late` if it takes too long; the change goes on then. */
-function inTime<Result>(
-  change: Promise<Result>,
-  late: Result,
-): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => resolve(late), CONFIRM_MS_MAX);
-    change.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
 }
 
 /** The larger cluster goes on, and takes the other one in. */

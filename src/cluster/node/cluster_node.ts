@@ -362,6 +362,7 @@ export class ClusterNode implements ClusterControl {
         },
       },
       view: () => this.view,
+      isStoreAvailable: () => this.health.storeState === "available",
       removeKeys: (slots) => this.#strayKeys.remove(slots),
       removeStrayKeys: () => this.#strayKeys.removeAll(),
     });

@@ -126,7 +126,7 @@ function importHandler(call: Call, cluster: ClusterControl): void {
   const ranges = readRanges(call);
   if (typeof ranges === "string") return call.reply.error(ranges);
   const problem = importProblem(cluster, ranges);
-  if (problem === undefined) call.reply.text(cluster.moves.fetch(ranges));
+  if (problem === undefined) cluster.moves.fetch(call, ranges);
   else call.reply.error(`ERR ${problem}`);
 }
 

@@ -82,8 +82,8 @@ export interface MoveControl<Call> {
   isMoving(slot: number): boolean;
   /** Whether keys of a slot are on their way here, which nobody may see. */
   isArriving(slot: number): boolean;
-  /** Has slots come here that one other shard has; returns the move's id. */
-  fetch(ranges: readonly SlotRange[]): string;
+  /** Imports slots of one other shard; replies with the migration's ID once that is recorded. */
+  fetch(call: Call, ranges: readonly SlotRange[]): void;
   /** Gives slots away that are not on their way. */
   give(ranges: readonly SlotRange[], to: ShardView): void;
   /** Gives moves up, and replies when it is certain how many of them will not be done. */

@@ -5,6 +5,8 @@
  * the store, one at this side.
  */
 
+import type { Logs } from "../../../monitoring/log/log.ts";
+import { inTime } from "../../metadata_store/confirmation.ts";
 import { parseRanges, rangesText } from "../../topology/slots.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import { type MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
@@ -18,7 +20,9 @@ export interface MoveOrdersParts {
     ask(node: string, question: string, text: string): Promise<string>;
   };
   readonly mirror: StoreMirror;
-  readonly lead: { readonly leadingEpoch: number | undefined };
+  readonly log: Logs;
+  readonly lead: { readonly holdsLease: boolean };
+  isStoreAvailable(): boolean;
   view(): ClusterView;
 }
 
@@ -36,6 +40,8 @@ export interface Wish {
 }
 
 const RETRY_MS = 500;
+/** A client waits so long for the store to record an order or its removal. */
+const RECORD_MS_MAX = 5000;
 
 export function wishText({ move, slots, to }: Wish): string {
   const ranges = rangesText(rangesOf(slots));
@@ -63,16 +69,45 @@ export class MoveOrders {
   /** By the id of the move. */
   readonly #orders = new Map<string, Wish>();
   readonly #stored: StoredOrders;
+  /** This node leads, and has read the store since its election. */
+  #isCurrent = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(parts: MoveOrdersParts) {
     this.#parts = parts;
-    this.#stored = new StoredOrders(parts.mirror);
+    this.#stored = new StoredOrders(parts.mirror, parts.view);
   }
 
-  add(wish: Wish): void {
-    this.#stored.set(wish.to, wish.move, wishText(wish));
+  /** Begins an import, and resolves to whether that may be acknowledged. */
+  add(wish: Wish): Promise<boolean> {
+    const stored = this.#stored.set(wish.to, wish.move, wishText(wish));
     this.#begin(wish);
+    return this.#mayAcknowledge(stored, `slot import ${wish.move}`);
+  }
+
+  /** Stops asking for slots, and resolves to whether that may be acknowledged. */
+  remove(wish: Wish): Promise<boolean> {
+    const change = `the cancellation of slot import ${wish.move}`;
+    return this.#mayAcknowledge(this.#end(wish), change);
+  }
+
+  /** Without the store, a master that is certain to lead still takes orders. */
+  async #mayAcknowledge(
+    stored: Promise<boolean>,
+    change: string,
+  ): Promise<boolean> {
+    const { isStoreAvailable, lead, log } = this.#parts;
+    const limitMs = isStoreAvailable() ? RECORD_MS_MAX : 0;
+    const isStored = await inTime<boolean | undefined>(
+      stored,
+      undefined,
+      limitMs,
+    );
+    if (isStored !== undefined) return isStored;
+    log.cluster.warning(
+      `The cluster store has not recorded ${change} yet; it is lost if this master fails before then`,
+    );
+    return lead.holdsLease;
   }
 
   #begin(wish: Wish): void {
@@ -89,22 +124,39 @@ export class MoveOrders {
     this.#schedule();
   }
 
-  #end({ move, to }: Wish): void {
-    if (this.#orders.delete(move)) this.#stored.set(to, move, null);
+  #end({ move, to }: Wish): Promise<boolean> {
+    return this.#orders.delete(move)
+      ? this.#stored.set(to, move, null)
+      : Promise.resolve(true);
+  }
+
+  /** This node leads, and has read the orders that its predecessors have left (S7). */
+  lead(): void {
+    this.#isCurrent = true;
+    this.follow();
   }
 
   /** This node leads no more: its successor finds the orders in the store. */
   stepDown(): void {
+    this.#isCurrent = false;
     this.#orders.clear();
+    this.#stored.abandon();
   }
 
-  /** Goes on with what former leaders of the shard were asked for. */
-  #resume(): void {
-    const { lead, view } = this.#parts;
-    if (lead.leadingEpoch === undefined) return;
-    for (const text of this.#stored.of(view().myShard.id)) {
-      const wish = parseWish(text);
-      if (wish !== undefined && !this.has(wish.move)) this.#begin(wish);
+  /** Continues the orders of former leaders, and repairs a store that was wiped or restored. */
+  #reconcile(): void {
+    const { tasks, view } = this.#parts;
+    const shard = view().myShard.id;
+    const stored = this.#stored.of(shard);
+    for (const [move, wish] of this.#orders) {
+      if (!stored.has(move)) this.#stored.set(wish.to, move, wishText(wish));
+    }
+    for (const [move, text] of stored) {
+      const wish = this.has(move) ? undefined : parseWish(text);
+      if (wish === undefined) continue;
+      const state = tasks.get(move)?.state;
+      if (state !== "moved" && state !== "cancelled") this.#begin(wish);
+      else this.#stored.set(shard, move, null);
     }
   }
 
@@ -113,12 +165,11 @@ export class MoveOrders {
   }
 
   /**
-   * The slots are not wanted, whoever has had them come here. Resolves when it is certain
-   * whether they stay where they are.
+   * Tells the source that the slots are not wanted, after `remove`. Resolves when it is
+   * certain whether they stay where they are.
    */
   async cancel(wish: Wish): Promise<boolean> {
     const { move } = wish;
-    this.#end(wish);
     const { tasks } = this.#parts;
     for (;;) {
       const owner = this.#ownerOf(wish);
@@ -144,9 +195,9 @@ export class MoveOrders {
     return true;
   }
 
-  /** To be called when the node's view of the cluster is another one, or it begins to lead. */
+  /** To be called when the node's view of the cluster is another one. */
   follow(): void {
-    this.#resume();
+    if (this.#isCurrent) this.#reconcile();
     for (const wish of this.#orders.values()) {
       const owner = this.#ownerOf(wish);
       if (owner !== "here" && owner !== undefined) continue;
@@ -160,8 +211,7 @@ export class MoveOrders {
   }
 
   close(): void {
-    this.#stored.close();
-    this.#orders.clear();
+    this.stepDown();
     clearTimeout(this.#timer);
   }
 

@@ -25,6 +25,8 @@ export type MoveStep =
     readonly from: string;
   }
   | { readonly kind: "taken" | "dropped"; readonly slots: readonly number[] }
+  /** This node leads, and has read the store since its election. */
+  | { readonly kind: "leading" }
   /** This node does not lead any more. */
   | { readonly kind: "stepped down" };
 

@@ -8,6 +8,10 @@ import type { Random } from "../../../base/interfaces.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
 import type { Links } from "../../bus/links.ts";
+import {
+  inTime,
+  UNCONFIRMED_CHANGE,
+} from "../../metadata_store/confirmation.ts";
 import type { SlotRange } from "../../topology/slots.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import type { Call } from "../../../commands/call.ts";
@@ -41,8 +45,18 @@ export interface NodeMovesParts
   readonly server: SlotMoverParts["server"] & UnfinishedParts;
   readonly random: Random;
   readonly links: Links;
+  isStoreAvailable(): boolean;
   view(): ClusterView;
 }
+
+/** Writes the reply of a command that has waited. */
+type LateReply = (call: Call) => void;
+
+const unconfirmed: LateReply = ({ reply }) => reply.error(UNCONFIRMED_CHANGE);
+const cancellationOverdue: LateReply = ({ reply }) =>
+  reply.error(
+    "ERR The cancellation was not confirmed in time; see CLUSTER MIGRATION STATUS for its outcome",
+  );
 
 /** See the top of the file. */
 export class NodeMoves implements MoveControl {
@@ -101,7 +115,6 @@ export class NodeMoves implements MoveControl {
   /** To be called when this node begins to lead its shard, or does no more. */
   noteLead(): void {
     this.#mover.update();
-    this.#orders.follow();
   }
 
   /** The log has grown, or more of it is committed. */
@@ -157,6 +170,8 @@ export class NodeMoves implements MoveControl {
   #note(step: MoveStep): void {
     const { log } = this.#parts;
     switch (step.kind) {
+      case "leading":
+        return this.#orders.lead();
       case "taking":
         return this.#noteArrival(step);
       case "taken":
@@ -218,15 +233,16 @@ export class NodeMoves implements MoveControl {
 
   // -------------------------------------------------------------------- orders
 
-  fetch(ranges: readonly SlotRange[]): string {
+  fetch(call: Call, ranges: readonly SlotRange[]): void {
     const { random, view } = this.#parts;
-    const id = randomId(random);
-    this.#orders.add({
-      move: id,
-      slots: slotsOf(ranges),
-      to: view().myShard.id,
-    });
-    return id;
+    const move = randomId(random);
+    const wish = { move, slots: slotsOf(ranges), to: view().myShard.id };
+    const accepted: LateReply = ({ reply }) => reply.text(move);
+    this.#replyAfter(
+      call,
+      async () => await this.#orders.add(wish) ? accepted : unconfirmed,
+      accepted,
+    );
   }
 
   give(ranges: readonly SlotRange[], to: ShardView): void {
@@ -256,6 +272,10 @@ export class NodeMoves implements MoveControl {
       return "The source is not the master of its shard";
     }
     if (target?.id !== to) return "The source does not know the target";
+    // A deposed master's request may arrive long after its order has ended.
+    if (target.master.id !== from) {
+      return "The target is not the master of its shard";
+    }
     if (slots.some((slot) => view.ownerOf(slot) !== view.myShard)) {
       return "The source does not own the slots";
     }
@@ -286,25 +306,47 @@ export class NodeMoves implements MoveControl {
     tasks: readonly MoveTask[],
     reply: (call: Call, count: number) => void,
   ): void {
-    const { server, view } = this.#parts;
-    const to = view().myShard.id;
-    const outcomes = tasks.map(async ({ direction, id, ranges }) =>
-      direction === "here"
-        ? await this.#orders.cancel({ move: id, slots: slotsOf(ranges), to })
-        : await this.#giveUp(id) === "cancelled"
+    if (tasks.length === 0) return reply(call, 0);
+    const cancelAll = async (): Promise<LateReply> => {
+      const outcomes = await Promise.all(tasks.map((one) => this.#cancel(one)));
+      if (outcomes.includes(undefined)) return unconfirmed;
+      return (later) => reply(later, outcomes.filter(Boolean).length);
+    };
+    this.#replyAfter(
+      call,
+      () => inTime(cancelAll(), cancellationOverdue),
+      (now) => reply(now, tasks.length),
     );
-    // Within a transaction nobody can wait for it.
-    if (!call.canBlock || tasks.length === 0) return reply(call, tasks.length);
+  }
+
+  /** Whether a migration's slots stay; undefined if the next master may continue it. */
+  async #cancel(
+    { direction, id, ranges }: MoveTask,
+  ): Promise<boolean | undefined> {
+    if (direction !== "here") return await this.#giveUp(id) === "cancelled";
+    const to = this.#parts.view().myShard.id;
+    const wish = { move: id, slots: slotsOf(ranges), to };
+    const [isRemoved, doSlotsStay] = await Promise.all([
+      this.#orders.remove(wish),
+      this.#orders.cancel(wish),
+    ]);
+    return isRemoved ? doSlotsStay : undefined;
+  }
+
+  /** Blocks a client until `act` has its reply. A transaction cannot wait, and gets `atOnce`. */
+  #replyAfter(
+    call: Call,
+    act: () => Promise<LateReply>,
+    atOnce: LateReply,
+  ): void {
+    if (!call.canBlock) {
+      act();
+      return atOnce(call);
+    }
+    const { server } = this.#parts;
     const command = UnfinishedCommand.begin(call);
     if (command === undefined) return;
-    Promise.all(outcomes).then((done) =>
-      server.whenSettled(() =>
-        command.end(
-          server,
-          (later) => reply(later, done.filter((isDone) => isDone).length),
-        )
-      )
-    );
+    act().then((reply) => server.whenSettled(() => command.end(server, reply)));
   }
 }
 

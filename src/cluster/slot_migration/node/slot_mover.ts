@@ -341,7 +341,8 @@ export class SlotMover {
         return;
       case "begin":
         this.#access.openAll("all");
-        return removeStrayKeys();
+        removeStrayKeys();
+        return onStep({ kind: "leading" });
       case "open":
         this.#access.open(
           action.slots,

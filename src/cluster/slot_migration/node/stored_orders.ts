@@ -1,53 +1,102 @@
 /**
- * Imports that a shard was asked for, one key each in the cluster's store, so that
- * whoever leads the shard next goes on with them.
+ * Imports that a shard was asked for, one key each in the cluster's store, so that the
+ * shard's next leader continues them. Each write is fenced by the shard's record: it cannot
+ * take effect once another node has been elected, however long the request is delayed.
  */
 
-import { importsPrefix } from "../../topology/store_keys.ts";
+import { sleep } from "../../../base/sleep.ts";
+import { parseRecord } from "../../election/record.ts";
+import { importsPrefix, shardKey } from "../../topology/store_keys.ts";
 import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
+import type { ClusterView } from "../../topology/view.ts";
 
 /** Pause before the store is asked again. */
 const RETRY_MS = 200;
 
-/** See the top of the file. */
+/** A change of one order that the store has not confirmed. */
+interface PendingChange {
+  readonly shard: string;
+  /** Null removes the order. */
+  text: string | null;
+  readonly waiting: ((isStored: boolean) => void)[];
+}
+
+/** Reads a shard's orders from the store's mirror, and writes them one at a time. */
 export class StoredOrders {
   readonly #mirror: StoreMirror;
-  /** Changes that the store has not confirmed, by key; null removes the key. */
-  readonly #pending = new Map<string, string | null>();
+  readonly #view: () => ClusterView;
+  /** By key. */
+  readonly #pending = new Map<string, PendingChange>();
   #isWriting = false;
 
-  constructor(mirror: StoreMirror) {
+  constructor(mirror: StoreMirror, view: () => ClusterView) {
     this.#mirror = mirror;
+    this.#view = view;
   }
 
-  /** Texts of a shard's orders, except those that are being removed. */
-  of(shard: string): readonly string[] {
+  /** The texts of a shard's orders by migration ID, as they will be after the pending changes. */
+  of(shard: string): ReadonlyMap<string, string> {
     const prefix = importsPrefix(shard);
-    return [...this.#mirror.under(prefix)]
-      .filter(([move]) => this.#pending.get(prefix + move) !== null)
-      .map(([, text]) => text);
+    const orders = new Map(this.#mirror.under(prefix));
+    for (const [key, change] of this.#pending) {
+      if (change.shard !== shard) continue;
+      const move = key.slice(prefix.length);
+      if (change.text === null) orders.delete(move);
+      else orders.set(move, change.text);
+    }
+    return orders;
   }
 
-  /** Stores an order, or removes it, as soon as the store answers. */
-  set(shard: string, move: string, text: string | null): void {
-    this.#pending.set(importsPrefix(shard) + move, text);
-    if (!this.#isWriting) this.#write();
+  /**
+   * Stores an order, or removes it. Resolves to true when the store has this change or a
+   * later one, and to false if this node stops being the shard's master first.
+   */
+  set(shard: string, move: string, text: string | null): Promise<boolean> {
+    const key = importsPrefix(shard) + move;
+    const change = this.#pending.get(key) ?? { shard, text, waiting: [] };
+    change.text = text;
+    this.#pending.set(key, change);
+    return new Promise((resolve) => {
+      change.waiting.push(resolve);
+      if (!this.#isWriting) this.#writeAll();
+    });
   }
 
-  async #write(): Promise<void> {
+  async #writeAll(): Promise<void> {
     this.#isWriting = true;
     while (this.#pending.size > 0) {
-      const [[key, value]] = this.#pending;
-      const changes = [{ key, value }];
-      const { kind } = await this.#mirror.commit({ conditions: [], changes });
-      if (kind !== "done") {
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-      } else if (this.#pending.get(key) === value) this.#pending.delete(key);
+      const [[key, { shard, text }]] = this.#pending;
+      const { isMaster, myShard } = this.#view();
+      if (!isMaster || myShard.id !== shard) this.#settle(key, false);
+      else if (!await this.#write(shard, key, text)) await sleep(RETRY_MS);
+      else if (this.#pending.get(key)?.text === text) this.#settle(key, true);
     }
     this.#isWriting = false;
   }
 
-  close(): void {
-    this.#pending.clear();
+  async #write(
+    shard: string,
+    key: string,
+    value: string | null,
+  ): Promise<boolean> {
+    const record = this.#mirror.get(shardKey(shard));
+    const leader = record && parseRecord(record.value)?.leader?.node;
+    if (record === undefined || leader !== this.#view().me) return false;
+    const { kind } = await this.#mirror.commit({
+      conditions: [{ key: record.key, value: record.value }],
+      changes: [{ key, value }],
+    });
+    return kind === "done";
+  }
+
+  #settle(key: string, isStored: boolean): void {
+    const { waiting } = this.#pending.get(key)!;
+    this.#pending.delete(key);
+    for (const resolve of waiting) resolve(isStored);
+  }
+
+  /** Gives up the pending changes. */
+  abandon(): void {
+    for (const key of this.#pending.keys()) this.#settle(key, false);
   }
 }
