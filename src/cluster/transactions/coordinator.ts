@@ -102,6 +102,7 @@ export class Coordinator {
       const attempt = job.attempt = new Transaction({
         id: this.newId(),
         map: this.#parts.map(),
+        latestMap: this.#parts.map,
         channels,
         needed,
         waiter: job.waiter,

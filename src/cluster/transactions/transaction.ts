@@ -52,6 +52,8 @@ export interface TransactionWaiter {
 export interface TransactionParts {
   readonly id: string;
   readonly map: ClusterMap;
+  /** The present map, which is newer than `map` after a change of the cluster. */
+  latestMap(): ClusterMap;
   readonly channels: Pick<Channels, "to">;
   readonly needed: NeededLocks;
   readonly waiter: TransactionWaiter | undefined;
@@ -139,6 +141,11 @@ export class Transaction {
     if (owned !== this.map.slotCount) throw new Retry(UNSETTLED);
   }
 
+  /** Whether some shard has effects to commit. */
+  get hasWrites(): boolean {
+    return this.#decider !== undefined;
+  }
+
   /** The position that `rollBackTo` returns to. */
   savepoint(): number {
     return this.#round + 1;
@@ -214,13 +221,11 @@ export class Transaction {
 
   /** Takes a branch's work into a request, and connects the branch. */
   #request(branch: Branch, mayWait: boolean, votes: boolean): RunRequest {
-    const { id, map, channels, waiter, author } = this.#parts;
+    const { id, map, waiter, author } = this.#parts;
     const { shared, exclusive, whole, commands, rollBackTo } = branch;
     const isFirst = branch.channel === undefined;
     if (isFirst) {
-      const leader = map.leaderOfShard(branch.shard);
-      branch.channel = leader === undefined ? undefined : channels.to(leader);
-      if (branch.channel === undefined) throw new Retry(UNREACHABLE);
+      branch.channel = this.#channelTo(branch.shard);
       waiter?.note(branch.channel);
     }
     branch.shared = [];
@@ -244,6 +249,18 @@ export class Transaction {
       votes,
       decider: votes ? this.#decider?.anchor : undefined,
     };
+  }
+
+  /** A leader that was replaced since this attempt began might never answer. */
+  #channelTo(shard: number): Channel {
+    const { map, latestMap, channels } = this.#parts;
+    const leader = map.leaderOfShard(shard);
+    const latest = latestMap();
+    const isLeading = leader !== undefined &&
+      (latest === map || latest.leaders().includes(leader));
+    const channel = isLeading ? channels.to(leader) : undefined;
+    if (channel === undefined) throw new Retry(UNREACHABLE);
+    return channel;
   }
 
   get #decider(): Branch | undefined {
