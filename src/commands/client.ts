@@ -71,6 +71,11 @@ export interface BlockOptions {
   readonly onTimeout: (reply: Reply) => void;
   /** A key that is deleted, or becomes another type, wakes the command, too. */
   readonly wakeOnDelete?: boolean;
+  /**
+   * Whether the command may be served from a key's entry, which has the right type. Without
+   * it, any such entry will do. It spares the clients of other nodes an attempt.
+   */
+  readonly isReady?: (entry: number) => boolean;
   /** The command is run again after so many milliseconds even if no key has changed. */
   readonly againMs?: number;
   /** A master goes on with it as a replica: it has nothing to do with data. */

@@ -293,10 +293,15 @@ export class Core {
 
   /** `find` for callers that have no client to report to; undefined if the fetch fails. */
   tryFind(db: number, key: string): number | undefined {
+    return this.tryRead(() => this.x.find(db, this.putText(key), key.length));
+  }
+
+  /** The same for any reading of keys or their pages. */
+  tryRead<Value>(read: () => Value): Value | undefined {
     const { isAbandonable } = this;
     this.isAbandonable = undefined;
     try {
-      return this.x.find(db, this.putText(key), key.length);
+      return read();
     } catch (error) {
       if (!this.fetchErrors?.has(error)) throw error;
       return undefined;

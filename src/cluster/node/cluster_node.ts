@@ -475,7 +475,7 @@ export class ClusterNode implements ClusterControl {
     this.#journal.follow();
     this.moves.follow(view);
     this.#reach(view);
-    this.transactions.follow();
+    this.transactions.follow(before);
     this.#parts.search.followCluster();
     this.#replies = this.#newReplies(view);
     logChanges(log, view, before);

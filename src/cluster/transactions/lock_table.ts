@@ -125,9 +125,17 @@ export class LockTable {
     return this.#held.conflicts(locks, NOTHING_HELD);
   }
 
-  /** Grants locks unless another transaction holds one that conflicts. It overtakes the queue. */
+  /**
+   * Grants further locks to a transaction, unless another holds one that conflicts. Exclusive
+   * locks overtake the queue. Shared ones do not: overlapping readers would starve a writer.
+   */
   tryLock(owner: HeldLocks, locks: LockSet): boolean {
     if (this.#held.conflicts(locks, owner)) return false;
+    const wanted = this.#wanted;
+    const delaysWriter = locks.whole === "shared"
+      ? wanted.anyExclusive > 0
+      : locks.shared.some((slot) => wanted.exclusive[slot] > 0);
+    if (delaysWriter && owner.whole === undefined) return false;
     this.grant(owner, locks);
     return true;
   }

@@ -58,7 +58,9 @@ export interface BlockingParts {
 
 /** One key of a client that is blocked on another node, in line with this node's own. */
 export interface KeyWatcher {
-  readonly options: Pick<BlockOptions, "type" | "wakeOnDelete">;
+  readonly options: Pick<BlockOptions, "type" | "wakeOnDelete" | "isReady">;
+  /** The client removes what it reads, so such clients are woken one at a time. */
+  readonly consumes: boolean;
   /** The key has changed since the client last looked at it. */
   hasNews: boolean;
   /** Has the client look again; false if it must wait for an earlier one's turn to end. */
@@ -318,37 +320,36 @@ export class BlockedKeys implements Blocking, TouchedListener {
     if (waiting === undefined) return;
     this.#parts.turns.tick();
     const { touched } = this.#parts;
+    let isReserved = false;
     for (const one of [...waiting]) {
       if (one instanceof Waiting) {
         if (one.client.blocked !== one) continue;
         if (!one.isDue && !this.#mayServe(name, one)) continue;
         this.#wake(one, name);
         touched.drain();
-      } else if ((one.hasNews ||= hasChanged) && this.#mayServe(name, one)) {
+      } else if (one.hasNews ||= hasChanged) {
+        if (isReserved && one.consumes || !this.#mayServe(name, one)) continue;
         one.hasNews = !one.wake();
-        if (one.hasNews) this.#paused.add(name);
+        isReserved ||= one.hasNews;
       }
     }
+    if (isReserved) this.#paused.add(name);
   }
 
-  #mayServe(name: string, { options }: Waiting | KeyWatcher): boolean {
-    return options.wakeOnDelete === true ||
-      (this.#typeOf(name) ?? options.type) === options.type;
-  }
-
-  /**
-   * The type of the value at `db:key`, -1 if there is none, or its time is over.
-   * Undefined if it cannot be read: the command is run, and replies with the error.
-   */
-  #typeOf(name: string): number | undefined {
-    const { core } = this.#parts;
+  /** If the key cannot be read, the command is run, and replies with the error. */
+  #mayServe(name: string, one: Waiting | KeyWatcher): boolean {
+    const { core, core: { x } } = this.#parts;
+    const { type, wakeOnDelete = false, isReady } = one.options;
+    if (wakeOnDelete && one instanceof Waiting) return true;
     const colon = name.indexOf(":");
-    const key = name.slice(colon + 1);
     const db = Number(name.slice(0, colon));
-    const entry = core.tryFind(db, key);
-    if (entry === undefined) return undefined;
-    if (entry === 0 || core.x.isExpired(entry) !== 0) return -1;
-    return core.x.entryType(entry);
+    const entry = core.tryFind(db, name.slice(colon + 1));
+    if (entry === undefined) return true;
+    const hasType = entry !== 0 && x.isExpired(entry) === 0 &&
+      x.entryType(entry) === type;
+    if (!hasType) return wakeOnDelete;
+    return isReady === undefined ||
+      (core.tryRead(() => isReady(entry)) ?? true);
   }
 
   /** To be called when less holds up clients: whoever could have been served meanwhile is. */

@@ -18,7 +18,7 @@ import {
   Context,
   type Outcome,
 } from "../statements/context.ts";
-import { execute } from "../statements/execute.ts";
+import { execute, probe } from "../statements/execute.ts";
 import { sortPatternsOf } from "../statements/gather.ts";
 import { errorReply } from "../statements/resp.ts";
 import { blockingTimeoutMs } from "../../../base/blocking_timeout.ts";
@@ -83,6 +83,8 @@ export class ClientTransactions {
   readonly #coordinator: Coordinator;
   readonly #waiters: Waiters;
   readonly #facts: CommandFacts;
+  /** Clients whose last blocking command did not have to wait. Their next one skips the probe. */
+  readonly #busyWorkers = new WeakSet<Client>();
 
   constructor(
     parts: ClientTransactionParts,
@@ -356,14 +358,18 @@ export class ClientTransactions {
   ): Promise<string> {
     const { clock, random } = this.#parts;
     const startMs = clock.monotonicMs();
+    let mayBeIdle = !this.#busyWorkers.has(client);
+    const attempt = async ({ context }: Attempt): Promise<Outcome> => {
+      const idle = mayBeIdle && await probe(context, statement, random);
+      if (idle) return idle;
+      mayBeIdle = false;
+      return (await execute(context, [statement], random))[0];
+    };
+    this.#busyWorkers.add(client);
     for (;;) {
-      let outcomes: Outcome[];
+      let outcome: Outcome;
       try {
-        outcomes = await this.#run(
-          client,
-          job,
-          ({ context }) => execute(context, [statement], random),
-        );
+        outcome = await this.#run(client, job, attempt);
       } catch (error) {
         // A wait for locks may last as long as the wait for elements.
         const isSlow = error instanceof Refusal && error.message === TOO_SLOW;
@@ -374,14 +380,16 @@ export class ClientTransactions {
         if (end === "woken") continue;
         throw end === "error" ? new Refusal(UNBLOCKED) : error;
       }
-      const [{ reply, wait }] = outcomes;
+      const { reply, wait } = outcome;
       if (wait === undefined) return reply;
+      this.#busyWorkers.delete(client);
       ({ statement } = wait);
       untilMs ??= wait.timeoutMs === 0 ? Infinity : startMs + wait.timeoutMs;
       const againAtMs = clock.monotonicMs() + (wait.againMs ?? Infinity);
       const end = await waiter.wait(untilMs, againAtMs);
       if (end === "timeout") return reply;
       if (end === "error") throw new Refusal(UNBLOCKED);
+      mayBeIdle = false;
     }
   }
 }

@@ -196,13 +196,14 @@ export class Participant {
     }
     const branch = this.#running(session, id);
     branch.author = request.author;
-    if (isFirst && request.mayWait && !locks.isFree(wanted)) {
+    const mustQueue = isFirst && !locks.isFree(wanted);
+    if (!mustQueue && locks.tryLock(branch.locks, wanted)) {
+      this.#try(session, number, branch, request);
+    } else if (mustQueue && request.mayWait) {
       const proceed = (): void => this.#proceed(branch, number, request);
       const place = { locks: wanted, owner: branch.locks, proceed };
       branch.waiting = { place, number };
       locks.enqueue(place);
-    } else if (locks.tryLock(branch.locks, wanted)) {
-      this.#try(session, number, branch, request);
     } else throw new Retry("", true);
   }
 
@@ -409,7 +410,8 @@ export class Participant {
     else if (branch?.state === "prepared") branch.state = "in doubt";
   }
 
-  endSession(session: Session): void {
+  /** Drops the locks of a lost or silent coordinator, except those that are prepared (T1, T7d). */
+  abandon(session: Session): void {
     for (const branch of [...this.#branches.values()]) {
       if (branch.session === session) this.#doubt(branch);
     }

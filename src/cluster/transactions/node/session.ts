@@ -53,6 +53,8 @@ export interface SessionOwner {
 
 /** See the top of the file. */
 export class Session {
+  /** The ID of the node at the other end. */
+  readonly node: string;
   port!: Port<Reply>;
   isEnded = false;
   readonly #parts: SessionParts;
@@ -62,7 +64,8 @@ export class Session {
   /** The reserved slots by waiter, in the order in which they were woken. */
   readonly #reserved = new Map<string, { slots: number[]; untilMs: number }>();
 
-  constructor(parts: SessionParts, owner: SessionOwner) {
+  constructor(parts: SessionParts, owner: SessionOwner, node: string) {
+    this.node = node;
     this.#parts = parts;
     this.#owner = owner;
   }
@@ -101,7 +104,7 @@ export class Session {
     waiter: string,
     db: number,
     key: string,
-    { type, wakeOnDelete }: BlockOptions,
+    { type, wakeOnDelete, isReady }: BlockOptions,
     consumes: boolean,
   ): void {
     const keys = this.#watched.get(waiter) ?? new Map<string, WatchedKey>();
@@ -116,8 +119,15 @@ export class Session {
       this.reply(0, statusReply("wake", waiter));
       return true;
     };
-    const options = { type, wakeOnDelete };
-    const watched: WatchedKey = { db, key, options, hasNews: false, wake };
+    const options = { type, wakeOnDelete, isReady };
+    const watched: WatchedKey = {
+      db,
+      key,
+      options,
+      consumes,
+      hasNews: false,
+      wake,
+    };
     keys.set(`${db}:${key}`, watched);
     this.#parts.blocking.watch(watched, db, key);
   }

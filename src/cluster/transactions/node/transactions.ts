@@ -141,8 +141,8 @@ export class Transactions {
       channels,
       leaderOf,
     });
-    links.accept(TRANSACTION_FLOWS, (flow) => {
-      const session = this.#newSession();
+    links.accept(TRANSACTION_FLOWS, (flow, _words, peer) => {
+      const session = this.#newSession(peer.node);
       const wire = new Wire(REPLY, REQUEST, {
         onMessage: (request) => participant.receive(session, request),
         onEnd: () => session.end(),
@@ -159,23 +159,23 @@ export class Transactions {
     return core.x.keySlot(core.putText(key), key.length);
   };
 
-  #newSession(): Session {
+  #newSession(node: string): Session {
     const session = new Session(this.#server, {
       guard: this.guard,
       slotOf: this.#slotOf,
       onChange: this.#onChange,
       onEnd: () => {
         this.#sessions.delete(session);
-        this.#participant.endSession(session);
+        this.#participant.abandon(session);
       },
-    });
+    }, node);
     this.#sessions.add(session);
     return session;
   }
 
   /** Messages are delivered in microtasks, and so outside any turn. */
   #connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request> {
-    const session = this.#newSession();
+    const session = this.#newSession(this.#node.routing.view.me);
     session.port = {
       send: (reply) => queueMicrotask(() => events.onMessage(reply)),
       close: () => queueMicrotask(() => events.onEnd()),
@@ -194,11 +194,23 @@ export class Transactions {
   /** To be called when this node begins to lead its shard, or does no more. */
   lead(epoch: number | undefined): void {
     this.#participant.lead(epoch);
-    this.follow();
+    this.#dismissWaiters();
   }
 
   /** To be called when the view of the cluster is another one. */
-  follow(): void {
+  follow(before: ClusterView): void {
+    const { view } = this.#node.routing;
+    for (const session of this.#sessions) {
+      if (!hasFallenSilent(session.node, before, view)) continue;
+      // If it is only slow, it tries its transactions and blocked commands again.
+      this.#participant.abandon(session);
+      session.dismiss(() => false);
+    }
+    this.#dismissWaiters();
+  }
+
+  /** Sends away the waiters whose keys are no longer served here. */
+  #dismissWaiters(): void {
     const { view } = this.#node.routing;
     const { isLeading } = this.#participant;
     for (const session of this.#sessions) {
@@ -287,4 +299,18 @@ export class Transactions {
     this.channels.close();
     for (const session of [...this.#sessions]) session.close();
   }
+}
+
+/** Whether another node has just left its shard's in-sync set, or lost its lease in the store. */
+function hasFallenSilent(
+  node: string,
+  before: ClusterView,
+  after: ClusterView,
+): boolean {
+  const isInSync = (view: ClusterView): boolean =>
+    view.shardsByNode.get(node)?.inSync.includes(node) === true;
+  const isOnline = (view: ClusterView): boolean =>
+    view.nodes.get(node)?.health === "online";
+  return node !== after.me &&
+    [isInSync, isOnline].some((isSo) => isSo(before) && !isSo(after));
 }

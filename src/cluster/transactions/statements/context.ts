@@ -76,6 +76,8 @@ export function outcomeOf(
 export class Context {
   readonly transaction: Transaction;
   readonly facts: CommandFacts;
+  /** Writes take shared locks, because they are only evaluated: see `probe`. */
+  isProbing = false;
   /** The shards of the keys in slots that move key by key, by `db:key`. */
   #located: Map<string, number> | undefined = undefined;
 
@@ -85,7 +87,9 @@ export class Context {
   }
 
   modeOf({ name }: Statement): LockMode {
-    return this.facts.mayWrite(name) ? "exclusive" : "shared";
+    return this.facts.mayWrite(name) && !this.isProbing
+      ? "exclusive"
+      : "shared";
   }
 
   /** The keys of a statement, which the next round locks. */

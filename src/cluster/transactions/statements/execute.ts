@@ -109,6 +109,25 @@ export async function execute(
   return outcomes;
 }
 
+/**
+ * Tries a blocking statement under shared locks, so that idle workers do not wait for each
+ * other. Undefined if it would write: it is then rolled back, and has to be executed.
+ */
+export async function probe(
+  context: Context,
+  statement: Statement,
+  random: Random,
+): Promise<Outcome | undefined> {
+  const { transaction } = context;
+  const savepoint = transaction.savepoint();
+  context.isProbing = true;
+  const [outcome] = await execute(context, [statement], random);
+  context.isProbing = false;
+  if (!transaction.hasWrites) return outcome;
+  transaction.rollBackTo(savepoint);
+  return undefined;
+}
+
 /** Adds a statement to the batch; false if it needs rounds of its own. */
 function add(
   context: Context,

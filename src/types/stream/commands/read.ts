@@ -1,6 +1,10 @@
 /** Reading the entries of several streams, by themselves or in a group. */
 
-import { IDLE_OUT_OF_MEMORY, TYPE_STREAM } from "../../../core/mod.ts";
+import {
+  type Core,
+  IDLE_OUT_OF_MEMORY,
+  TYPE_STREAM,
+} from "../../../core/mod.ts";
 import { readTimeoutMs } from "../../../commands/_timeout.ts";
 import type { Call } from "../../../commands/call.ts";
 import * as errors from "../../../commands/errors.ts";
@@ -281,8 +285,28 @@ function waitOrReplyNull(
     timeoutMs,
     onTimeout: (reply) => reply.nullArray(),
     wakeOnDelete: isGroup,
+    isReady: isGroup && againMs === undefined
+      ? groupReadiness(call.core, call.argText(options.groupIndex))
+      : undefined,
     againMs,
   });
+}
+
+/** Tests whether a stream has undelivered entries for a group, or has lost the group. */
+function groupReadiness(core: Core, name: string): (entry: number) => boolean {
+  const { x } = core;
+  return (entry) => {
+    if (x.framePush() === 0) return true;
+    try {
+      const ptr = core.putText(name);
+      if (ptr === 0 || x.frameAppend(ptr, name.length) === 0) return true;
+      const stream = x.streamOf(entry);
+      const group = x.streamGroupFind(stream, 0);
+      return group === 0 || x.streamGroupHasNew(stream, group) !== 0;
+    } finally {
+      x.framePop();
+    }
+  };
 }
 
 /** The stream at this argument; 0 if there is none, or something else. */
