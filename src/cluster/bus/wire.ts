@@ -70,6 +70,10 @@ export class Wire {
 
   /** Hands over all further messages, which may have up to `bytesMax` bytes. */
   listen(events: WireEvents, bytesMax: number): void {
+    // A write may have failed while there was nobody to report it to.
+    if (this.isClosed) {
+      return events.onLost("connection closed during the handshake");
+    }
     this.#events = events;
     this.#reader.allow(bytesMax);
     // Some may have come behind the last greeting.
