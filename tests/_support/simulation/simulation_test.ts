@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import { ConnectionClosedError } from "../resp_client.ts";
 import { simulate, type SimulatedServer, type World } from "./mod.ts";
+import { Actor } from "./time.ts";
 
 Deno.test("a PING and long values go over a slow link that splits everything", async () => {
   await simulate(async (world) => {
@@ -274,5 +275,22 @@ Deno.test("a server over the LSM engine lives here, too", async () => {
     server.kill();
     await server.start();
     assert.equal(await server.digest(), digest);
+  });
+});
+
+Deno.test("a process that resumes can clear a timer that became due while it was stopped", async () => {
+  await simulate(async (world) => {
+    const actor = new Actor();
+    const fired = [];
+    world.time.schedule(0, actor, () => {
+      const late = setTimeout(() => fired.push("cleared"), 20);
+      setTimeout(() => clearTimeout(late), 10);
+      setTimeout(() => fired.push("kept"), 30);
+      actor.stop();
+    });
+    await world.run(50);
+    world.time.resume(actor);
+    await world.run(50);
+    assert.deepEqual(fired, ["kept"]);
   });
 });

@@ -137,8 +137,11 @@ export class VirtualTime {
 
   /** A stopped process goes on, with everything that was due meanwhile. */
   resume(actor: Actor): void {
-    for (const { run, isTimer, isCancelled } of actor.takeHeld()) {
-      if (!isCancelled) this.schedule(0, actor, run, isTimer);
+    for (const task of actor.takeHeld()) {
+      if (task.isCancelled) continue;
+      // An earlier one of these tasks may yet clear a timer.
+      const run = () => task.isCancelled || task.run();
+      this.schedule(0, actor, run, task.isTimer);
     }
   }
 
