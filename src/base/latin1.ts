@@ -1,11 +1,15 @@
-/** Bytes as byte strings, quickly: V8 keeps such text at one byte a character. */
+/** Bytes as byte strings and back, quickly: V8 keeps such text at one byte a character. */
 
 import { Buffer } from "node:buffer";
+import { pooledBytes } from "./byte_pool.ts";
 
 /** Up to here it is faster to go through the bytes than to call out of JavaScript. */
 const READ_BYTES_MAX = 15;
+/** The same for writing. */
+const WRITE_BYTES_MAX = 96;
 
 const { fromCharCode } = String;
+const encoder = new TextEncoder();
 
 /** `toString` takes no offsets beyond 2 GiB on Deno, where the core's memory goes on. */
 type Slicer = Buffer & { latin1Slice(start: number, end: number): string };
@@ -41,4 +45,30 @@ export function latin1FromBytes(
       return text + fromCharCode(bytes[i], bytes[i + 1], bytes[i + 2]);
   }
   return text;
+}
+
+/** Writes the bytes of a byte string at `offset`; there must be room. */
+export function writeLatin1(
+  text: string,
+  target: Uint8Array,
+  offset: number,
+): void {
+  const { length } = text;
+  if (length <= WRITE_BYTES_MAX) {
+    for (let i = 0; i < length; i++) target[offset + i] = text.charCodeAt(i);
+  } else writeLong(text, target.subarray(offset, offset + length));
+}
+
+/** Deno has no native Latin-1 encoder. Text whose UTF-8 is no longer than itself is ASCII. */
+function writeLong(text: string, target: Uint8Array): void {
+  const { length } = text;
+  if (encoder.encodeInto(text, target).read === length) return;
+  for (let i = 0; i < length; i++) target[i] = text.charCodeAt(i);
+}
+
+/** The bytes of a byte string, in an array of {@linkcode pooledBytes}. */
+export function pooledLatin1(text: string): Uint8Array {
+  const bytes = pooledBytes(text.length);
+  writeLatin1(text, bytes, 0);
+  return bytes;
 }
