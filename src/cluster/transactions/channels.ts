@@ -1,5 +1,6 @@
 /** A node's channels to participants: one for each node, shared by all transactions. */
 
+import { TransientMap } from "../../base/transient_map.ts";
 import type { Links } from "../bus/links.ts";
 import {
   type ControlRequest,
@@ -38,7 +39,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   isLost = false;
   port!: Port<Request>;
   readonly #parts: ChannelsParts;
-  readonly #takers = new Map<number, ReplyTaker>();
+  readonly #takers = new TransientMap<number, ReplyTaker>();
   #lastNumber = 0;
 
   constructor(parts: ChannelsParts, node: string) {
@@ -62,15 +63,13 @@ export class Channel implements WireEvents<Numbered<Reply>> {
 
   onMessage({ number, message }: Numbered<Reply>): void {
     if (message.status === "wake") return this.#parts.onWake(message.text);
-    const take = this.#takers.get(number);
-    this.#takers.delete(number);
-    take?.(message);
+    this.#takers.take(number)?.(message);
   }
 
   onEnd(): void {
     if (this.isLost) return;
     this.isLost = true;
-    const takers = [...this.#takers.values()];
+    const takers = this.#takers.values();
     this.#takers.clear();
     for (const take of takers) take(undefined);
     this.#parts.onLost(this);

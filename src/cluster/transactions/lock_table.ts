@@ -198,6 +198,7 @@ export class LockTable {
   /** Lets each waiter proceed that conflicts with no holder and no earlier waiter. */
   readonly #pass = (): void => {
     this.#isPassDue = false;
+    if (this.#queue.size === 0) return this.#listener.onReleased();
     const waiters = [...this.#queue];
     this.#queue.clear();
     for (const { locks } of waiters) this.#wanted.add(locks, -1);

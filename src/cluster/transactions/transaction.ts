@@ -367,17 +367,17 @@ export class Transaction {
    * Tells the prepared participants, so that the client's next command finds every part.
    * If one does not confirm, the decider tells it again (T7d).
    */
-  #complete(decider: Branch, prepared: readonly Branch[]): Promise<void> {
+  #complete(decider: Branch, prepared: readonly Branch[]): Promise<unknown> {
     const { id } = this.#parts;
     return new Promise((resolve) => {
-      this.#interrupt = () => resolve();
+      this.#interrupt = resolve;
       let left = prepared.length;
       for (const { channel, anchor } of prepared) {
         channel!.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
-          if (reply?.status !== "committed") return resolve();
+          if (reply?.status !== "committed") return resolve(undefined);
           if (--left > 0) return;
           decider.channel!.tell("forget", id);
-          resolve();
+          resolve(undefined);
         });
       }
     });

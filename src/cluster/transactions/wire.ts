@@ -1,7 +1,6 @@
 /** Messages over a flow, each as `<length>:<bytes>`. Those of one turn leave together. */
 
-import { Buffer } from "node:buffer";
-import { latin1FromBytes } from "../../base/latin1.ts";
+import { latin1FromBytes, pooledLatin1 } from "../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "../bus/flow.ts";
 import { type Codec, CodecError, decode } from "./codec.ts";
@@ -64,7 +63,7 @@ export class Wire<Sent, Received> implements FlowEvents {
 
   #seal(): void {
     if (this.#gathered === "") return;
-    this.#unsent.push(Buffer.from(this.#gathered, "latin1"));
+    this.#unsent.push(pooledLatin1(this.#gathered));
     this.#gathered = "";
   }
 

@@ -3,11 +3,14 @@
  * votes, decides and commits (T1 and T4 to T8). `Resolver` finishes what coordinators leave.
  */
 
-import { Buffer } from "node:buffer";
 import { strict as assert } from "node:assert";
 import type { Clock } from "../../../base/interfaces.ts";
-import { latin1FromBytes } from "../../../base/latin1.ts";
+import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
+import {
+  type ReadonlyTransientMap,
+  TransientMap,
+} from "../../../base/transient_map.ts";
 import type { TransactionLedger } from "../../../persistence/mod.ts";
 import { Refusal, Retry, TOO_SLOW } from "../errors.ts";
 import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
@@ -88,7 +91,7 @@ const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
 export class Participant {
   readonly #parts: ParticipantParts;
   readonly #server: ParticipantServer;
-  readonly #branches = new Map<string, Branch>();
+  readonly #branches = new TransientMap<string, Branch>();
   /** Decisions that every participant has applied; they are removed together. */
   #finished: string[] = [];
   /** The epoch in which this node leads. */
@@ -99,7 +102,7 @@ export class Participant {
     this.#server = parts.server;
   }
 
-  get branches(): ReadonlyMap<string, Branch> {
+  get branches(): ReadonlyTransientMap<string, Branch> {
     return this.#branches;
   }
 
@@ -116,7 +119,7 @@ export class Participant {
     if (epoch === this.#epoch) return;
     this.#epoch = epoch;
     this.#finished = [];
-    for (const branch of [...this.#branches.values()]) this.#drop(branch);
+    for (const branch of this.#branches.values()) this.#drop(branch);
     if (epoch === undefined) return;
     for (const { id, anchor, slots } of this.#server.ledger.prepared.values()) {
       const branch = new Branch(id, undefined, 0);
@@ -311,7 +314,7 @@ export class Participant {
     if (decider === undefined) throw new Retry(LOCKS_LOST);
     const { id, anchor, locks: { shared, exclusive, whole } } = branch;
     const slots = whole ? "all" : [...new Set([...exclusive, ...shared])];
-    const redo = Buffer.from(branch.redo.effects || NO_EFFECTS, "latin1");
+    const redo = pooledLatin1(branch.redo.effects || NO_EFFECTS);
     ledger.prepare({ id, anchor, decider, slots, redo });
     effects.close();
     branch.state = "prepared";
@@ -394,7 +397,7 @@ export class Participant {
   #drop(branch: Branch): void {
     const { locks } = this.#parts;
     const { session, waiting } = branch;
-    this.#branches.delete(branch.id);
+    this.#branches.take(branch.id);
     if (waiting !== undefined) {
       locks.cancel(waiting.place);
       session!.reply(waiting.number, statusReply("retry", TOO_SLOW));
@@ -412,7 +415,7 @@ export class Participant {
 
   /** Drops the locks of a lost or silent coordinator, except those that are prepared (T1, T7d). */
   abandon(session: Session): void {
-    for (const branch of [...this.#branches.values()]) {
+    for (const branch of this.#branches.values()) {
       if (branch.session === session) this.#doubt(branch);
     }
   }
@@ -436,7 +439,7 @@ export class Participant {
 
   /** Enforces the bound on locks, and applies what had to wait. */
   sweep(nowMs: number): void {
-    for (const branch of [...this.#branches.values()]) {
+    for (const branch of this.#branches.values()) {
       if (branch.state === "committed") this.finish(branch.id, "committed");
       else if (nowMs > branch.untilMs) this.#doubt(branch);
     }

@@ -187,11 +187,15 @@ export class RelayedScript implements ScriptHost {
     });
   }
 
+  readonly #hold = (deliver: () => void): void => {
+    this.#scope.messages.push(deliver);
+  };
+
   /** Runs Lua until it ends or is suspended. */
   #slice({ writer }: FoundScript, run: () => void): void {
     const { core: { x }, pubsub, turns } = this.#parts;
     turns.tick();
-    pubsub.hold = (deliver) => this.#scope.messages.push(deliver);
+    pubsub.hold = this.#hold;
     try {
       this.#detached.inFrame(() =>
         this.#detached.capture(this.#client.protocol, () => {

@@ -44,7 +44,7 @@ export class Resolver {
       dueMs.set(id, atMs <= nowMs ? nowMs + PATIENCE_MS : atMs);
       return atMs <= nowMs;
     };
-    for (const { id, state } of [...participant.branches.values()]) {
+    for (const { id, state } of participant.branches.values()) {
       if (state === "in doubt" && isDue(id, nowMs)) this.#askOutcome(id);
     }
     for (const record of ledger.decided.values()) {

@@ -272,7 +272,7 @@ export class Transactions {
   };
 
   get #inDoubtCount(): number {
-    return [...this.#participant.branches.values()]
+    return this.#participant.branches.values()
       .filter(({ state }) => state === "in doubt" || state === "committed")
       .length;
   }

@@ -102,6 +102,14 @@ export class Trials {
     this.#replayer.isMaster = this.#replayer.isNoTouch = true;
   }
 
+  /**
+   * Made once: V8 allocates a function literal that is assigned to a property in the old
+   * generation, where it would keep each transaction alive until a full collection.
+   */
+  readonly #hold = (deliver: () => void): void => {
+    this.#messages.push(deliver);
+  };
+
   /** Tries commands, and adds their effects to the workspace. Throws `Refusal` and `Retry`. */
   run(
     workspace: Workspace,
@@ -112,9 +120,7 @@ export class Trials {
     const { keyspace, memoryCheck, pubsub, turns } = this.#parts;
     const isOutOfMemory = !memoryCheck.isAmple && memoryCheck.isExceeded();
     const earlier = workspace.redo.effectsFor(commands);
-    const slots = commands.some(({ slots }) => slots.length === 0)
-      ? "all"
-      : commands.flatMap(({ slots }) => slots);
+    const slots = slotsOf(commands);
     this.#register = register;
     turns.freeze(workspace.nowMs);
     // Keys expire in a trial, so that its effects say so.
@@ -122,7 +128,7 @@ export class Trials {
     try {
       return this.#logged(false, (call) => {
         this.#replay(call, earlier, true);
-        pubsub.hold = (deliver) => this.#messages.push(deliver);
+        pubsub.hold = this.#hold;
         let bytesLeft = TRANSACTION_BYTES_MAX;
         return commands.map((command) => {
           const { statement } = command;
@@ -324,6 +330,13 @@ export class Trials {
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
     return entry;
   }
+}
+
+function slotsOf(commands: readonly Command[]): readonly number[] | "all" {
+  if (commands.some(({ slots }) => slots.length === 0)) return "all";
+  return commands.length === 1
+    ? commands[0].slots
+    : commands.flatMap(({ slots }) => slots);
 }
 
 /** `SELECT` as RESP. */

@@ -2,6 +2,8 @@
 
 import { strict as assert } from "node:assert";
 
+const ZERO = 0x30;
+
 export const OK = "+OK\r\n";
 
 export function isError(reply: string): boolean {
@@ -61,10 +63,12 @@ export function readCommands(text: string): string[][] {
   const commands: string[][] = [];
   let at = 0;
   const readLength = (kind: string): number => {
-    assert(text[at] === kind, "a redo log is not RESP");
-    const end = text.indexOf("\r", at);
-    const length = Number(text.slice(at + 1, end));
-    at = end + 2;
+    if (text[at] !== kind) assert.fail("a redo log is not RESP");
+    let length = 0;
+    for (let code: number; (code = text.charCodeAt(++at)) >= ZERO;) {
+      length = length * 10 + code - ZERO;
+    }
+    at += 2;
     return length;
   };
   while (at < text.length) {
