@@ -275,7 +275,9 @@ export class TransactionPlan {
       this.slot = slot;
       this.#key = key;
     } else if (division.ownerOf(slot) !== division.ownerOf(this.slot)) {
-      return this.#span(division, crossSlot(this.#key, key));
+      if (!division.spansShards) return crossSlot(this.#key, key);
+      this.isSpanning = true;
+      return undefined;
     } else this.others.add(slot);
     return this.#checkStayer(division);
   }

@@ -6,6 +6,7 @@
  * A node's commands that it refuses, or whose session is lost, go through a `Pipeline`.
  */
 
+import { pooledBytes } from "../../base/byte_pool.ts";
 import type { ErrandParts } from "./errands.ts";
 import { errorReply } from "./joined_replies.ts";
 import { Pipeline } from "./pipeline.ts";
@@ -30,20 +31,6 @@ const LOOP_BYTES_MAX = 96;
 
 /** Replies are joined here, so that the client's output is written once. */
 const merged = new Uint8Array(64 * 1024);
-
-/** Commands are cut from shared slabs: an array of its own costs more than a command. */
-const SLAB_BYTES = 64 * 1024;
-let slab = new Uint8Array(SLAB_BYTES);
-let slabUsed = 0;
-
-function allocate(length: number): Uint8Array {
-  if (length > SLAB_BYTES / 8) return new Uint8Array(length);
-  if (slabUsed + length > SLAB_BYTES) {
-    slab = new Uint8Array(SLAB_BYTES);
-    slabUsed = 0;
-  }
-  return slab.subarray(slabUsed, slabUsed += length);
-}
 
 function copy(
   source: Uint8Array,
@@ -87,7 +74,7 @@ class Share implements SessionUser {
   constructor(readonly node: string, readonly merge: () => void) {}
 
   onReplies(bytes: Uint8Array): void {
-    const chunk = allocate(bytes.length);
+    const chunk = pooledBytes(bytes.length);
     chunk.set(bytes);
     this.chunks.push(chunk);
     this.merge();
@@ -128,20 +115,24 @@ export class Scatter {
   }
 
   add(node: string, command: ScatteredCommand): void {
-    let share = this.#shares.find((one) => one.node === node);
-    if (share === undefined) {
-      this.#shares.push(share = new Share(node, this.#merge));
-    }
+    const share = this.#shareOf(node);
     share.commands.push(command);
     share.byteCount += command.end - command.start;
     this.#order.push(share);
+  }
+
+  #shareOf(node: string): Share {
+    for (const share of this.#shares) if (share.node === node) return share;
+    const share = new Share(node, this.#merge);
+    this.#shares.push(share);
+    return share;
   }
 
   /** Copies and sends the commands. The owner hears nothing within this call. */
   start(query: Uint8Array): void {
     const { sessions, persona } = this.#parts;
     for (const share of this.#shares) {
-      const bytes = allocate(share.byteCount);
+      const bytes = pooledBytes(share.byteCount);
       let at = 0;
       for (const command of share.commands) {
         copy(command.bytes ?? query, command.start, command.end, bytes, at);
@@ -157,7 +148,7 @@ export class Scatter {
       }
       session.user = share;
       session.become(persona());
-      session.send(bytes);
+      session.sendNow(bytes);
     }
   }
 
@@ -228,7 +219,7 @@ export class Scatter {
       share.replyCount++;
       this.#next++;
     }
-    this.#write(merged.subarray(0, length));
+    if (length > 0) this.#write(merged.subarray(0, length));
   }
 
   #write(bytes: Uint8Array): void {

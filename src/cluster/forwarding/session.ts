@@ -115,6 +115,12 @@ export class Session implements FlowEvents {
     queueMicrotask(this.#sendAll);
   }
 
+  /** Sends commands that no others of this turn follow. */
+  sendNow(commands: Uint8Array): void {
+    this.#unsent.push(commands);
+    this.#sendAll();
+  }
+
   readonly #sendAll = (): void => {
     this.#isDue = false;
     if (this.#unsent.length > 1) this.#unsent = joined(this.#unsent);

@@ -8,7 +8,8 @@ const TRIM_MS = 1000;
 
 /** Sessions at one node. */
 interface Shelf {
-  readonly used: Set<Session>;
+  /** Those in use and the idle ones. */
+  readonly all: Set<Session>;
   /** Those that nobody uses, the one last used at the end. */
   readonly idle: Session[];
   /** The fewest there were since the last look. */
@@ -28,15 +29,13 @@ export class Sessions {
   /** A session, which `give` takes back; undefined while the node is out of reach: see `reach`. */
   take(node: string): Session | undefined {
     const shelf = this.#shelfOf(node);
-    const session = this.#takeIdle(shelf) ?? this.#open(node);
-    if (session !== undefined) shelf.used.add(session);
-    return session;
+    return this.#takeIdle(shelf) ?? this.#open(node, shelf);
   }
 
   #shelfOf(node: string): Shelf {
     let shelf = this.#shelves.get(node);
     if (shelf === undefined) {
-      shelf = { used: new Set(), idle: [], leastIdle: 0 };
+      shelf = { all: new Set(), idle: [], leastIdle: 0 };
       this.#shelves.set(node, shelf);
       this.#timer ??= setTimeout(this.#trim, TRIM_MS);
     }
@@ -52,11 +51,12 @@ export class Sessions {
     }
   }
 
-  #open(node: string): Session | undefined {
+  #open(node: string, shelf: Shelf): Session | undefined {
     const session = new Session(node);
     const flow = this.#links.open(node, COMMAND_FLOWS, [], session);
     if (flow === undefined) return undefined;
     session.start(flow);
+    shelf.all.add(session);
     return session;
   }
 
@@ -68,10 +68,8 @@ export class Sessions {
   /** Takes a session back on which nothing is under way. */
   give(session: Session): void {
     session.user = undefined;
-    const shelf = this.#shelfOf(session.node);
-    shelf.used.delete(session);
     if (session.isUnblocked) session.end();
-    if (!session.isOver) shelf.idle.push(session);
+    if (!session.isOver) this.#shelfOf(session.node).idle.push(session);
   }
 
   /** Nothing more is to be heard from a node: its sessions are lost. */
@@ -79,18 +77,18 @@ export class Sessions {
     const shelf = this.#shelves.get(node);
     if (shelf === undefined) return;
     this.#shelves.delete(node);
-    for (const session of [...shelf.used, ...shelf.idle]) session.lose();
+    for (const session of shelf.all) session.lose();
   }
 
   /** Ends half of those that nobody has needed since the last look. */
   readonly #trim = (): void => {
     this.#timer = undefined;
     for (const [node, shelf] of [...this.#shelves]) {
-      const { idle, used } = shelf;
-      for (const session of used) if (session.isOver) used.delete(session);
+      const { idle, all } = shelf;
       const spare = Math.ceil(Math.min(shelf.leastIdle, idle.length) / 2);
       for (const session of idle.splice(0, spare)) session.end();
-      if (idle.length + used.size === 0) this.#shelves.delete(node);
+      for (const session of all) if (session.isOver) all.delete(session);
+      if (all.size === 0) this.#shelves.delete(node);
       shelf.leastIdle = idle.length;
     }
     if (this.#shelves.size > 0) this.#timer = setTimeout(this.#trim, TRIM_MS);

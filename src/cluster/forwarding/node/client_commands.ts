@@ -1,6 +1,6 @@
 /** Commands of one client that other nodes run, and the way of their replies to it. */
 
-import { Buffer } from "node:buffer";
+import { pooledLatin1 } from "../../../base/latin1.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
 import type { Errands } from "../errands.ts";
 import { Pipeline, type PipelineParts, type Taker } from "../pipeline.ts";
@@ -202,7 +202,9 @@ export class ClientCommands implements ForwardedCommands {
     if (!this.#isReplying) port.beginReply();
     port.selectOutput();
     for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
-      const piece = bytes.subarray(start, start + PIECE_BYTES);
+      const piece = bytes.length <= PIECE_BYTES
+        ? bytes
+        : bytes.subarray(start, start + PIECE_BYTES);
       x.outputAppend(core.putBytes(piece), piece.length);
     }
     this.#isReplying = !isComplete;
@@ -214,7 +216,7 @@ export class ClientCommands implements ForwardedCommands {
     const { client: { port } } = this;
     const { core, core: { x } } = this.#parts;
     if (reply.length > PIECE_BYTES) {
-      return this.write(Buffer.from(reply, "latin1"), true);
+      return this.write(pooledLatin1(reply), true);
     }
     port.selectOutput();
     x.outputAppend(core.putText(reply), reply.length);

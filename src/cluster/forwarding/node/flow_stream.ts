@@ -1,21 +1,11 @@
 /** A flow from another node as the socket of a client that stands for one of its clients. */
 
-import type { Stream } from "../../../base/interfaces.ts";
-import { FLOW_PIECE_BYTES } from "../../../base/limits.ts";
+import type { ByteReader, Stream } from "../../../base/interfaces.ts";
+import { FLOW_PIECE_BYTES, READ_BYTES_MAX } from "../../../base/limits.ts";
 import { restWords, type WaitRest } from "../session.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 
-interface PendingRead {
-  readonly bytes: Uint8Array;
-  readonly resolve: (count: number) => void;
-}
-
-interface PendingWrite {
-  /** A copy: the memory that the bytes were in may move meanwhile. */
-  readonly bytes: Uint8Array;
-  readonly resolve: (count: number) => void;
-  readonly reject: (error: Error) => void;
-}
+const NOTHING = new Uint8Array(0);
 
 /** See the top of the file. */
 export class FlowStream implements Stream, FlowEvents {
@@ -33,8 +23,10 @@ export class FlowStream implements Stream, FlowEvents {
   readonly #flow: Flow;
   /** Pieces that have not been read. */
   readonly #unread: Uint8Array[] = [];
-  #read: PendingRead | undefined = undefined;
-  #write: PendingWrite | undefined = undefined;
+  #reader: ByteReader | undefined = undefined;
+  #readBytesMax = 0;
+  /** The callback of a `send` that has found no room. */
+  #onRoom: ((count: number) => void) | undefined = undefined;
 
   constructor(flow: Flow, remoteAddress: string) {
     this.#flow = flow;
@@ -43,36 +35,68 @@ export class FlowStream implements Stream, FlowEvents {
 
   // -------------------------------------------------------------------- Stream
 
-  read(bytes: Uint8Array): Promise<number> {
-    const [piece] = this.#unread;
-    if (piece === undefined) {
-      if (this.#flow.isEnded) return Promise.resolve(0);
-      return new Promise((resolve) => this.#read = { bytes, resolve });
+  receive(reader: ByteReader, bytesMax: number = READ_BYTES_MAX): void {
+    this.#reader = reader;
+    this.#readBytesMax = bytesMax;
+    if (this.#unread.length > 0 || this.#flow.isEnded) {
+      queueMicrotask(this.#deliverUnread);
     }
-    const count = this.#give(piece, bytes);
-    if (count === piece.length) this.#unread.shift();
-    else this.#unread[0] = piece.subarray(count);
-    return Promise.resolve(count);
   }
 
-  /** Copies what there is room for; that is in the other node's way no more. */
-  #give(piece: Uint8Array, bytes: Uint8Array): number {
-    const given = piece.length > bytes.length
-      ? piece.subarray(0, bytes.length)
-      : piece;
-    bytes.set(given);
-    this.#flow.taken(given.length);
-    return given.length;
+  readonly #deliverUnread = (): void => {
+    if (this.#reader === undefined) return;
+    const piece = this.#unread.shift();
+    if (piece !== undefined) this.#deliver(piece);
+    else if (this.#flow.isEnded) this.#deliver(NOTHING);
+  };
+
+  #deliver(piece: Uint8Array): void {
+    const reader = this.#reader!;
+    this.#reader = undefined;
+    if (piece.length > this.#readBytesMax) {
+      this.#unread.unshift(piece.slice(this.#readBytesMax));
+      piece = piece.subarray(0, this.#readBytesMax);
+    }
+    this.#flow.taken(piece.length);
+    reader.take(piece, 0, piece.length);
   }
 
-  write(bytes: Uint8Array): Promise<number> {
-    if (this.#flow.isEnded) return Promise.reject(new Error("Broken pipe"));
-    const sent = this.#flow.offer(bytes);
-    if (sent > 0) return Promise.resolve(sent);
-    const copy = bytes.slice(0, FLOW_PIECE_BYTES);
-    return new Promise((resolve, reject) =>
-      this.#write = { bytes: copy, resolve, reject }
-    );
+  send(
+    source: Uint8Array,
+    start: number,
+    count: number,
+    done: (count: number) => void,
+  ): void {
+    const flow = this.#flow;
+    // The reader learns of the failure, as the end of the stream.
+    if (flow.isEnded) this.#unread.length = 0;
+    const sent = flow.isEnded
+      ? count
+      : flow.offer(source.subarray(start, start + count));
+    if (sent > 0) queueMicrotask(() => done(sent));
+    else this.#onRoom = done;
+  }
+
+  read(bytes: Uint8Array): Promise<number> {
+    return new Promise((resolve) => {
+      const take = (piece: Uint8Array): void => {
+        bytes.set(piece);
+        resolve(piece.length);
+      };
+      this.receive({ take }, bytes.length);
+    });
+  }
+
+  async write(bytes: Uint8Array): Promise<number> {
+    // The memory that the bytes are in may move during a wait.
+    const piece = bytes.slice(0, FLOW_PIECE_BYTES);
+    while (!this.#flow.isEnded) {
+      const sent = await new Promise<number>((resolve) =>
+        this.send(piece, 0, piece.length, resolve)
+      );
+      if (sent > 0) return sent;
+    }
+    throw new Error("Broken pipe");
   }
 
   close(): void {
@@ -85,24 +109,16 @@ export class FlowStream implements Stream, FlowEvents {
   // ---------------------------------------------------------------- FlowEvents
 
   onData(bytes: Uint8Array): void {
-    const read = this.#read;
-    if (read === undefined) {
+    if (bytes.length === 0) return;
+    if (this.#reader === undefined || this.#unread.length > 0) {
       this.#unread.push(bytes.slice());
-      return;
-    }
-    this.#read = undefined;
-    const count = this.#give(bytes, read.bytes);
-    if (count < bytes.length) this.#unread.push(bytes.slice(count));
-    read.resolve(count);
+    } else this.#deliver(bytes);
   }
 
   onRoom(): void {
-    const write = this.#write;
-    if (write === undefined) return;
-    const sent = this.#flow.offer(write.bytes);
-    if (sent === 0) return;
-    this.#write = undefined;
-    write.resolve(sent);
+    const done = this.#onRoom;
+    this.#onRoom = undefined;
+    if (done !== undefined) queueMicrotask(() => done(0));
   }
 
   onEnd(): void {
@@ -111,9 +127,7 @@ export class FlowStream implements Stream, FlowEvents {
 
   /** Nobody waits for a flow that has ended. */
   #release(): void {
-    this.#read?.resolve(0);
-    this.#read = undefined;
-    this.#write?.reject(new Error("Broken pipe"));
-    this.#write = undefined;
+    queueMicrotask(this.#deliverUnread);
+    this.onRoom();
   }
 }

@@ -1,5 +1,6 @@
 /** The command in the current frame, for plans and for other nodes. */
 
+import { pooledBytes } from "../../../base/byte_pool.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
 import { elementsOf } from "../reply_scanner.ts";
@@ -119,7 +120,7 @@ export function frameBytes({ x, u8 }: Core): Uint8Array | undefined {
   for (let i = 0; i < count; i++) {
     bytesMax += HEADER_BYTES_MAX + (x.argLength(i) >>> 0);
   }
-  const bytes = orUndefined(() => new Uint8Array(bytesMax));
+  const bytes = orUndefined(() => pooledBytes(bytesMax));
   if (bytes === undefined) return undefined;
   let at = writeHeader(bytes, 0, ARRAY, count);
   for (let i = 0; i < count; i++) {

@@ -1,8 +1,7 @@
 /** Hands a client's command or EXEC to a cross-shard transaction, and its reply to the client. */
 
-import { Buffer } from "node:buffer";
 import type { Clock } from "../../../base/interfaces.ts";
-import { latin1FromBytes } from "../../../base/latin1.ts";
+import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import { AT_WORK, type Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
@@ -159,7 +158,7 @@ export class Spanning {
       ? start(readCommands(latin1FromBytes(bytes)))
       : failed(problem);
     try {
-      return Buffer.from(await running.reply, "latin1");
+      return pooledLatin1(await running.reply);
     } finally {
       state.running = undefined;
     }
