@@ -1,6 +1,6 @@
 /** Rounds in which several sides are measured one after the other. */
 
-import { median } from "./_statistics.ts";
+import { median, medianInterval } from "./_statistics.ts";
 
 /** All sides, the one that goes first changing from round to round. */
 export function inTurn<Side>(
@@ -23,6 +23,19 @@ export class Medians {
     if (rounds === undefined) this.#rounds.set(side, [figures]);
     else rounds.push(figures);
     console.log(`  ${side} ${line(figures)}`);
+  }
+
+  /** Prints the medians of two sides' ratios within each round, if both were measured. */
+  printRatios(side: string, reference: string): void {
+    const ours = this.#rounds.get(side);
+    const theirs = this.#rounds.get(reference);
+    if (ours === undefined || theirs === undefined) return;
+    const texts = Object.keys(ours[0]).map((name) => {
+      const ratios = ours.map((round, at) => round[name] / theirs[at][name]);
+      const interval = medianInterval(ratios).map((one) => one.toFixed(2));
+      return `${name} ${median(ratios).toFixed(2)} (${interval.join(" to ")})`;
+    });
+    console.log(`${side} / ${reference}: ${texts.join(", ")}`);
   }
 
   print(): void {

@@ -10,6 +10,17 @@ export function median(values: readonly number[]): number {
     : (sorted[middle - 1] + sorted[middle]) / 2;
 }
 
+/** A distribution-free 95 % confidence interval of the median, from order statistics. */
+export function medianInterval(values: readonly number[]): [number, number] {
+  const sorted = values.toSorted((a, b) => a - b);
+  const { length } = sorted;
+  const outside = Math.max(
+    0,
+    Math.floor((length - 1.96 * length ** 0.5) / 2) - 1,
+  );
+  return [sorted[outside], sorted[length - 1 - outside]];
+}
+
 /** The value that this share (0 to 1) of the sorted values does not exceed. */
 export function percentile(sorted: readonly number[], share: number): number {
   if (sorted.length === 0) return NaN;

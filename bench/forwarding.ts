@@ -10,28 +10,33 @@
  * `--baseline` names the `bin/aikv-server` of another build, whose cluster gets the loads
  * that stay in one shard. `--peer` adds three Redis servers, used directly and through
  * twemproxy (`nutcracker`).
+ *
+ * Rounds are short and many, so that both sides of a ratio meet the same machine. Ratios are
+ * printed with their 95 % confidence intervals.
  */
 
 import { parseArgs } from "node:util";
+import { SeededRandom } from "../tests/_support/random.ts";
 import { slotOfKey } from "../tests/_support/slots.ts";
 import { formCluster, nodeOfSlot } from "./_cluster.ts";
 import { commandText, Load } from "./_load.ts";
 import { BenchServer, DEFAULT_SERVER } from "./_process.ts";
-import { inTurn, Medians } from "./_rounds.ts";
+import { Medians } from "./_rounds.ts";
 import { type Endpoint, startTwemproxy } from "./_twemproxy.ts";
 
 const NODES = 3;
 const CLIENTS = 48;
 const KEYS = 100_000;
 const TURNS_A_BURST = 10;
-const WARM_UP_SECONDS = 2;
+/** V8 optimizes a function after so many calls, so slow loads take longer to warm up. */
+const WARM_UP_TURNS = 1000;
 const SCRIPT = "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])";
 
 const text = { type: "string" } as const;
 const { values } = parseArgs({
   options: {
-    rounds: { ...text, default: "5" },
-    seconds: { ...text, default: "1" },
+    rounds: { ...text, default: "41" },
+    seconds: { ...text, default: "0.25" },
     only: { ...text, default: "" },
     baseline: text,
     peer: text,
@@ -207,12 +212,24 @@ if (values.baseline) {
   sides.push(...await clusterSides(stack, values.baseline, true));
 }
 if (values.peer) sides.push(...await peerSides(stack, values.peer));
-for (const side of sides) await measure(side, WARM_UP_SECONDS);
-sides.sort((one, other) => one.name.localeCompare(other.name));
+for (let turns = 0; turns < WARM_UP_TURNS; turns += TURNS_A_BURST) {
+  for (const { loads } of sides) {
+    await Promise.all(loads.map((load) => load.run(TURNS_A_BURST)));
+  }
+}
+const random = new SeededRandom(1);
 const medians = new Medians();
 for (let round = 0; round < Number(values.rounds); round++) {
-  for (const side of inTurn(sides, round)) {
+  // A side's speed depends on which one ran before it.
+  for (const side of random.shuffle(sides)) {
     medians.add(side.name, await measure(side, Number(values.seconds)));
   }
 }
 medians.print();
+for (const { name } of sides) {
+  const reference = name.replace("two shards", "one shard")
+    .replace(/all shards|one other shard/, "direct")
+    .replace("twemproxy", "Redis");
+  if (reference !== name) medians.printRatios(name, reference);
+  medians.printRatios(name, `${name} (baseline)`);
+}
