@@ -317,7 +317,11 @@ export class Dispatcher {
    * or goes on waiting. False if it was not run, and comes again at once.
    */
   executeWoken(client: Client, entry: CommandEntry): boolean {
+    // It is routed again, and ASKING still applies to it, but not to the next command.
+    const { asking } = client;
+    if (asking === "now") client.asking = "next";
     const reason = this.#parts.refusals.forWoken(client, entry);
+    client.asking = asking;
     if (reason === ELSEWHERE) {
       let isKept = false;
       const add = () => {
