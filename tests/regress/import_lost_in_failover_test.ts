@@ -146,3 +146,21 @@ test(
     await untilServed(world, target);
   },
 );
+
+test(
+  "a restarted master that has been replaced drops the import that it was given",
+  async (world, { target, heir }) => {
+    await world.run(2_000);
+    target.kill();
+    await untilLeads(world, heir);
+    for (const { machine } of [heir, world.store]) {
+      world.network.separate(target.machine, machine);
+    }
+    await target.start();
+    await assert.rejects(target.call(...IMPORT), /did not confirm/);
+    world.network.heal();
+    await untilInSync(world, heir, 2);
+    const status = await target.call("CLUSTER", "MIGRATION", "STATUS", "ALL");
+    assert.match(String(status), /failed.*no longer the master/);
+  },
+);

@@ -9,7 +9,12 @@ import type { Logs } from "../../../monitoring/log/log.ts";
 import { inTime } from "../../metadata_store/confirmation.ts";
 import { parseRanges, rangesText } from "../../topology/slots.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
-import { type MoveTasks, rangesOf, slotsOf } from "./move_tasks.ts";
+import {
+  type MoveTasks,
+  NO_LONGER_MASTER,
+  rangesOf,
+  slotsOf,
+} from "./move_tasks.ts";
 import type { StoreMirror } from "../../metadata_store/store_mirror.ts";
 import { StoredOrders } from "./stored_orders.ts";
 
@@ -143,6 +148,14 @@ export class MoveOrders {
     this.#stored.abandon();
   }
 
+  /** A master that has restarted takes orders before it leads, and may lose the election. */
+  #failAll(): void {
+    for (const move of this.#orders.keys()) {
+      this.#parts.tasks.become(move, "failed", NO_LONGER_MASTER);
+    }
+    this.#orders.clear();
+  }
+
   /** Continues the orders of former leaders, and repairs a store that was wiped or restored. */
   #reconcile(): void {
     const { tasks, view } = this.#parts;
@@ -197,6 +210,7 @@ export class MoveOrders {
 
   /** To be called when the node's view of the cluster is another one. */
   follow(): void {
+    if (!this.#parts.view().isMaster) return this.#failAll();
     if (this.#isCurrent) this.#reconcile();
     for (const wish of this.#orders.values()) {
       const owner = this.#ownerOf(wish);

@@ -38,6 +38,10 @@ export type NewMove = Pick<
   "id" | "direction" | "ranges" | "source" | "target"
 >;
 
+/** The problem of the migrations that a replaced master had. */
+export const NO_LONGER_MASTER =
+  "this node is no longer the master of its shard";
+
 const ENDED: readonly MoveState[] = ["moved", "cancelled", "failed"];
 
 export const hasEnded = ({ state }: MoveTask) => ENDED.includes(state);
@@ -123,11 +127,7 @@ export class MoveTasks {
       case "stepped down":
         for (const task of this.#tasks.values()) {
           if (hasEnded(task)) continue;
-          this.become(
-            task.id,
-            "failed",
-            "this node is no longer the master of its shard",
-          );
+          this.become(task.id, "failed", NO_LONGER_MASTER);
         }
         return;
     }
