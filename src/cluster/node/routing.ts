@@ -169,7 +169,8 @@ export class Routing {
     else if (client.inMulti) this.#addQueue(client, keys);
     const slots = keys.map(({ slot }) => slot);
     const isCheck = client.origin !== undefined && isWatchCheck(client.queue);
-    if (places !== QUEUED || isCheck) return slots;
+    // An EXEC that is certain to fail has queued nothing, so it may be that check too.
+    if (places !== QUEUED || isCheck || client.isDirtyCas) return slots;
     const { core } = this.#parts;
     for (const { key } of client.watched) {
       slots.push(core.x.keySlot(core.putText(key), key.length));
