@@ -107,6 +107,8 @@ export class Keyspace {
   isExpiredByWrites = false;
   /** While set, listeners hear of nothing: keys come from where that has been told. */
   isQuiet = false;
+  /** The class of the event that listeners are being told of. */
+  reportedClass: EventClass | undefined = undefined;
   /** Set by `lazyfree-lazy-expire`: how removals of expired keys propagate. */
   lazyExpire = false;
   /** Memory of the replication backlog, and of search indexes. */
@@ -196,9 +198,13 @@ export class Keyspace {
   ): void {
     if (this.#listeners.size === 0 || this.isQuiet) return;
     const key = this.core.text(keyPtr, keyLength);
-    for (const listener of this.#listeners) {
-      listener.event(eventClass, event, db, key, fields);
-    }
+    this.#report(eventClass, event, db, key, fields);
+  }
+
+  #report(...event: Parameters<EventListener["event"]>): void {
+    this.reportedClass = event[0];
+    for (const listener of this.#listeners) listener.event(...event);
+    this.reportedClass = undefined;
   }
 
   /** The type that `notifyReplaced` is to be told, before the entry (0: none) is replaced. */
@@ -353,9 +359,7 @@ export class Keyspace {
       throw new OutOfMemory();
     }
     this.onDrop(true);
-    for (const listener of this.#listeners) {
-      listener.event(event, event, db, key, NO_FIELDS);
-    }
+    this.#report(event, event, db, key, NO_FIELDS);
   }
 
   /**

@@ -4,6 +4,15 @@
  * grouped by union-find over their slots, which spares it the effects on other slots.
  */
 
+import type { EventClass } from "../../keyspace/mod.ts";
+
+/** A message that waits for the end of its transaction. */
+export interface HeldMessage {
+  /** Undefined unless it is a keyspace notification. */
+  readonly eventClass: EventClass | undefined;
+  deliver(): void;
+}
+
 /** The outcome of one command's trial. */
 export interface RedoEntry {
   readonly round: number;
@@ -11,8 +20,8 @@ export interface RedoEntry {
   readonly slots: readonly number[];
   /** RESP commands that begin with SELECT; empty if nothing changed. */
   readonly effects: string;
-  /** Deliver the messages that it has published, notifications included. */
-  readonly messages: readonly (() => void)[];
+  /** The messages that it has published, notifications included. */
+  readonly messages: readonly HeldMessage[];
 }
 
 /** Slots whose effects depend on each other, with those effects in order. */
@@ -75,10 +84,12 @@ export class RedoLog {
     return effects;
   }
 
-  /** Delivers the messages, in order. */
-  deliver(): void {
+  /** Delivers the messages, in order, or only the notifications of one class. */
+  deliver(only?: EventClass): void {
     for (const { messages } of this.#entries) {
-      for (const message of messages) message();
+      for (const { eventClass, deliver } of messages) {
+        if (only === undefined || eventClass === only) deliver();
+      }
     }
   }
 }

@@ -308,7 +308,8 @@ export class Participant {
     this.#need(branch.hasWrites);
     if (!branch.hasWrites) {
       this.#drop(branch);
-      branch.redo.deliver();
+      // Keys that expired in its trials still exist, and are reported when they are deleted.
+      branch.redo.deliver("keymiss");
       return "released";
     }
     if (decider === undefined) throw new Retry(LOCKS_LOST);

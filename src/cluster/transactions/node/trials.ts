@@ -39,7 +39,7 @@ import {
   type Statement,
   type Wait,
 } from "../messages.ts";
-import type { RedoLog } from "../redo_log.ts";
+import type { HeldMessage, RedoLog } from "../redo_log.ts";
 import { isError, lineOf, readCommands } from "../statements/resp.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
@@ -81,7 +81,7 @@ export class Trials {
   readonly #client: Client;
   /** Replays effects, with the headroom that a master's writes have. */
   readonly #replayer: Client;
-  #messages: (() => void)[] = [];
+  #messages: HeldMessage[] = [];
   #wait: Wait | undefined = undefined;
   #register: KeyRegistrar = () => {};
 
@@ -107,7 +107,8 @@ export class Trials {
    * generation, where it would keep each transaction alive until a full collection.
    */
   readonly #hold = (deliver: () => void): void => {
-    this.#messages.push(deliver);
+    const eventClass = this.#parts.keyspace.reportedClass;
+    this.#messages.push({ eventClass, deliver });
   };
 
   /** Tries commands, and adds their effects to the workspace. Throws `Refusal` and `Retry`. */
@@ -270,7 +271,9 @@ export class Trials {
     const isDiscarded = (statement.flags & DISCARD) !== 0;
     const bytesMax = TRANSACTION_BYTES_MAX - workspace.redo.effects.length;
     const effects = isDiscarded ? "" : this.#effectsFrom(first, bytesMax);
-    const messages = this.#messages;
+    const messages = isDiscarded
+      ? this.#messages.filter(({ eventClass }) => eventClass !== "expired")
+      : this.#messages;
     if (effects === "" && messages.length === 0) return;
     workspace.mayHaveWritten ||= (entry.flagBits & CHANGES) !== 0;
     workspace.redo.add({ round, slots, effects, messages });
