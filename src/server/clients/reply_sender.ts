@@ -114,7 +114,9 @@ export class ReplySender implements HeldConnection, PushTarget {
   }
 
   holdUntil(until: Promise<void>): void {
-    this.#isHeld = true;
+    // Only the gate may release replies that already wait there.
+    if (this.#isHeld && this.#holdCount === 0) return;
+    this.#isHeld = this.#hasNewer = true;
     this.#holdCount++;
     until.then(() => {
       if (--this.#holdCount === 0) this.release();
@@ -124,6 +126,7 @@ export class ReplySender implements HeldConnection, PushTarget {
   flush(): void {
     if (this.#isHeld) {
       this.#hasNewer = true;
+      if (this.#holdCount > 0) this.closeIfDiscarded();
       return;
     }
     const { replyGate } = this.#parts;
@@ -133,6 +136,18 @@ export class ReplySender implements HeldConnection, PushTarget {
       return;
     }
     this.#flushNow();
+  }
+
+  /** Replies that are not flushed in their turn must be discarded with those at the gate (R12). */
+  closeIfDiscarded(): void {
+    const { replyGate } = this.#parts;
+    if (!this.client.knowsData || !this.hasUnsentReplies) return;
+    if (replyGate.isOpen) return;
+    replyGate.add({
+      awaited: { offset: 0, ms: 0 },
+      release: () => {},
+      close: () => this.close(),
+    });
   }
 
   #flushNow(): void {
