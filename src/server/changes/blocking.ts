@@ -63,8 +63,11 @@ export interface KeyWatcher {
   readonly consumes: boolean;
   /** The key has changed since the client last looked at it. */
   hasNews: boolean;
-  /** Has the client look again; false if it must wait for an earlier one's turn to end. */
-  wake(): boolean;
+  /**
+   * Has the client look again; false if it must wait for an earlier one's turn to end.
+   * @param writer the client whose command has just ended, if there is one
+   */
+  wake(writer: Client | undefined): boolean;
 }
 
 /** A client that waits. */
@@ -309,12 +312,12 @@ export class BlockedKeys implements Blocking, TouchedListener {
     while (this.#ready.size > 0) {
       const ready = this.#ready;
       this.#ready = new Set();
-      for (const name of ready) this.#serveKey(name);
+      for (const name of ready) this.#serveKey(name, current);
     }
     if (current !== undefined && !current.isClosed) current.port.selectOutput();
   }
 
-  #serveKey(name: string): void {
+  #serveKey(name: string, current: Client | undefined): void {
     const waiting = this.#waiting.get(name);
     const hasChanged = this.#changed.delete(name);
     if (waiting === undefined) return;
@@ -329,7 +332,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
         touched.drain();
       } else if (one.hasNews ||= hasChanged) {
         if (isReserved && one.consumes || !this.#mayServe(name, one)) continue;
-        one.hasNews = !one.wake();
+        one.hasNews = !one.wake(current);
         isReserved ||= one.hasNews;
       }
     }

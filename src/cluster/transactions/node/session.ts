@@ -1,11 +1,13 @@
 /** A participant's end of a channel, with the blocked clients that have come through it. */
 
+import type { Client } from "../../../commands/client.ts";
 import type { BlockOptions } from "../../../commands/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
 import type { HeldConnection } from "../../../server/clients/connection_parts.ts";
 import type { Port } from "../channels.ts";
 import { type Reply, statusReply } from "../messages.ts";
 import type { SlotGuard } from "./slot_guard.ts";
+import type { KeyUse } from "./trials.ts";
 
 /** Parts of the server that a session uses. */
 export interface SessionParts {
@@ -36,6 +38,13 @@ export function whenCommitted(
 /** A woken client that has not come for its element in this time loses its reservation. */
 const RESERVATION_MS = 200;
 
+/** The slots that are kept for a woken client. */
+interface Reservation {
+  readonly slots: number[];
+  readonly untilMs: number;
+  readonly onEnd: (() => void)[];
+}
+
 /** One key of a client that is blocked on another node. */
 interface WatchedKey extends KeyWatcher {
   readonly db: number;
@@ -62,7 +71,7 @@ export class Session {
   /** By waiter and `db:key`. */
   readonly #watched = new Map<string, Map<string, WatchedKey>>();
   /** The reserved slots by waiter, in the order in which they were woken. */
-  readonly #reserved = new Map<string, { slots: number[]; untilMs: number }>();
+  readonly #reserved = new Map<string, Reservation>();
 
   constructor(parts: SessionParts, owner: SessionOwner, node: string) {
     this.node = node;
@@ -105,7 +114,7 @@ export class Session {
     db: number,
     key: string,
     { type, wakeOnDelete, isReady }: BlockOptions,
-    consumes: boolean,
+    use: KeyUse,
   ): void {
     const keys = this.#watched.get(waiter) ?? new Map<string, WatchedKey>();
     this.#watched.set(waiter, keys);
@@ -114,8 +123,14 @@ export class Session {
       known.hasNews = false;
       return;
     }
-    const wake = (): boolean => {
+    const consumes = use !== "read";
+    const wake = (writer: Client | undefined): boolean => {
       if (consumes && !this.#reserve(waiter, key)) return false;
+      if (use === "move") {
+        // No reservation covers the destination, where the writer may look next.
+        const { onEnd } = this.#reserved.get(waiter)!;
+        writer?.port.holdReplies(new Promise((resolve) => onEnd.push(resolve)));
+      }
       this.reply(0, statusReply("wake", waiter));
       return true;
     };
@@ -139,16 +154,17 @@ export class Session {
     if (!this.#owner.guard.reserve(slot)) return false;
     const untilMs = this.#parts.clock.monotonicMs() + RESERVATION_MS;
     if (own !== undefined) own.slots.push(slot);
-    else this.#reserved.set(waiter, { slots: [slot], untilMs });
+    else this.#reserved.set(waiter, { slots: [slot], untilMs, onEnd: [] });
     this.#owner.onChange();
     return true;
   }
 
   /** Ends a waiter's reservations. */
   rest(waiter: string): void {
-    const slots = this.#reserved.get(waiter)?.slots ?? [];
+    const { slots = [], onEnd = [] } = this.#reserved.get(waiter) ?? {};
     this.#reserved.delete(waiter);
     for (const slot of slots) this.#owner.guard.unreserve(slot);
+    for (const resolve of onEnd) resolve();
   }
 
   unwait(waiter: string): void {

@@ -65,12 +65,15 @@ export interface Workspace {
   mayHaveWritten: boolean;
 }
 
+/** A blocking command reads an element, pops it, or moves it to another key. */
+export type KeyUse = "read" | "pop" | "move";
+
 /** Registers a transaction's waiter for a key. */
 export type KeyRegistrar = (
   db: number,
   key: string,
   options: BlockOptions,
-  consumes: boolean,
+  use: KeyUse,
 ) => void;
 
 /** See the top of the file. */
@@ -246,7 +249,9 @@ export class Trials {
   #block(options: BlockOptions): void {
     const { call } = this.#parts.executor;
     const { timeoutMs, againMs } = options;
-    const consumes = (call.entry.flagBits & FLAG_BITS.write) !== 0;
+    const { flagBits, spec } = call.entry;
+    const removal = spec.keys?.length === 2 ? "move" : "pop";
+    const use = (flagBits & FLAG_BITS.write) === 0 ? "read" : removal;
     this.#wait = {
       timeoutMs: Math.min(timeoutMs, Number.MAX_SAFE_INTEGER),
       againMs: againMs === undefined
@@ -255,7 +260,7 @@ export class Trials {
       lastArgument: call.argText(call.argc - 1),
     };
     for (const index of options.keys) {
-      this.#register(call.db, call.argText(index), options, consumes);
+      this.#register(call.db, call.argText(index), options, use);
     }
     options.onTimeout(call.reply);
   }

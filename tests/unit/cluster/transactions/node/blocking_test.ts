@@ -127,3 +127,17 @@ for (const way of ["moveAtOnce", "move"]) {
     },
   );
 }
+
+spanning(
+  "a push is answered after the blocked move that it has woken",
+  async ({ world, servers, keys: [, b, c], client }) => {
+    world.network.setQuality(servers[0].machine, servers[1].machine, {
+      latencyMs: 10,
+    });
+    client.post("BLMOVE", b, c, "LEFT", "LEFT", 0);
+    await world.run(500);
+    await servers[1].call("RPUSH", b, "x");
+    assert.deepEqual(await servers[2].call("LRANGE", c, 0, -1), ["x"]);
+    assert.equal(await client.reply(), "x");
+  },
+);
