@@ -330,7 +330,8 @@ export class BlockedKeys implements Blocking, TouchedListener {
         if (!one.isDue && !this.#mayServe(name, one)) continue;
         this.#wake(one, name);
         touched.drain();
-      } else if (one.hasNews ||= hasChanged) {
+      } else if (one.hasNews || hasChanged) {
+        one.hasNews = true;
         if (isReserved && one.consumes || !this.#mayServe(name, one)) continue;
         one.hasNews = !one.wake(current);
         isReserved ||= one.hasNews;
