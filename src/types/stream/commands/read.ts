@@ -285,7 +285,7 @@ function waitOrReplyNull(
     timeoutMs,
     onTimeout: (reply) => reply.nullArray(),
     wakeOnDelete: isGroup,
-    isReady: isGroup && againMs === undefined
+    isReady: isGroup && againMs === undefined && call.client.trial !== undefined
       ? groupReadiness(call.core, call.argText(options.groupIndex))
       : undefined,
     againMs,
