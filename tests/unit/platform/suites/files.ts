@@ -123,12 +123,13 @@ function locksAndNames(testInDirectory: TestInDirectory): void {
     async (files, directory) => {
       const path = `${directory}/LOCK`;
       const file = files.open(path, { mode: "append" });
-      const child = spawn("flock", [path, "-c", "echo locked; sleep 60"]);
+      // One process only: a child of it would inherit the lock and survive the kill.
+      const script = "echo locked; exec sleep 60";
+      const child = spawn("flock", ["--no-fork", path, "sh", "-c", script]);
       await once(child.stdout, "data");
       assert.equal(file.tryLock(), false);
-      // The shell has the file, too: all of them are to go.
-      spawn("pkill", ["-KILL", "-P", String(child.pid)]);
-      await once(child, "close");
+      child.kill("SIGKILL");
+      assert.deepEqual(await once(child, "close"), [null, "SIGKILL"]);
       assert.equal(file.tryLock(), true);
       file.close();
     },
