@@ -216,6 +216,11 @@ export class Effects {
     return this.#transactionDepth > 0;
   }
 
+  /** Whether effects are recorded that `offset` does not count yet. */
+  get hasOpenBatch(): boolean {
+    return this.#core.x.effectsCount() !== 0;
+  }
+
   /** From here to `endTransaction` everything belongs to one batch. */
   beginTransaction(): void {
     this.#transactionDepth++;

@@ -52,6 +52,7 @@ import { RetainedMemory } from "./clients/retained_memory.ts";
 import { Registry } from "./clients/registry.ts";
 import { Replies } from "./clients/replies.ts";
 import { SendBuffers } from "./clients/send_buffers.ts";
+import { UnflushedReplies } from "./clients/unflushed_replies.ts";
 import { followConfiguration } from "./configuration.ts";
 import { MemoryRelease } from "./memory_release.ts";
 import { TransactionLedger } from "../persistence/mod.ts";
@@ -238,7 +239,11 @@ export class Server implements Services, ServerFigures {
     this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
     this.effects = new Effects(core);
     this.ledger = new TransactionLedger(core, this.effects);
-    this.replyGate = new ReplyGate(this.effects, clock);
+    this.replyGate = new ReplyGate(
+      this.effects,
+      clock,
+      new UnflushedReplies(this),
+    );
     const { databases } = config.values;
     this.keyspace = new Keyspace(core, this.effects, databases, TYPE_TABLE);
     this.localExpiries = new LocalExpiries(core, this.keyspace);

@@ -12,19 +12,24 @@
 import { strict as assert } from "node:assert";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Confirmer, TimedConfirmations } from "../../effects/mod.ts";
-import type { HeldConnection } from "../../server/clients/connection_parts.ts";
+import type {
+  CommitWaits,
+  HeldConnection,
+} from "../../server/clients/connection_parts.ts";
+import type { UnflushedReplies } from "../../server/clients/unflushed_replies.ts";
 
 /** So many do not wait for the others whose turns are due, if that can be helped. */
 const HURRY_MIN = 8;
 
 /** See the top of the file. */
-export class ReplyGate implements TimedConfirmations {
+export class ReplyGate implements TimedConfirmations, CommitWaits {
   /** Position up to which replies may go. */
   #confirmed = Infinity;
   /** Time on the monotonic clock, milliseconds, before which they are executed. */
   #untilMs = Infinity;
   readonly #stream: { readonly offset: number };
   readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #unflushed: UnflushedReplies;
   readonly #confirmers = new Set<GateConfirmer>();
   /** Connections in the order in which they came, and so of their positions. */
   #held: HeldConnection[] = [];
@@ -36,9 +41,11 @@ export class ReplyGate implements TimedConfirmations {
   constructor(
     stream: { readonly offset: number },
     clock: Pick<Clock, "monotonicMs">,
+    unflushed: UnflushedReplies,
   ) {
     this.#stream = stream;
     this.#clock = clock;
+    this.#unflushed = unflushed;
   }
 
   /** Whether replies may leave at once. */
@@ -76,7 +83,18 @@ export class ReplyGate implements TimedConfirmations {
     this.#held.push(connection);
   }
 
+  whenCommitted(release: () => void, close: () => void): void {
+    if (this.isOpen) release();
+    else this.add({ awaited: { offset: 0, ms: 0 }, release, close });
+  }
+
+  #registerUnflushed(): void {
+    if (!this.isOpen) this.#unflushed.register();
+  }
+
   limit(untilMs: number): void {
+    // Without a lease the clock is not read, and a stale read would pass unnoticed.
+    if (untilMs === -Infinity && this.#isTimed) this.#registerUnflushed();
     this.#untilMs = untilMs;
     this.#release();
   }
@@ -95,6 +113,7 @@ export class ReplyGate implements TimedConfirmations {
    * and their replies with them: what these tell of is not going to be safe.
    */
   discard(safeOffset: number): void {
+    this.#registerUnflushed();
     const isSafe = ({ awaited }: HeldConnection) =>
       awaited.offset <= safeOffset && this.#isInTime(awaited.ms);
     const held = this.#held;
@@ -122,6 +141,13 @@ export class ReplyGate implements TimedConfirmations {
   remove(confirmer: GateConfirmer): void {
     this.#confirmers.delete(confirmer);
     queueMicrotask(() => this.#update());
+  }
+
+  /** Called by a confirmer that leaves what it has not confirmed unsafe. */
+  abandon(confirmer: GateConfirmer): void {
+    this.#unflushed.discardOpenBatch();
+    this.discard(confirmer.offset);
+    this.remove(confirmer);
   }
 
   #update(): void {
@@ -184,7 +210,6 @@ class GateConfirmer implements Confirmer {
   }
 
   abandon(): void {
-    this.#gate.discard(this.offset);
-    this.leave();
+    this.#gate.abandon(this);
   }
 }

@@ -260,7 +260,7 @@ export class CommandLoop implements InputTaker {
     else if (!client.forwarded?.gathersReplies) {
       this.#sender.flush();
       parts.replyGate.hurryIfMany();
-    } else this.#sender.closeIfDiscarded();
+    }
     if (this.#sender.isStalled) this.#sender.resumeSoon();
     parts.clientEviction.afterTurn(client);
   }

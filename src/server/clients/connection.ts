@@ -103,6 +103,10 @@ export class Connection implements ClientPort, SendingConnection {
     return this.#loop.isAtEnd;
   }
 
+  get isInTurn(): boolean {
+    return this.#loop.isInTurn;
+  }
+
   restrictQuery(isStranger: boolean): void {
     this.#loop.restrictQuery(isStranger);
   }
@@ -148,6 +152,14 @@ export class Connection implements ClientPort, SendingConnection {
 
   holdReplies(until: Promise<void>): void {
     this.#sender.holdUntil(until);
+  }
+
+  registerUnflushed(): void {
+    this.#sender.registerUnflushed();
+  }
+
+  discardReplies(): void {
+    this.#sender.discard();
   }
 
   flush(): void {

@@ -47,7 +47,7 @@ export interface ConnectionParts {
     end(client: Client): void;
   };
   /** The gate through which replies leave. */
-  readonly replyGate: {
+  readonly replyGate: CommitWaits & {
     readonly isOpen: boolean;
     add(connection: HeldConnection): void;
     hurryIfMany(): void;
@@ -59,6 +59,12 @@ export interface ConnectionParts {
   /** Makes the lane end a turn that adds much to the output of `bytes`. */
   limitLane(bytes: number): void;
   afterWaitingEvents(callback: () => void): void;
+}
+
+/** The reply gate, for callers that are not a connection. */
+export interface CommitWaits {
+  /** Calls `release` when everything that has happened is committed, or `close` if it may never be. */
+  whenCommitted(release: () => void, close: () => void): void;
 }
 
 /** Conditions for replies to leave. */

@@ -37,6 +37,7 @@ const OUTPUT_BYTES_MAX = 2 ** 32 - 1;
 /** The connection, as its sending side sees it. */
 export interface SendingConnection extends OwnedConnection {
   readonly stream: Stream;
+  readonly isInTurn: boolean;
   /** The peer has sent its last byte. */
   readonly isInputAtEnd: boolean;
   /** Closes the connection if the peer has sent its last byte and is owed nothing. */
@@ -77,6 +78,8 @@ export class ReplySender implements HeldConnection, PushTarget {
   #holdCount = 0;
   /** Since they wait, something was added to them. */
   #hasNewer = false;
+  /** The gate has discarded the replies during the client's own turn. */
+  #isDiscarded = false;
   readonly #replyPeak: ReplyPeak;
 
   constructor(
@@ -124,9 +127,9 @@ export class ReplySender implements HeldConnection, PushTarget {
   }
 
   flush(): void {
+    if (this.#isDiscarded) return this.discard();
     if (this.#isHeld) {
       this.#hasNewer = true;
-      if (this.#holdCount > 0) this.closeIfDiscarded();
       return;
     }
     const { replyGate } = this.#parts;
@@ -138,16 +141,17 @@ export class ReplySender implements HeldConnection, PushTarget {
     this.#flushNow();
   }
 
-  /** Replies that are not flushed in their turn must be discarded with those at the gate (R12). */
-  closeIfDiscarded(): void {
-    const { replyGate } = this.#parts;
+  /** Registers the replies that have not reached the gate, so that it can discard them. */
+  registerUnflushed(): void {
     if (!this.client.knowsData || !this.hasUnsentReplies) return;
-    if (replyGate.isOpen) return;
-    replyGate.add({
-      awaited: { offset: 0, ms: 0 },
-      release: () => {},
-      close: () => this.close(),
-    });
+    if (this.#isHeld && !this.#hasNewer && !this.pushes.isUnsent) return;
+    this.#parts.replyGate.whenCommitted(() => {}, () => this.discard());
+  }
+
+  /** Closes the connection without its replies. A running command ends first. */
+  discard(): void {
+    if (!this.#connection.isInTurn) return this.close();
+    this.#isDiscarded = this.client.closesAfterCommand = true;
   }
 
   #flushNow(): void {

@@ -4,7 +4,7 @@ import { FEED_BYTES_MAX, RETAINED_NAME_BYTES } from "../../../base/limits.ts";
 import { globMatches } from "../../../config/mod.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";
 import { type EventSource, Notifications } from "../../../pubsub/mod.ts";
-import type { HeldConnection } from "../../../server/clients/connection_parts.ts";
+import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import { FrameError } from "../../bus/frame_reader.ts";
 import { frameOf, type Part } from "../../bus/frame_writer.ts";
@@ -17,10 +17,7 @@ export interface OutgoingFeedParts {
   readonly config: {
     readonly values: { readonly trackingTableMaxKeys: number };
   };
-  readonly replyGate: {
-    readonly isOpen: boolean;
-    add(held: HeldConnection): void;
-  };
+  readonly replyGate: CommitWaits;
   readonly retained: { add(bytes: number): void };
 }
 
@@ -194,15 +191,11 @@ export class OutgoingFeed implements FlowEvents {
       this.#isSending = false;
       this.#schedule();
     };
-    const { replyGate } = this.#parts;
-    if (replyGate.isOpen || !batch.some(({ isGated }) => isGated)) {
-      return write(batch);
-    }
-    replyGate.add({
-      awaited: { offset: 0, ms: -Infinity },
-      release: () => write(batch),
-      close: () => write(batch.filter(({ isGated }) => !isGated)),
-    });
+    if (!batch.some(({ isGated }) => isGated)) return write(batch);
+    this.#parts.replyGate.whenCommitted(
+      () => write(batch),
+      () => write(batch.filter(({ isGated }) => !isGated)),
+    );
   }
 
   onData(bytes: Uint8Array): void {

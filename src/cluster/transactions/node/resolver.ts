@@ -10,12 +10,12 @@ import type {
 import type { Channels } from "../channels.ts";
 import type { ControlRequest, Reply } from "../messages.ts";
 import type { Participant } from "./participant.ts";
-import { type ReplyGateAccess, whenCommitted } from "./session.ts";
+import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 
 /** Dependencies of a {@linkcode Resolver}. */
 export interface ResolverParts {
   readonly ledger: TransactionLedger;
-  readonly replyGate: ReplyGateAccess;
+  readonly replyGate: CommitWaits;
   readonly participant: Participant;
   readonly channels: Pick<Channels, "to">;
   leaderOf(slot: number): string | undefined;
@@ -66,7 +66,7 @@ export class Resolver {
 
   /** Only a decision that is committed may be told (T7c). */
   #repeat({ id, participants }: DecidedRecord): void {
-    whenCommitted(this.#parts.replyGate, async () => {
+    this.#parts.replyGate.whenCommitted(async () => {
       const statuses = await Promise.all(
         participants.map((anchor) => this.#ask("commit", id, anchor)),
       );

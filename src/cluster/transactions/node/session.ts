@@ -3,7 +3,7 @@
 import type { Client } from "../../../commands/client.ts";
 import type { BlockOptions } from "../../../commands/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
-import type { HeldConnection } from "../../../server/clients/connection_parts.ts";
+import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 import type { Port } from "../channels.ts";
 import { type Reply, statusReply } from "../messages.ts";
 import type { SlotGuard } from "./slot_guard.ts";
@@ -16,23 +16,7 @@ export interface SessionParts {
     watch(watcher: KeyWatcher, db: number, key: string): void;
     unwatch(watcher: KeyWatcher, db: number, key: string): void;
   };
-  readonly replyGate: ReplyGateAccess;
-}
-
-/** The reply gate, for those that are no connection. */
-export interface ReplyGateAccess {
-  readonly isOpen: boolean;
-  add(connection: HeldConnection): void;
-}
-
-/** Calls `release` when everything that has happened is committed, or `close` if it may never be. */
-export function whenCommitted(
-  gate: ReplyGateAccess,
-  release: () => void,
-  close: () => void,
-): void {
-  if (gate.isOpen) release();
-  else gate.add({ awaited: { offset: 0, ms: 0 }, release, close });
+  readonly replyGate: CommitWaits;
 }
 
 /** A woken client that has not come for its element in this time loses its reservation. */
@@ -90,7 +74,7 @@ export class Session {
   /** A vote or an outcome waits for the committed offset and the lease (R10, R11). */
   replyCommitted(number: number, message: Reply): void {
     const release = (): void => this.reply(number, message);
-    whenCommitted(this.#parts.replyGate, release, this.close);
+    this.#parts.replyGate.whenCommitted(release, this.close);
   }
 
   readonly close = (): void => {

@@ -7,7 +7,11 @@ function makeGate() {
   const stream = { offset: 100 };
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
   const passed: string[] = [];
-  const gate = new ReplyGate(stream, clock);
+  const unflushed: string[] = [];
+  const gate = new ReplyGate(stream, clock, {
+    register: () => unflushed.splice(0).forEach((name) => hold(name)),
+    discardOpenBatch() {},
+  });
   const hold = (name: string, then: () => void = () => {}) =>
     gate.add({
       awaited: { offset: 0, ms: 0 },
@@ -17,7 +21,7 @@ function makeGate() {
       },
       close: () => void passed.push(`${name} closed`),
     });
-  return { stream, clock, gate, passed, hold };
+  return { stream, clock, gate, passed, hold, unflushed };
 }
 
 const noHurry = () => {};
@@ -27,6 +31,19 @@ Deno.test("without anybody who confirms positions the gate is open", () => {
   assert.equal(gate.isOpen, true);
   stream.offset = 200;
   assert.equal(gate.isOpen, true);
+});
+
+Deno.test("a leader that steps down discards an unflushed read only if its lease had expired", () => {
+  for (const [nowMs, expected] of [[49, []], [50, ["read closed"]]]) {
+    const { clock, gate, passed, unflushed } = makeGate();
+    const shard = gate.join(noHurry);
+    gate.limit(50);
+    clock.nowMs = nowMs;
+    unflushed.push("read");
+    gate.limit(-Infinity);
+    shard.abandon();
+    assert.deepEqual(passed, expected);
+  }
 });
 
 Deno.test("the least of the confirmed positions lets replies go, in order", () => {
