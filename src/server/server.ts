@@ -186,6 +186,7 @@ export class Server implements Services, ServerFigures {
   readonly seriesFinder: LabelIndexes = new LabelIndexes(this);
 
   // Durability.
+  readonly #unflushed: UnflushedReplies = new UnflushedReplies(this);
   readonly replyGate: ReplyGate;
   readonly persistence: ServerPersistence;
   readonly appendOnly: AppendOnly;
@@ -239,11 +240,7 @@ export class Server implements Services, ServerFigures {
     this.stats.onTooManyErrors = (codes) => warnOfErrorLimit(log, codes);
     this.effects = new Effects(core);
     this.ledger = new TransactionLedger(core, this.effects);
-    this.replyGate = new ReplyGate(
-      this.effects,
-      clock,
-      new UnflushedReplies(this),
-    );
+    this.replyGate = new ReplyGate(this.effects, clock, this.#unflushed);
     const { databases } = config.values;
     this.keyspace = new Keyspace(core, this.effects, databases, TYPE_TABLE);
     this.localExpiries = new LocalExpiries(core, this.keyspace);
