@@ -35,6 +35,13 @@ interface Queued {
   readonly isGated: boolean;
 }
 
+/** The frames of one round of turns. */
+interface Batch {
+  readonly frames: readonly Queued[];
+  /** The frames to send; undefined until the reply gate has decided. */
+  kept: readonly Queued[] | undefined;
+}
+
 /** Sends one other node the events that its clients listen to. */
 export class OutgoingFeed implements FlowEvents {
   readonly node: string;
@@ -49,10 +56,10 @@ export class OutgoingFeed implements FlowEvents {
   #trackedBytes = 0;
   #hasTracked = false;
   #queue: Queued[] = [];
-  /** Bytes of the queue, and of the batch that waits at the reply gate. */
+  /** Unsent batches, oldest first. */
+  readonly #batches = new Set<Batch>();
+  /** Bytes of the queue and of the batches. */
   #queuedBytes = 0;
-  /** A batch is scheduled, or waits at the reply gate. */
-  #isSending = false;
 
   constructor(
     parts: OutgoingFeedParts,
@@ -172,30 +179,35 @@ export class OutgoingFeed implements FlowEvents {
     const bytes = frameOf(words);
     this.#queue.push({ bytes, isGated });
     this.#queuedBytes += bytes.length;
-    this.#schedule();
-  }
-
-  #schedule(): void {
-    if (this.#isSending || this.#queue.length === 0) return;
-    this.#isSending = true;
-    queueMicrotask(() => this.#sendBatch());
+    if (this.#queue.length === 1) queueMicrotask(() => this.#closeBatch());
   }
 
   /** Notifications of writes that the reply gate discards are dropped with them. */
-  #sendBatch(): void {
-    const batch = this.#queue;
+  #closeBatch(): void {
+    const frames = this.#queue;
     this.#queue = [];
-    const write = (kept: readonly Queued[]) => {
-      for (const { bytes } of batch) this.#queuedBytes -= bytes.length;
-      if (!this.isEnded) this.#stream.write(kept.map(({ bytes }) => bytes));
-      this.#isSending = false;
-      this.#schedule();
+    const batch: Batch = { frames, kept: undefined };
+    this.#batches.add(batch);
+    const keep = (kept: readonly Queued[]): void => {
+      batch.kept = kept;
+      this.#sendBatches();
     };
-    if (!batch.some(({ isGated }) => isGated)) return write(batch);
+    if (!frames.some(({ isGated }) => isGated)) return keep(frames);
     this.#parts.replyGate.whenCommitted(
-      () => write(batch),
-      () => write(batch.filter(({ isGated }) => !isGated)),
+      () => keep(frames),
+      () => keep(frames.filter(({ isGated }) => !isGated)),
     );
+  }
+
+  /** Sends batches in order, up to the first that still waits at the gate. */
+  #sendBatches(): void {
+    for (const batch of this.#batches) {
+      const { frames, kept } = batch;
+      if (kept === undefined) return;
+      this.#batches.delete(batch);
+      for (const { bytes } of frames) this.#queuedBytes -= bytes.length;
+      if (!this.isEnded) this.#stream.write(kept.map(({ bytes }) => bytes));
+    }
   }
 
   onData(bytes: Uint8Array): void {

@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { withOwnKeyspace } from "../../../../../src/cluster/topology/keyspace_figures.ts";
 import { simulate } from "../../../../_support/simulation/mod.ts";
 import { slotOfKey } from "../../../../_support/slots.ts";
+import { untilInSync, untilLeads } from "../../node/_nodes.ts";
 import { heard, listen, startShards } from "./_cluster.ts";
 
 const PATTERN = "__keyspace@0__:*";
@@ -58,6 +59,31 @@ Deno.test("a key's events stay in order while its slot moves, and moving adds no
     for (const client of clients) {
       assert.deepEqual(await heard(world, client), expected);
     }
+  });
+});
+
+Deno.test("no write that a failover loses is reported", async () => {
+  await simulate(async (world) => {
+    const { servers: [first, master], replica, keys: [, key] } =
+      await startShards(world, "notify-keyspace-events KA");
+    const remote = await listen(first, `PSUBSCRIBE ${PATTERN}`);
+    const local = await listen(master, `PSUBSCRIBE ${PATTERN}`);
+    for (const { machine } of [replica, world.store]) {
+      world.network.separate(master.machine, machine);
+    }
+    // The later events queue behind the first, which waits at the reply gate.
+    for (let count = 0; count < 3; count++) {
+      (await master.connect()).post("INCR", key);
+      await world.run(5);
+    }
+    await untilLeads(world, replica);
+    world.network.heal();
+    await untilInSync(world, replica, 2);
+    await world.run(1500);
+    assert.equal(await replica.call("SET", key, 1, "GET"), null);
+    assert.deepEqual(await heard(world, remote), [event(key, "set")]);
+    // Its messages were in its output already, and go with the connection (R12).
+    await assert.rejects(local.reply(), /closed/);
   });
 });
 
