@@ -8,6 +8,9 @@ const READ_BYTES_MAX = 15;
 /** The same for writing. */
 const WRITE_BYTES_MAX = 96;
 
+/** `Buffer` encodes Latin-1 natively on Node.js, and in JavaScript on Deno. */
+const HAS_NATIVE_ENCODER = !("Deno" in globalThis);
+
 const { fromCharCode } = String;
 const encoder = new TextEncoder();
 
@@ -56,10 +59,13 @@ export function writeLatin1(
   const { length } = text;
   if (length <= WRITE_BYTES_MAX) {
     for (let i = 0; i < length; i++) target[offset + i] = text.charCodeAt(i);
+  } else if (HAS_NATIVE_ENCODER) {
+    Buffer.from(target.buffer, target.byteOffset + offset, length)
+      .write(text, "latin1");
   } else writeLong(text, target.subarray(offset, offset + length));
 }
 
-/** Deno has no native Latin-1 encoder. Text whose UTF-8 is no longer than itself is ASCII. */
+/** Text whose UTF-8 is no longer than itself is ASCII, which the UTF-8 encoder copies quickly. */
 function writeLong(text: string, target: Uint8Array): void {
   const { length } = text;
   if (encoder.encodeInto(text, target).read === length) return;

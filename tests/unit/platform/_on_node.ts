@@ -1,8 +1,11 @@
 /** The suite of platforms for Node.js, which runs it bundled. */
 
+import { strict as assert } from "node:assert";
 import test from "node:test";
 import { WebSocket as Socket } from "ws";
 import "../../../npm/polyfills.ts";
+import { toBytes } from "../../../src/base/byte_string.ts";
+import { writeLatin1 } from "../../../src/base/latin1.ts";
 import { nodePlatform } from "../../../src/platform/node/mod.ts";
 import { platformSuite } from "./suites/platform.ts";
 
@@ -17,3 +20,13 @@ platformSuite(
   platform,
   Socket as unknown as typeof WebSocket,
 );
+
+test("the native encoder writes a byte string exactly, also beyond 2 GiB", () => {
+  const { buffer } = new WebAssembly.Memory({ initial: 2 ** 15 + 1 });
+  const text = String.fromCharCode(...Array(256).keys());
+  for (const start of [0, 2 ** 31 + 3]) {
+    const around = new Uint8Array(buffer, start, text.length + 2).fill(1);
+    writeLatin1(text, around, 1);
+    assert.deepEqual([...around], [1, ...toBytes(text), 1]);
+  }
+});
