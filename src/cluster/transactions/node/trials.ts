@@ -249,8 +249,8 @@ export class Trials {
   #block(options: BlockOptions): void {
     const { call } = this.#parts.executor;
     const { timeoutMs, againMs } = options;
-    const { flagBits, spec } = call.entry;
-    const removal = spec.keys?.length === 2 ? "move" : "pop";
+    const { flagBits } = call.entry;
+    const removal = options.isMove ? "move" : "pop";
     const use = (flagBits & FLAG_BITS.write) === 0 ? "read" : removal;
     this.#wait = {
       timeoutMs: Math.min(timeoutMs, Number.MAX_SAFE_INTEGER),

@@ -190,6 +190,7 @@ function blockingMove(
     call.services.blocking.block(call, {
       keys: [1],
       type: TYPE_LIST,
+      isMove: true,
       timeoutMs,
       onTimeout: (reply) => reply.nullArray(),
     });

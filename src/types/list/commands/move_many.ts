@@ -144,6 +144,7 @@ function blmovemHandler(call: Call): void {
     call.services.blocking.block(call, {
       keys: [1],
       type: TYPE_LIST,
+      isMove: true,
       timeoutMs,
       onTimeout: (reply) => reply.nullArray(),
     });

@@ -180,6 +180,7 @@ function bzmoveHandler(call: Call): void {
     call.services.blocking.block(call, {
       keys: [1],
       type: TYPE_ZSET,
+      isMove: true,
       timeoutMs,
       onTimeout: (reply) => reply.nullArray(),
     });
