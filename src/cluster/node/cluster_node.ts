@@ -636,17 +636,14 @@ export class ClusterNode implements ClusterControl {
     requests: readonly ClusterRequest[],
     run: (call: Call) => void,
   ): void {
-    const command = UnfinishedCommand.begin(call);
-    if (command === undefined) return;
-    this.#changes.apply(requests).then((answers) =>
-      this.#parts.whenSettled(() =>
-        command.end(this.#parts, (later) => {
-          this.#prepared = [...answers];
-          run(later);
-          this.#prepared = [];
-        })
-      )
-    );
+    UnfinishedCommand.replyAfter(this.#parts, call, async () => {
+      const answers = await this.#changes.apply(requests);
+      return (later) => {
+        this.#prepared = [...answers];
+        run(later);
+        this.#prepared = [];
+      };
+    });
   }
 
   meet(call: Call, place: MeetingPlace): void {
@@ -663,13 +660,10 @@ export class ClusterNode implements ClusterControl {
       call.reply.error(ALONE);
       return;
     }
-    const command = UnfinishedCommand.begin(call);
-    if (command === undefined) return;
-    act().then((result) =>
-      this.#parts.whenSettled(() =>
-        command.end(this.#parts, (later) => answer(later, result))
-      )
-    );
+    UnfinishedCommand.replyAfter(this.#parts, call, async () => {
+      const result = await act();
+      return (later) => answer(later, result);
+    });
   }
 
   get hasTakenOver(): boolean {

@@ -51,6 +51,17 @@ export class UnfinishedCommand {
     return new UnfinishedCommand(call, frame);
   }
 
+  /** Blocks a command's client until `act` resolves to the function that replies. */
+  static replyAfter(
+    parts: UnfinishedParts & { whenSettled(callback: () => void): void },
+    call: Call,
+    act: () => Promise<(call: Call) => void>,
+  ): void {
+    const command = UnfinishedCommand.begin(call);
+    if (command === undefined) return;
+    act().then((finish) => parts.whenSettled(() => command.end(parts, finish)));
+  }
+
   /** Runs the end of the command, which replies; `after` comes before the client goes on. */
   end(
     parts: UnfinishedParts,

@@ -343,10 +343,7 @@ export class NodeMoves implements MoveControl {
       act();
       return atOnce(call);
     }
-    const { server } = this.#parts;
-    const command = UnfinishedCommand.begin(call);
-    if (command === undefined) return;
-    act().then((reply) => server.whenSettled(() => command.end(server, reply)));
+    UnfinishedCommand.replyAfter(this.#parts.server, call, act);
   }
 }
 
