@@ -36,6 +36,8 @@ export class Bank {
   readonly #history: Operation[] = [];
   readonly #acknowledged: string[] = [];
   readonly #refused: string[] = [];
+  /** Whether each write of a plain pipeline was acknowledged or refused. */
+  readonly #marks = new Map<string, boolean>();
   #clock = 0;
   #lastId = 0;
   reads = 0;
@@ -56,10 +58,33 @@ export class Bank {
     ) => [`balance${at}`, `version${at}`, `done${at}`]);
   }
 
-  /** One transfer or one reading. Rejects with the connection. */
+  /** One transfer or one reading, at times after a plain pipeline. Rejects with the connection. */
   async act(run: Connection, random: SeededRandom) {
+    if (random.chance(0.25)) await this.#mark(run, random);
     if (random.chance(0.25)) await this.read(run);
     else await this.#transfer(run, random);
+  }
+
+  /** Writes to every balance's slot without a transaction: local replies wait for forwarded ones. */
+  async #mark(run: Connection, random: SeededRandom) {
+    const commands = random.shuffle(this.accounts).map((
+      at,
+    ) => ["SADD", `{balance${at}}marks`, `${++this.#lastId}`]);
+    for (const [at, reply] of (await run(commands)).entries()) {
+      assert.notEqual(reply, 0, "a write of a pipeline ran twice");
+      this.#marks.set(commands[at][2], reply === 1);
+    }
+  }
+
+  async #verifyMarks(run: Connection) {
+    const keys = this.accounts.map((at) => `{balance${at}}marks`);
+    const [members] = await run([["SUNION", ...keys]]);
+    const stored = new Set(members as string[]);
+    assert.deepEqual(
+      [...this.#marks].filter(([id, isDone]) => stored.has(id) !== isDone),
+      [],
+      "writes of pipelines were lost, or refused and done",
+    );
   }
 
   async #transfer(run: Connection, random: SeededRandom) {
@@ -140,6 +165,7 @@ export class Bank {
     const versions = [...this.#history.at(-1)!.versions.values()];
     assert.equal(versions.reduce((a, b) => a + b), 2 * done.size, "half done");
     assertSerializable(this.#history);
+    await this.#verifyMarks(run);
   }
 }
 
