@@ -1,6 +1,7 @@
 /** A master that became a replica discarded only those replies that had reached the gate. */
 
 import { strict as assert } from "node:assert";
+import { simulate } from "../_support/simulation/mod.ts";
 import { attach, startMaster } from "../unit/replication/_replicas.ts";
 
 const SETTINGS = { "min-replicas-to-acknowledge": "1" };
@@ -28,6 +29,37 @@ Deno.test("a read that is sent together with REPLICAOF reveals no unreplicated w
   const reader = server.connect();
   assert.equal(await reader.send("GET a", DEMOTE), "");
   assert.equal(reader.isClosed, true);
+});
+
+Deno.test("a write behind REPLICAOF in a transaction is refused only if it needs replicas", async () => {
+  for (const [settings, reply] of [[SETTINGS, /-READONLY/], [{}, /:1\r\n$/]]) {
+    const client = (await startMaster(settings)).connect();
+    assert.match(await client.send("MULTI", DEMOTE, "INCR n", "EXEC"), reply);
+  }
+});
+
+Deno.test("a replica with that option still applies the transactions of its master and its log", async () => {
+  await simulate(async (world) => {
+    const settings =
+      "min-replicas-to-acknowledge 1\nappendonly yes\nappendfsync always";
+    const master = await world.start("master", settings);
+    const replica = await world.start(
+      "replica",
+      `${settings}\nreplicaof ${master.host} ${master.port}`,
+    );
+    await master.call("SET", "a", 0);
+    await world.run(2000);
+    await master.call(
+      "EVAL",
+      "redis.call('incr', 'a') redis.call('incr', 'b')",
+      0,
+    );
+    await world.run(2000);
+    master.kill();
+    replica.kill();
+    await replica.start();
+    assert.deepEqual(await replica.call("MGET", "a", "b"), ["1", "1"]);
+  });
 });
 
 Deno.test("a pop behind a reply that waits only for the disk is not acknowledged", async () => {

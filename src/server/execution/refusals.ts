@@ -24,6 +24,11 @@ import {
   type ScriptCheck,
   type ScriptRights,
 } from "./refusal.ts";
+import {
+  isForStore,
+  isUnacknowledgeable,
+  type ReplicaWriteParts,
+} from "./replica_writes.ts";
 
 export type { ScriptRights };
 
@@ -78,7 +83,7 @@ export interface ClusterRoutes {
 }
 
 /** Parts of the server that give reasons. */
-export interface RefusalParts {
+export interface RefusalParts extends ReplicaWriteParts {
   readonly core: Core;
   readonly config: Config;
   readonly debug: { readonly denyScriptsDisabled: boolean };
@@ -582,6 +587,8 @@ export class Refusals {
         ),
         script: (_client, { flagBits }) =>
           (flagBits & WRITE) !== 0 ? READ_ONLY : undefined,
+        exec: (client, entry) =>
+          isUnacknowledgeable(parts, client, entry) ? READ_ONLY : undefined,
       },
       {
         name: "memory when the script began",
@@ -640,15 +647,6 @@ export class Refusals {
 
 function has(flag: number): (entry: CommandEntry) => boolean {
   return ({ flagBits }) => (flagBits & flag) !== 0;
-}
-
-/** In a cluster, search definitions go to the cluster store, which a replica may write too. */
-function isForStore(
-  parts: { readonly cluster: unknown },
-  { firstKey, spec }: CommandEntry,
-): boolean {
-  return parts.cluster !== undefined && spec.group === "search" &&
-    firstKey === 0;
 }
 
 /** The same check for a command that arrives and for one that has waited. */
