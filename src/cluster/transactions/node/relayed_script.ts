@@ -12,6 +12,7 @@ import type { Core } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import {
   type CallSite,
+  COMPATIBLE,
   errorText,
   type InterruptAction,
   type Outcome,
@@ -106,6 +107,9 @@ export class RelayedScript implements ScriptHost {
   /** Why the call in the frame is refused. */
   #refusal: string | undefined = undefined;
   #isSelective = false;
+  #hasShebang = false;
+  /** Its writes may run in a shard that is over `maxmemory`. */
+  #allowsOom = false;
   #sliceEndMs = 0;
 
   constructor(
@@ -137,6 +141,8 @@ export class RelayedScript implements ScriptHost {
     if (typeof found === "string") return { reply: found, hasFailed: false };
     const { script, machine, given } = found;
     this.#rights = { ...found.rights, isReplay: true, db: statement.db };
+    this.#hasShebang = (script.flags & COMPATIBLE) === 0;
+    this.#allowsOom = found.rights.allowsOom;
     this.#client.protocol = 2;
     let proceed = (): Outcome => machine.interpret(this, script, given);
     let result: ScriptResult | undefined = undefined;
@@ -271,14 +277,24 @@ export class RelayedScript implements ScriptHost {
       : this.#scope.refusal(statement, entry!);
     if (this.#refusal !== undefined) return "here";
     const relay = this.#queue(statement, site);
-    rights.hasWritten ||= isWrite && relay !== "here";
+    if (isWrite && relay !== "here") this.#noteWrite(entry!);
     return relay;
+  }
+
+  /**
+   * Redis stops checking memory after a script's first write. That write may have gone to a
+   * shard with room, so it exempts the script only if a full server would have run it too.
+   */
+  #noteWrite({ flagBits }: CommandEntry): void {
+    if (this.#rights.hasWritten) return;
+    this.#rights.hasWritten = true;
+    this.#allowsOom ||= !this.#hasShebang &&
+      (flagBits & FLAG_BITS.denyoom) === 0;
   }
 
   #statementOf({ fullName }: CommandEntry, args: readonly string[]): Statement {
     const { db, protocol, isNoTouch } = this.#client;
-    const { allowsOom, hasWritten } = this.#rights;
-    const flags = SCRIPTED | (allowsOom || hasWritten ? ALLOWS_OOM : 0) |
+    const flags = SCRIPTED | (this.#allowsOom ? ALLOWS_OOM : 0) |
       (isNoTouch ? NO_TOUCH : 0);
     return {
       name: fullName,
