@@ -16,6 +16,8 @@ export class FlowStream implements Stream, FlowEvents {
   readonly isLoopback = false;
   /** Told what the other node says about the client. */
   onNote: (words: readonly string[]) => void = () => {};
+  /** Called when the other node has ended the flow, or the link is lost. */
+  onAbandoned: () => void = () => {};
   /** Why the last command was not run, if it was not. */
   refusal: string | undefined = undefined;
   /** How that command goes on, if it has waited for keys. */
@@ -122,6 +124,8 @@ export class FlowStream implements Stream, FlowEvents {
   }
 
   onEnd(): void {
+    // Queued first, so that the release does not resume a stalled client.
+    queueMicrotask(this.onAbandoned);
     this.#release();
   }
 

@@ -80,6 +80,8 @@ function accept(
         client.port.closeAfterReply();
       },
     };
+    // Its remaining commands could overwrite those of the client's next connection.
+    stream.onAbandoned = () => client.port.close();
     stream.onNote = ([kind, ...words]) => {
       if (kind === "unblock") unblock(parts, client, words[0]);
       else if (kind !== "as" || !reader.apply(client, words)) {
