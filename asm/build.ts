@@ -63,7 +63,6 @@ const FLAGS = [
   "64",
   "--maximumMemory",
   "65536",
-  "-O3",
   "--uncheckedBehavior",
   "always",
 ];
@@ -146,7 +145,8 @@ async function compile(job: Job): Promise<void> {
     `INVARIANTS=${invariants ? 1 : 0}`,
     "--outFile",
     `${OUT_DIR}/${binaryOf(job)}`,
-    ...(invariants ? ["--debug"] : ["--bindings", "raw"]),
+    // -O1 compiles in a third of the time.
+    ...(invariants ? ["-O1", "--debug"] : ["-O3", "--bindings", "raw"]),
   ], (name, contents) => Deno.writeFileSync(name, contents));
   if (!invariants) await writeDeclarations(module);
 }
