@@ -7,10 +7,11 @@
  * file and nothing else.
  */
 import { isTemplateReference } from "../types/hash/rdb_templates";
-import { forgetConsumerTimes } from "../types/stream/rdb_consumer_times";
-import { makeChunk, makeLastChunk, makePayload } from "./extract_payload";
+import { forgetConsumerTimes, hasConsumerTimes } from "../types/stream/rdb_consumer_times";
+import { makeChunk, makeLastChunk, makePayload, makeStreamPayload } from "./extract_payload";
 import { piecesBegin, piecesNext } from "./extract_pieces";
 import { at, inputBegin, readRaw, wantedEnd } from "./input";
+import { RDB_STREAM_2 } from "./layout";
 import {
   counter,
   idle,
@@ -129,12 +130,13 @@ function extractRecord(ptr: u32, length: u32, wholeBytesMax: u32, isForAikv: boo
   const record = readRecord(i32.MAX_VALUE);
   if (record == LOAD_END) readRaw(CHECKSUM_BYTES);
   if (record == RECORD_BLESSED) readName();
+  const hasTimes = isForAikv && keyType == RDB_STREAM_2 && hasConsumerTimes();
   if (record == RECORD_KEY && readKeyName() && (isShort || recordBytes > wholeBytesMax)) {
     if (piecesBegin(isForAikv)) {
       consumed = at - ptr;
       return EXTRACT_SKIPPED;
     }
-    if (problem == 0 && isShort && isForAikv && !isTemplateReference(keyType)) {
+    if (problem == 0 && isShort && isForAikv && !hasTimes && !isTemplateReference(keyType)) {
       // The segment includes the key, whose last byte makes way for the type.
       consumed = loadCutSegment(1);
       store<u8>(at - 1, <u8>keyType);
@@ -147,7 +149,8 @@ function extractRecord(ptr: u32, length: u32, wholeBytesMax: u32, isForAikv: boo
   consumed = max<u32>(recordBytes, at - ptr);
   if (record == RECORD_BLESSED) return EXTRACT_BLESSED;
   if (record != RECORD_KEY) return record == LOAD_END ? EXTRACT_END : EXTRACT_SKIPPED;
-  return offer(EXTRACT_PAYLOAD, makePayload(keyType, at, ptr + recordBytes - at));
+  const valueBytes = ptr + recordBytes - at;
+  return offer(EXTRACT_PAYLOAD, hasTimes ? makeStreamPayload(at, valueBytes) : makePayload(keyType, at, valueBytes));
 }
 
 function extractChunk(ptr: u32, length: u32): u32 {

@@ -1,10 +1,15 @@
 /** Makes payloads of RESTORE (payload.ts) from values that are RDB already. */
 import { crc64 } from "../base/crc64";
 import { isTemplateReference, putInlineNames } from "../types/hash/rdb_templates";
+import { streamFreeSome } from "../types/stream/mod";
+import { takeConsumerTimes } from "../types/stream/rdb_consumer_times";
+import { readNodes, readTrailer } from "../types/stream/rdb_decode";
+import { encodeStream } from "../types/stream/rdb_encode";
+import { streamNew } from "../types/stream/stream";
 import { versionOfType } from "./dialect";
-import { inputBegin } from "./input";
-import { RDB_JSON, RDB_STRING } from "./layout";
-import { outFailed, putRaw, rdbOutData, rdbOutLength, rdbOutReset } from "./out";
+import { inputBegin, readCount } from "./input";
+import { RDB_JSON, RDB_STREAM_2, RDB_STREAM_3, RDB_STRING } from "./layout";
+import { outFailed, putByte, putRaw, rdbOutData, rdbOutLength, rdbOutReset } from "./out";
 import { problem, PROBLEM_MEMORY, problemNote } from "./problem";
 
 const CHECKSUM_BYTES: u32 = 8;
@@ -51,6 +56,31 @@ function makeInlinePayload(type: u32, value: u32, length: u32): u64 {
   const values = putInlineNames(type);
   if (problem != 0) return 0;
   putRaw(values, value + length - values);
+  return sealOutput();
+}
+
+/** A payload has no AUX fields, so a stream takes the form that holds its consumers' active times. */
+export function makeStreamPayload(value: u32, length: u32): u64 {
+  const stream = streamNew();
+  if (stream == 0) {
+    problemNote(PROBLEM_MEMORY);
+    return 0;
+  }
+  inputBegin(value, length);
+  readNodes(stream, readCount());
+  readTrailer(stream, RDB_STREAM_2);
+  if (problem == 0) {
+    takeConsumerTimes(stream);
+    rdbOutReset();
+    putByte(RDB_STREAM_3);
+    encodeStream(stream, RDB_STREAM_3);
+  }
+  streamFreeSome(0, stream, u32.MAX_VALUE);
+  return problem == 0 ? sealOutput() : 0;
+}
+
+/** Like `seal`, for the type and the value in the output (out.ts). */
+function sealOutput(): u64 {
   putRaw(EMPTY_FOOTER, FOOTER_BYTES);
   if (!outFailed()) return seal(load<u8>(rdbOutData()), rdbOutData(), rdbOutLength());
   problemNote(PROBLEM_MEMORY);

@@ -61,6 +61,10 @@ export function putConsumerTimes(stream: u32): void {
 let kept: u32 = 0;
 let keptBytes: u32 = 0;
 
+export function hasConsumerTimes(): bool {
+  return kept != 0;
+}
+
 export function forgetConsumerTimes(): void {
   free(kept);
   kept = 0;

@@ -1,23 +1,12 @@
 /** Values of every type in the pieces and chunks by which the tools send large ones. */
 
 import assert from "node:assert/strict";
-import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
-import { writingCommands } from "../../../../src/tools/follow/mod.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
-import { startCodec } from "../../../_support/rdb_codec.ts";
 import { randomWrites, sampleKey } from "./_commands.ts";
 import { restoreCorrupt } from "./_corruption.ts";
 import { FIXTURES } from "./_fixtures.ts";
 import { LocalNode } from "./_node.ts";
-import { save } from "./_snapshots.ts";
-
-const codec = await startCodec();
-const NOTHING_WHOLE = {
-  wholeBytesMax: 0,
-  payloadBytesMax: 0,
-  takesChunks: true,
-  takesRelay: true,
-};
+import { transfer } from "./_transfer.ts";
 
 /** A node that cuts a payload into segments after every few bytes. */
 async function startSegmenting(settings = {}) {
@@ -30,28 +19,6 @@ async function startSegmenting(settings = {}) {
       call.entry?.fullName === "restore-chunks" ? 40 : memoryBufferMax(),
   });
   return node;
-}
-
-async function transfer(source, target, random) {
-  const reader = await codec.openSnapshot(NOTHING_WHOLE);
-  const bytes = toBytes(save(source, "rdb", () => {}));
-  target.run("FLUSHALL");
-  for (let at = 0; at < bytes.length;) {
-    reader.add(
-      bytes.subarray(at, at += random.integer(1, random.pick([9, 999]))),
-    );
-    for (let key; (key = reader.next()) !== undefined;) {
-      assert.equal(key.payload, undefined);
-      for (const command of writingCommands(key, true)) {
-        target.run(
-          ...command.map((part) =>
-            typeof part === "string" ? part : fromBytes(part)
-          ),
-        );
-      }
-    }
-  }
-  assert(reader.isOver);
 }
 
 for (const fixture of FIXTURES) {
