@@ -159,26 +159,8 @@ export class Target {
 
   /** Deletes the target's data if that is allowed, and loads the parts. */
   async load(staged: readonly Part[]): Promise<Totals> {
-    const omissions: string[] = [];
-    if (this.isReplacing) await this.#broadcast(EMPTYING);
-    if (this.dropsDefinitions) {
-      omissions.push(
-        ...await this.#define((server) => copyDefinitions([], server)),
-      );
-    }
     const { cluster } = this;
-    await cluster.tell(
-      cluster.map.masters,
-      (server) => untilWritable(this.#parts, server),
-    );
-    // These indexes would miss the keys. The others are built faster afterwards, when problems are reported.
-    for (const { definitions } of staged) {
-      const early = definitions.filter(([command, ...words]) =>
-        command === "FT.CREATE" &&
-        words.some((word) => /^SKIPINITIALSCAN$/i.test(word))
-      );
-      await this.#define((server) => defineMissing(early, server));
-    }
+    const omissions = await this.#prepare(staged);
     const evictedKeys = () =>
       sum(
         this.cluster,
@@ -190,32 +172,7 @@ export class Target {
         { functions },
       ) => ["FUNCTION", "RESTORE", functions, "REPLACE"]),
     );
-    let sent = 0;
-    let blessError: string | undefined;
-    const expired = await visitKeys(this.#parts, staged, this.intake, {
-      label: "Restoring keys",
-      visit: (key, slot, isOwned) => {
-        const link = this.links.get(this.cluster.map.owners[slot]!)!;
-        const replaces = this.isReplacing && isOwned;
-        if (key.isFirst) sent++;
-        if (key.payload === undefined) {
-          return this.#sendPiece(link, key, replaces);
-        }
-        for (const command of writingCommands(key, replaces)) {
-          link.send(key.db, command);
-        }
-      },
-      bless: async (db, name, slot) => {
-        const link = this.links.get(cluster.map.owners[slot]!)!;
-        link.select(db);
-        const error = await link.errorOf(blessingOf(name));
-        if (error !== undefined && !error.endsWith("no such key")) {
-          blessError ??= error;
-        }
-      },
-      drain: () => this.drain(),
-    });
-    await this.drain(0);
+    const { sent, expired, blessError } = await this.#sendKeys(staged);
     for (const { definitions } of staged) {
       omissions.push(
         ...await this.#define((server) => defineMissing(definitions, server)),
@@ -241,6 +198,65 @@ export class Target {
       0,
     );
     return { restored: sent - existing, expired, existing, omissions };
+  }
+
+  /** Does all that must precede the keys; resolves to the problems. */
+  async #prepare(staged: readonly Part[]): Promise<string[]> {
+    const omissions: string[] = [];
+    if (this.isReplacing) await this.#broadcast(EMPTYING);
+    if (this.dropsDefinitions) {
+      omissions.push(
+        ...await this.#define((server) => copyDefinitions([], server)),
+      );
+    }
+    const { cluster } = this;
+    await cluster.tell(
+      cluster.map.masters,
+      (server) => untilWritable(this.#parts, server),
+    );
+    // These indexes would miss the keys. The others are built faster afterwards, when problems are reported.
+    for (const { definitions } of staged) {
+      const early = definitions.filter(([command, ...words]) =>
+        command === "FT.CREATE" &&
+        words.some((word) => /^SKIPINITIALSCAN$/i.test(word))
+      );
+      await this.#define((server) => defineMissing(early, server));
+    }
+    return omissions;
+  }
+
+  async #sendKeys(
+    staged: readonly Part[],
+  ): Promise<
+    { sent: number; expired: number; blessError: string | undefined }
+  > {
+    let sent = 0;
+    let blessError: string | undefined;
+    const expired = await visitKeys(this.#parts, staged, this.intake, {
+      label: "Restoring keys",
+      visit: (key, slot, isOwned) => {
+        const link = this.links.get(this.cluster.map.owners[slot]!)!;
+        const replaces = this.isReplacing && isOwned;
+        if (key.isFirst) sent++;
+        if (key.payload === undefined) {
+          return this.#sendPiece(link, key, replaces);
+        }
+        for (const command of writingCommands(key, replaces)) {
+          link.send(key.db, command);
+        }
+      },
+      bless: async (db, name, slot) => {
+        const link = this.links.get(this.cluster.map.owners[slot]!)!;
+        link.select(db);
+        const error = await link.errorOf(blessingOf(name));
+        if (error !== undefined && !error.endsWith("no such key")) {
+          blessError ??= error;
+        }
+      },
+      drain: () => this.drain(),
+    });
+    await this.drain(0);
+    return { sent, expired, blessError };
   }
 
   /** One node at a time, because a node that forwards passes these commands on to the others. */
