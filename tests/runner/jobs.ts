@@ -1,40 +1,117 @@
-/** The jobs of a tier: one process for each test file and each conformance unit. */
+/** The jobs of a tier: one process for each group of test files and each conformance unit. */
 
 import { SeededRandom } from "../_support/random.ts";
 import baseline from "../conformance/baseline.json" with { type: "json" };
 import type { Baseline } from "../conformance/_report.ts";
 import type { RunOptions } from "./options.ts";
-import { matches, SERIAL, testFiles, tierOf } from "./tiers.ts";
+import { canShare, testFiles, type Tier, tierOf, TIERS } from "./tiers.ts";
 
 export interface Job {
-  /** The path of a test file, or `conformance/` and the name of a unit. */
   readonly name: string;
+  /** The paths of its test files, or `conformance/` and the name of its unit. */
+  readonly paths: readonly string[];
   /** Arguments for `deno`. */
   readonly args: readonly string[];
-  /** Jobs with the same lock run one at a time. */
-  readonly lock?: string;
   /** Programs without which the job is skipped. */
   readonly needs?: readonly string[];
 }
 
-/** The job for a test file; `flags` go to `deno test`. */
-function fileJob(path: string, flags: readonly string[]): Job {
+const UNIT_PREFIX = "conformance/";
+/** Short jobs keep all cores busy until the end of a run. */
+const UNIT_FILES_MAX = 40;
+const OTHER_FILES_MAX = 10;
+/** The cores are busy already, so parallel collection of garbage only adds work. */
+const SHARED_V8_FLAGS = "--single-threaded-gc,--min-semi-space-size=32";
+
+/** The job for test files; `flags` go to `deno test`. */
+function filesJob(paths: readonly string[], flags: readonly string[]): Job {
+  // `--ignore` among the flags may leave no file.
+  const args = ["test", "-A", "--no-check", "--permit-no-files"];
+  const [first, ...others] = paths;
+  if (others.length === 0) {
+    return { name: first, paths, args: [...args, ...flags, first] };
+  }
+  args.push(`--v8-flags=${SHARED_V8_FLAGS}`, ...flags);
+  args.push("tests/runner/shared_process.ts", "--", ...paths);
+  return { name: `${first} and ${others.length} more`, paths, args };
+}
+
+function unitJob(path: string): Job {
   return {
     name: path,
-    // `--ignore` among the flags may leave no file.
-    args: ["test", "-A", "--no-check", "--permit-no-files", ...flags, path],
-    lock: matches(SERIAL, path) ? "serial" : undefined,
+    paths: [path],
+    args: [
+      "run",
+      "-A",
+      "tests/conformance/run.ts",
+      path.slice(UNIT_PREFIX.length),
+    ],
+    needs: ["tclsh", "dpkg-source", "redis-cli"],
   };
 }
 
-function unitJob(unit: string): Job {
-  return {
-    name: `conformance/${unit}`,
-    args: ["run", "-A", "tests/conformance/run.ts", unit],
-    // The units share their ports and the folder with Redis's sources.
-    lock: "conformance",
-    needs: ["tclsh", "dpkg-source", "redis-cli"],
+/** `conformance`, or the folder directly below `tests/`. */
+function kindOf(path: string): string {
+  return path.replace(/^tests\//, "").split("/")[0];
+}
+
+/** The jobs for paths of one kind. */
+function jobsOf(paths: readonly string[], flags: readonly string[]): Job[] {
+  // `--ignore` applies only to the files that `deno test` is given.
+  const isIgnoring = flags.some((flag) => flag.startsWith("--ignore"));
+  const shared = isIgnoring ? [] : paths.filter(canShare);
+  const jobs = paths.filter((path) => !shared.includes(path)).map((path) =>
+    path.startsWith(UNIT_PREFIX) ? unitJob(path) : filesJob([path], flags)
+  );
+  const size = kindOf(paths[0]) === "unit" ? UNIT_FILES_MAX : OTHER_FILES_MAX;
+  const groups: Job[] = [];
+  while (shared.length > 0) {
+    groups.push(filesJob(shared.splice(0, size), flags));
+  }
+  return [...groups, ...jobs];
+}
+
+/** Spreads each kind evenly over the run, so that jobs that wait overlap with jobs that compute. */
+function interleave(kinds: readonly (readonly Job[])[]): Job[] {
+  return kinds
+    .flatMap((jobs) =>
+      jobs.map((job, index) => ({ job, position: index / jobs.length }))
+    )
+    .sort((a, b) => a.position - b.position)
+    .map(({ job }) => job);
+}
+
+function selectPaths(
+  { tier, paths, flags, skippedTier }: RunOptions,
+): string[] {
+  const tiers = new Map<string, Tier>(
+    testFiles().map((path) => [path, tierOf(path)]),
+  );
+  // Flags of `deno test` mean nothing to the units.
+  for (
+    const [unit, { isLong }] of Object.entries(
+      flags.length > 0 ? {} : baseline as Baseline,
+    )
+  ) {
+    tiers.set(UNIT_PREFIX + unit, isLong ? "soak" : "full");
+  }
+  const isIn = (path: string, tier: Tier) =>
+    TIERS.indexOf(tiers.get(path)!) <= TIERS.indexOf(tier);
+  const below = (given: string) => {
+    const found = [...tiers.keys()].filter((path) =>
+      path === given ||
+      path.startsWith(`${given}/`) &&
+        isIn(path, tier === "quick" ? "full" : tier)
+    );
+    if (found.length === 0) throw new RangeError(`no tests in ${given}`);
+    return found;
   };
+  const selected = paths.length > 0
+    ? new Set(paths.flatMap(below))
+    : tiers.keys().filter((path) => isIn(path, tier));
+  return [...selected].filter((path) =>
+    skippedTier === undefined || !isIn(path, skippedTier)
+  );
 }
 
 /**
@@ -42,26 +119,9 @@ function unitJob(unit: string): Job {
  * @throws {RangeError} for a path that selects nothing
  */
 export function selectJobs(options: RunOptions): Job[] {
-  const { tier, paths, flags, skipsQuick, orderSeed } = options;
-  const files = testFiles().map((path) => fileJob(path, flags));
-  // Flags of `deno test` mean nothing to the units.
-  const units = Object.entries(flags.length > 0 ? {} : baseline as Baseline)
-    .filter(([, { isLong }]) => tier === "soak" || !isLong)
-    .map(([unit]) => unitJob(unit));
-  let jobs = [...units, ...files];
-  const isQuick = ({ name }: Job) => tierOf(name) === "quick";
-  if (paths.length > 0) {
-    const isBelow = ({ name }: Job, path: string) =>
-      name === path || name.startsWith(`${path}/`);
-    const unknown = paths.find((path) =>
-      !jobs.some((job) => isBelow(job, path))
-    );
-    if (unknown !== undefined) throw new RangeError(`no tests in ${unknown}`);
-    jobs = jobs.filter((job) => paths.some((path) => isBelow(job, path)));
-  } else if (tier === "quick") {
-    jobs = jobs.filter(isQuick);
-  }
-  if (skipsQuick) jobs = jobs.filter((job) => !isQuick(job));
+  const { flags, orderSeed } = options;
+  const kinds = Map.groupBy(selectPaths(options), kindOf).values();
+  const jobs = interleave([...kinds].map((paths) => jobsOf(paths, flags)));
   return orderSeed === undefined
     ? jobs
     : new SeededRandom(orderSeed).shuffle(jobs);

@@ -7,12 +7,13 @@ import { repositoryRoot } from "../_support/server.ts";
 import { type Tier, TIERS } from "./tiers.ts";
 
 export const USAGE = `deno task test|test:full|test:soak [options] [path …]
-  path          run only the files below it, whatever their tier;
+  path          run only this file, or the full tier's files below this folder;
                 conformance/ or conformance/unit/expire selects units
-  --jobs N      processes at a time (one per core, at most 16)
+  --jobs N      processes at a time (one more than the cores, at most 16)
   --minutes N   start nothing after N minutes, and list what was left out
-  --order SEED  shuffle the files; the same number gives the same order
+  --order SEED  shuffle the jobs; the same number gives the same order
   --skip-quick  leave out the quick tier
+  --skip-full   leave out the quick and full tiers
   --list        print what would run
   --verbose     print the output of files that pass, too
 Other flags, such as --filter TEXT or --fail-fast, go to deno test.`;
@@ -27,7 +28,8 @@ export interface RunOptions {
   readonly workers: number;
   readonly budgetMs: number;
   readonly orderSeed: number | undefined;
-  readonly skipsQuick: boolean;
+  /** The tier that is left out, with those that it includes. */
+  readonly skippedTier: Tier | undefined;
   readonly isListing: boolean;
   readonly isVerbose: boolean;
 }
@@ -37,6 +39,7 @@ const OPTIONS = {
   minutes: { type: "string" },
   order: { type: "string" },
   "skip-quick": { type: "boolean" },
+  "skip-full": { type: "boolean" },
   list: { type: "boolean" },
   verbose: { type: "boolean" },
 } as const;
@@ -74,10 +77,10 @@ export function parseOptions([name, ...args]: readonly string[]): RunOptions {
     ),
     flags,
     workers: numberOf("jobs", values.jobs, 1) ??
-      Math.min(availableParallelism(), WORKERS_MAX),
+      Math.min(availableParallelism() + 1, WORKERS_MAX),
     budgetMs: (numberOf("minutes", values.minutes, 0) ?? Infinity) * 60_000,
     orderSeed: numberOf("order", values.order, 0),
-    skipsQuick: values["skip-quick"] === true,
+    skippedTier: TIERS.findLast((each) => values[`skip-${each}`] === true),
     isListing: values.list === true,
     isVerbose: values.verbose === true,
   };

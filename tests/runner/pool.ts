@@ -1,4 +1,4 @@
-/** A worker pool with locks and a time budget. */
+/** A worker pool with a time budget. */
 
 export interface PoolOptions {
   readonly workers: number;
@@ -7,28 +7,20 @@ export interface PoolOptions {
 }
 
 /**
- * Runs jobs in order, except that a job waits while another holds its lock.
+ * Runs jobs in order.
  * @returns the jobs that were not started
  */
-export async function runPool<T extends { readonly lock?: string }>(
+export async function runPool<T>(
   jobs: readonly T[],
   run: (job: T) => Promise<void>,
   { workers, isOver }: PoolOptions,
 ): Promise<T[]> {
   const waiting = [...jobs];
-  const running = new Map<T, Promise<void>>();
-  const canStart = ({ lock }: T) =>
-    lock === undefined || !running.keys().some((job) => job.lock === lock);
-  for (;;) {
-    const hasWorker = running.size < workers && !isOver();
-    const index = hasWorker ? waiting.findIndex(canStart) : -1;
-    if (index >= 0) {
-      const [job] = waiting.splice(index, 1);
-      running.set(job, run(job).finally(() => running.delete(job)));
-    } else if (running.size > 0) {
-      await Promise.race(running.values());
-    } else {
-      return waiting;
-    }
-  }
+  const work = async () => {
+    while (waiting.length > 0 && !isOver()) await run(waiting.shift()!);
+  };
+  await Promise.all(
+    Array.from({ length: Math.min(workers, jobs.length) }, work),
+  );
+  return waiting;
 }

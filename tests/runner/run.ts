@@ -28,8 +28,8 @@ async function prepare(
   jobs: readonly Job[],
   { flags }: RunOptions,
 ): Promise<boolean> {
-  const files = jobs.map(({ name }) => name).filter((name) =>
-    name.startsWith("tests/")
+  const files = jobs.flatMap(({ paths }) => paths).filter((path) =>
+    path.startsWith("tests/")
   );
   if (files.length === 0) return true;
   const { success } = await new Deno.Command(Deno.execPath(), {
@@ -51,7 +51,7 @@ async function main(): Promise<number> {
   const options = parseOptions(Deno.args);
   const jobs = selectJobs(options);
   if (options.isListing) {
-    for (const { name } of jobs) console.log(name);
+    for (const { paths } of jobs) console.log(paths.join("\n"));
     return 0;
   }
   const env = options.tier === "soak" ? soakEnvironment() : {};

@@ -89,15 +89,12 @@ Deno.test("aborting a job ends the servers that it started", async () => {
   await until("the server is gone", async () => !await isListening());
 });
 
-Deno.test("the pool uses all workers, and never two for one lock", async () => {
-  const jobs = ["a", "a", "a", undefined, undefined, "b", "b"].map((lock) => ({
-    lock,
-  }));
+Deno.test("the pool uses all workers, and no more", async () => {
+  const jobs = [..."abcdefg"];
   const running = new Set();
   const finished = [];
   let most = 0;
   const leftOut = await runPool(jobs, async (job) => {
-    assert(!job.lock || ![...running].some(({ lock }) => lock === job.lock));
     most = Math.max(most, running.add(job).size);
     await sleep(1);
     running.delete(job);

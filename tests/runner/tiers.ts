@@ -1,4 +1,4 @@
-/** The tier of each test file, and the files that must not run at the same time. */
+/** The tier of each test file, and the files that share a process. */
 
 import { join } from "node:path";
 import { repositoryRoot } from "../_support/server.ts";
@@ -9,7 +9,7 @@ export type Tier = typeof TIERS[number];
 
 /**
  * The quick tier. A rule is a folder or a file below `tests/`, the latter without
- * `_test.ts`. Every file that is not in this tier is in the full tier.
+ * `_test.ts`. Other files are in the full tier, unless {@linkcode SOAK} names them.
  */
 export const QUICK: readonly string[] = [
   "smoke/",
@@ -18,73 +18,102 @@ export const QUICK: readonly string[] = [
   "conformance/",
   "runner/",
   "lint/",
-  "property/allocator",
-  "property/array",
-  "property/cluster_store",
-  "property/effects",
-  "property/listpack",
-  "property/lsm",
-  "property/lsm_crash",
-  "property/lsm_faults",
-  "property/observers",
-  "property/paged_zset",
-  "property/script_commands",
-  "property/set",
-  "property/stream",
-  "property/string",
-  "property/vector_set",
 ];
 
 /** Exceptions to {@linkcode QUICK}: files that are slow or need more than Node. */
 export const NOT_QUICK: readonly string[] = [
   // Slow.
+  "_support/simulation/",
+  "unit/acl/fuzz",
+  "unit/acl/keyless_commands",
+  "unit/acl/other_servers",
+  "unit/asm/base/float",
+  "unit/asm/base/glob",
+  "unit/asm/exports",
+  "unit/asm/lane",
+  "unit/asm/lsm/block",
+  "unit/asm/resp/parser_fuzz",
+  "unit/asm/structures/hyperloglog",
   "unit/asm/types/bitmap",
   "unit/asm/types/table",
-  "unit/asm/resp/parser_fuzz",
+  "unit/asm/undo",
+  "unit/cluster/bus/broadcasts",
+  "unit/cluster/bus/flow",
+  "unit/cluster/events/node/",
+  "unit/cluster/forwarding/node/",
+  "unit/cluster/metadata_store/etcd_client",
   "unit/cluster/metadata_store/file_store",
-  "unit/persistence/node/aof",
+  "unit/cluster/node/",
+  "unit/cluster/slot_migration/node/",
+  "unit/cluster/transactions/node/",
   "unit/commands/bless",
+  "unit/commands/client_eviction",
   "unit/commands/info",
-  "unit/types/json/json_full_memory",
-  "unit/types/json/json_limits",
-  "unit/types/suite/defrag",
-  "unit/types/suite/lsm",
-  "unit/types/suite/paged",
-  "unit/types/suite/pieces",
-  "unit/types/suite/replication",
-  "unit/types/suite/second_tier",
-  "unit/types/suite/slot_migration",
-  "unit/types/suite/snapshot",
-  "unit/types/suite/tier_paged",
+  "unit/commands/keys",
+  "unit/commands/keysizes",
+  "unit/commands/latency",
+  "unit/commands/many_arguments",
+  "unit/commands/memory",
+  "unit/commands/memory_tiers",
+  "unit/commands/moves_without_memory",
+  "unit/commands/restore_chunks",
+  "unit/commands/script_values",
+  "unit/commands/tracking",
   "unit/commands/waiting",
+  "unit/config/launcher",
   "unit/console/users/acl_user",
-  "unit/replication/channel_sync",
-  "unit/replication/replica",
-  "unit/scripting/compiled/generated_code",
-  "unit/server/backlog",
-  "unit/cluster/node/announcing",
-  "unit/cluster/node/busy_nodes",
-  "unit/cluster/node/delta_store",
-  "unit/cluster/node/info",
-  "unit/cluster/slot_migration/node/leaving_slots",
-  "unit/cluster/slot_migration/node/moves",
-  "unit/cluster/node/publishing",
-  "unit/cluster/slot_migration/node/safe_moves",
-  "unit/cluster/node/shards",
-  "unit/cluster/node/voluntary_moves",
-  "unit/server/command_times",
+  "unit/io_threads/io_threads",
+  "unit/persistence/aof/check",
+  "unit/persistence/aof/provenance",
+  "unit/persistence/ledger/ledger",
+  "unit/persistence/lsm/eviction",
+  "unit/persistence/lsm/misses",
+  "unit/persistence/lsm/partitions",
+  "unit/persistence/lsm/prefetch",
+  "unit/persistence/lsm/secondary_cache",
+  "unit/persistence/lsm/store",
+  "unit/persistence/node/aof",
+  "unit/persistence/node/aof_from_snapshot",
   "unit/persistence/node/data_replacement",
-  "unit/cluster/events/node/notifications",
-  "unit/cluster/events/node/shard_channels",
-  "unit/cluster/events/node/tracking",
-  "unit/cluster/forwarding/node/changes",
-  "unit/cluster/transactions/node/blocking",
-  "unit/cluster/transactions/node/transactions",
+  "unit/persistence/rdb/newer_values",
+  "unit/platform/reactor",
+  "unit/replication/backlog",
+  "unit/replication/channel_sync",
+  "unit/replication/redis_replica",
+  "unit/replication/replica",
+  "unit/scripting/compiled/failures",
+  "unit/scripting/compiled/generated_code",
+  "unit/search/catalog/cluster",
+  "unit/search/engine/changes",
+  "unit/search/engine/limits",
+  "unit/search/engine/model",
+  "unit/search/query/parser",
+  "unit/search/vector/vector_index",
+  "unit/server/backlog",
+  "unit/server/changes/observers/",
+  "unit/server/command_times",
+  "unit/server/defragmenter",
+  "unit/server/failed_replay",
   "unit/server/full_heap",
   "unit/server/retained_memory",
-  "unit/persistence/aof/check",
-  "unit/persistence/rdb/newer_values",
+  "unit/tidy",
   "unit/tools/backup/cut",
+  "unit/tools/follow/cluster/snapshot/chunks",
+  "unit/tools/follow/cluster/snapshot/snapshot_reader",
+  "unit/types/bloom/bloom",
+  "unit/types/bloom/bloom_load",
+  "unit/types/cuckoo/cuckoo",
+  "unit/types/fields",
+  "unit/types/hash/import",
+  "unit/types/json/json_facts",
+  "unit/types/json/json_full_memory",
+  "unit/types/json/json_limits",
+  "unit/types/json/json_packing",
+  "unit/types/set/set_card",
+  "unit/types/string/bitmap",
+  "unit/types/suite/",
+  "unit/types/time_series/time_series",
+  "unit/types/zset/zset_move",
   // These need other programs.
   "unit/cluster/metadata_store/compactor",
   "unit/cluster/metadata_store/etcd_store",
@@ -96,17 +125,25 @@ export const NOT_QUICK: readonly string[] = [
   "unit/platform/programs",
 ];
 
-/**
- * Files that run one at a time. They depend on the timing of several server
- * processes, build packages, or fill a heap of 4 GiB.
- */
-export const SERIAL: readonly string[] = [
-  "crash/",
-  "e2e/",
-  "property/ceiling",
-  "property/high_memory",
+/** The files that CI leaves to the soak tier, with the reason. */
+export const SOAK: Readonly<Record<string, string>> = {};
+
+/** Files that run in groups, each in one process. */
+export const SHARED: readonly string[] = [
+  "unit/",
+  "property/",
+  "regress/",
+  "_support/",
+];
+
+/** Exceptions to {@linkcode SHARED}: files that measure or change their process. */
+export const NOT_SHARED: readonly string[] = [
   "unit/deploy/",
   "unit/server/full_heap",
+  "unit/server/retained_memory",
+  "property/ceiling",
+  "property/high_memory",
+  "property/memory_release",
 ];
 
 /** Whether one of the rules applies to a path such as `tests/unit/tidy_test.ts`. */
@@ -119,8 +156,15 @@ export function matches(rules: readonly string[], path: string): boolean {
 }
 
 /** The smallest tier that runs a file. */
-export function tierOf(path: string): "quick" | "full" {
+export function tierOf(path: string): Tier {
+  if (matches(Object.keys(SOAK), path)) return "soak";
   return matches(QUICK, path) && !matches(NOT_QUICK, path) ? "quick" : "full";
+}
+
+/** Whether a file may run in one process with others. */
+export function canShare(path: string): boolean {
+  return matches(SHARED, path) && !matches(NOT_SHARED, path) &&
+    tierOf(path) !== "soak";
 }
 
 /** The names that `deno test` takes for tests. */

@@ -5,17 +5,21 @@ import baseline from "../conformance/baseline.json" with { type: "json" };
 import { importSpecifiers, stripSource } from "../unit/_source_text.ts";
 import { selectJobs } from "./jobs.ts";
 import { parseOptions } from "./options.ts";
+import { outcomeOf } from "./outcome.ts";
+import { execute } from "./process.ts";
 import {
   matches,
   NOT_QUICK,
+  NOT_SHARED,
   QUICK,
-  SERIAL,
+  SHARED,
+  SOAK,
   testFiles,
   tierOf,
 } from "./tiers.ts";
 
 const namesOf = (...args) =>
-  selectJobs(parseOptions(args)).map(({ name }) => name);
+  selectJobs(parseOptions(args)).flatMap(({ paths }) => paths);
 const read = (path) => Deno.readTextFileSync(join(repositoryRoot, path));
 const quick = namesOf("quick");
 
@@ -32,17 +36,42 @@ Deno.test("every test file is in a tier, and each tier includes the one before",
     below,
   )
     .filter((path) => /_test\.tsx?$/.test(path));
-  assert.deepEqual(files.filter((path) => !full.includes(path)), []);
+  assert.deepEqual(files.filter((path) => !soak.includes(path)), []);
   assert.deepEqual(
     [...quick, ...namesOf("full", "--skip-quick")].sort(),
     full.toSorted(),
   );
-  const longUnits = Object.keys(baseline).filter((unit) =>
-    baseline[unit].isLong
-  )
-    .map((unit) => `conformance/${unit}`);
-  assert.deepEqual(soak.toSorted(), [...full, ...longUnits].sort());
+  const named = [
+    ...Object.keys(SOAK).map((name) => `tests/${name}_test.ts`),
+    ...Object.keys(baseline).filter((unit) => baseline[unit].isLong).map((
+      unit,
+    ) => `conformance/${unit}`),
+  ];
+  assert.deepEqual(namesOf("soak", "--skip-full").sort(), named.sort());
+  assert.deepEqual(soak.toSorted(), [...full, ...named].sort());
   assert.equal(soak.length, testFiles().length + Object.keys(baseline).length);
+});
+
+Deno.test("no regression, crash or compatibility test is left to the soak tier", () => {
+  const files = ["regress", "crash", "compatibility"].flatMap((name) =>
+    testFiles(`tests/${name}`)
+  );
+  assert.deepEqual(files.filter((path) => tierOf(path) === "soak"), []);
+});
+
+Deno.test("a shared process runs the tests of each of its files", async () => {
+  const paths = [
+    "tests/_support/ports_test.ts",
+    "tests/_support/scale_test.ts",
+  ];
+  const [job, ...others] = selectJobs(parseOptions(["quick", ...paths]));
+  assert.deepEqual(others, []);
+  const execution = await execute(job.args, {}, new AbortController().signal);
+  assert.deepEqual(outcomeOf(execution), {
+    passed: paths.map(read).join("").match(/^Deno\.test/gm).length,
+    failed: 0,
+    skipped: [],
+  });
 });
 
 Deno.test("a new file takes the tier of its folder", () => {
@@ -53,7 +82,13 @@ Deno.test("a new file takes the tier of its folder", () => {
 
 Deno.test("every rule of the tiers applies to a file", () => {
   const files = testFiles();
-  const unused = [...QUICK, ...NOT_QUICK, ...SERIAL]
+  const unused = [
+    ...QUICK,
+    ...NOT_QUICK,
+    ...SHARED,
+    ...NOT_SHARED,
+    ...Object.keys(SOAK),
+  ]
     .filter((rule) => !files.some((path) => matches([rule], path)));
   assert.deepEqual(unused, []);
 });
