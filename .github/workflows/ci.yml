@@ -35,7 +35,7 @@ jobs:
       image: node:20-bookworm
       # Tests kill processes and wait until they are gone, so orphans must be reaped.
       options: --init
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
