@@ -26,6 +26,8 @@ jobs:
       - uses: denoland/setup-deno@v2
         with:
           deno-version: 2.9.6
+      - name: Check that the tag is the version
+        run: grep -F "AIKV_VERSION = \"${GITHUB_REF_NAME#v}\"" src/base/version.ts
       - run: deno task compile
         env:
           AIKV_COMPILE_OPTIONS: --target ${{ matrix.target }}

@@ -84,7 +84,7 @@ export interface TypeTraits {
   /** Undefined if every server can be sent the values, if only as strings. */
   readonly oldestServer: OldestServer | undefined;
   /**
-   * False for every type added after release `acacf855`, the first with replication.
+   * False for every type added after release 0.2.0, the first with replication.
    * Replicas announce such a type, which must have an `oldestServer` for its count.
    */
   readonly isInEveryAikv: boolean;

@@ -32,7 +32,7 @@ export const FORMATS = {
 /** One of the formats that this release knows. */
 export type FormatName = keyof typeof FORMATS;
 
-/** The formats of a node that publishes none: those of the release `acacf855`. */
+/** The formats of a node that publishes none: those of release 0.2.0. */
 const UNPUBLISHED: Formats = { bus: 1, document: 1, record: 1, store: 1 };
 
 const TITLES: Readonly<Record<FormatName, string>> = {

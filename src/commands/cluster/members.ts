@@ -117,7 +117,7 @@ export const clusterFailover: CommandSpec = {
 export const clusterPreferred: CommandSpec = {
   name: "preferred",
   summary: "Records whether a node is the preferred master of its shard.",
-  since: "0.1.0",
+  since: "0.3.0",
   group: "cluster",
   complexity: "O(N) where N is the total number of Cluster nodes",
   arity: 3,

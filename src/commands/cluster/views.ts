@@ -83,7 +83,7 @@ export const clusterLinks: CommandSpec = {
 export const clusterMembers: CommandSpec = {
   name: "members",
   summary: "Returns the name, release and formats of each node.",
-  since: "0.1.0",
+  since: "0.3.0",
   group: "cluster",
   complexity: "O(N) where N is the total number of Cluster nodes",
   arity: 2,

@@ -76,7 +76,7 @@ export const restoreChunks: CommandSpec = {
   name: "restore-chunks",
   summary:
     "Creates a key from a serialized value that a list holds in chunks, and deletes the list. It carries values that are too large for RESTORE.",
-  since: "0.1.0",
+  since: "0.4.0",
   group: "generic",
   complexity: RESTORING.complexity,
   arity: -4,

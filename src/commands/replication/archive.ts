@@ -23,7 +23,7 @@ function subcommand(
   return {
     name,
     summary,
-    since: "0.1.0",
+    since: "0.3.0",
     group: "archive",
     complexity: "O(N) where N is the size of the reply",
     arity: 2 + parameters.length,
@@ -220,7 +220,7 @@ const HELP = [
 export const archive: CommandSpec = {
   name: "archive",
   summary: "A container for the internal commands of aikv-backup.",
-  since: "0.1.0",
+  since: "0.3.0",
   group: "archive",
   complexity: "Depends on subcommand.",
   arity: -2,

@@ -100,7 +100,7 @@ function joinCluster(layout: Layout): Step | undefined {
   if (node === undefined) return undefined;
   const { ip, port, busPort } = anchor.self;
   // Only a node that announces a host name takes one in CLUSTER MEET, and none of
-  // acacf855 does. So a name is used only where a certificate may need it.
+  // 0.2.0 does. So a name is used only where a certificate may need it.
   const isByName = ip !== "" && node.self.ip !== "" && !isIP(node.self.ip) &&
     node.isTls;
   const place = [

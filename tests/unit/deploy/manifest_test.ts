@@ -1,14 +1,12 @@
 /** `package.json` and the lock file. */
 import assert from "node:assert/strict";
 import manifest from "../../../package.json" with { type: "json" };
-import { AIKV_VERSION } from "../../../src/base/version.ts";
 import { repositoryRoot } from "../../_support/mod.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 
 const read = (path: string) => Deno.readTextFileSync(repositoryRoot + path);
 
-Deno.test("the npm package has the server's version and the programs of bin/", () => {
-  assert.equal(manifest.version, AIKV_VERSION);
+Deno.test("the npm package has the programs of bin/", () => {
   assert.deepEqual(
     Object.keys(manifest.bin).sort(),
     [...Deno.readDirSync(`${repositoryRoot}bin`)].map(({ name }) => name)

@@ -51,7 +51,7 @@ export const tsLoadchunk: CommandSpec = {
   name: "ts.loadchunk",
   summary:
     "Adds an encoded chunk of older samples to a time series. AOF rewrites and slot migration use it.",
-  since: "0.1.0",
+  since: "0.3.0",
   group: "timeseries",
   complexity: "O(N) where N is the number of samples in the chunk",
   arity: 3,

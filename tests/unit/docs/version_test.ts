@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { AIKV_VERSION } from "../../../src/base/version.ts";
+import { pagesOfManual, readText } from "./_manual.ts";
+
+const FILE_OR_TAG = /\baikv[-_:](\d+\.\d+\.\d+)/g;
+
+/** The files that cannot import the version, and where each has its copies. */
+const COPIES = {
+  "package.json": /"version": "(.*)"/g,
+  "deploy/helm/aikv/Chart.yaml": /^(?:version|appVersion): "?([^"\n]*)/gm,
+  "Dockerfile": /image\.version="(.*)"/g,
+  "CHANGELOG.md": /^[^]*?\n## (\S+)/g,
+  "README.md": /\(version\s(.*?)\)/g,
+  "npm/README.md": FILE_OR_TAG,
+  "docs/operating/install.md": FILE_OR_TAG,
+  "docs/operating/kubernetes.md": FILE_OR_TAG,
+};
+
+Deno.test("every copy of the version is the server's", () => {
+  const stale = Object.keys(COPIES).filter((path) => {
+    const copies = [...readText(path).matchAll(COPIES[path])];
+    return copies.length === 0 ||
+      copies.some(([, copy]) => copy !== AIKV_VERSION);
+  });
+  assert.deepEqual(stale, []);
+});
+
+Deno.test("the manual names releases by their numbers, not their commits", () => {
+  const commit = /`(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,8}`/;
+  assert.match(readText("CHANGELOG.md"), commit);
+  assert.deepEqual(
+    pagesOfManual().filter((page) => commit.test(readText(page))),
+    [],
+  );
+});
