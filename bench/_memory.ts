@@ -13,7 +13,7 @@ const SETTLE_MS = 1500;
 
 /**
  * A row for each number of keys, with `usedBytes` and `residentBytes` per key, and
- * `idleMib`, the resident memory of the warm, empty server.
+ * the resident memory of the warm server: `idleMib` when empty, `totalMib` with the keys.
  */
 export async function measureMemory(
   programs: readonly Program[],
@@ -50,5 +50,6 @@ async function measureServer(
     usedBytes: (await usedMemory(client) - usedBefore) / keyCount,
     residentBytes: (server.residentBytes() - idleBytes) / keyCount,
     idleMib: idleBytes / 2 ** 20,
+    totalMib: server.residentBytes() / 2 ** 20,
   };
 }

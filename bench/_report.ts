@@ -117,7 +117,11 @@ export function headlineBlock(run: Run): string {
       speed("get", 1, 500),
       "cpuUs",
     ],
-    ["Memory per small string key (RSS)", run.memory?.[0], "residentBytes"],
+    [
+      "Memory per additional small string key (RSS)",
+      run.memory?.[0],
+      "residentBytes",
+    ],
   ] as const;
   const rows = lines.flatMap(([name, row, figure]) => {
     if (row === undefined) return [];
@@ -127,7 +131,19 @@ export function headlineBlock(run: Run): string {
     return [[name, ...ratios, better]];
   });
   const heading = ["AiKv relative to", ...run.titles.slice(1), "better is"];
-  return `${markdownTable([heading, ...rows])}\n\nMeasured on ${run.hardware}.`;
+  return [
+    markdownTable([heading, ...rows]),
+    ...run.memory === undefined ? [] : [totalMemory(run.titles, run.memory[0])],
+    `Measured on ${run.hardware}.`,
+  ].join("\n\n");
+}
+
+/** The cost per key leaves out the empty process, which is much larger for AiKv. */
+function totalMemory(titles: readonly string[], row: Row): string {
+  const sizes = row.figures.map(({ totalMib }, server) =>
+    `${Math.round(totalMib)} MiB in ${titles[server].split(" ")[0]}`
+  ).join(", ");
+  return `With the base cost of the process, ${row.name} take ${sizes}.`;
 }
 
 /**

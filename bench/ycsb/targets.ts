@@ -68,14 +68,18 @@ function rateFinding(
 }
 
 function nodeRate({ memory }: Results): Target {
+  const aikv = memory?.rows.A[0];
+  const how = "in workload A, without pipelining";
   return {
     goal: `${rate(NODE_RATE_MIN)} ops/s on one node`,
-    findings: memory === undefined ? [] : RATE_ROWS.map(([row, how]) => {
-      const [aikv] = memory.rows[row];
-      return rateFinding(aikv, aikv.perSecond, NODE_RATE_MIN, how);
-    }),
-    method: `The target names no workload, so this is workload A on the memory
-      engine, with and without pipelining.`,
+    findings: aikv === undefined
+      ? []
+      : [rateFinding(aikv, aikv.perSecond, NODE_RATE_MIN, how)],
+    method: `The target is for \`redis-benchmark -t set,get -n 5000000 -c 500\`,
+      which does not pipeline. This task does not run that command, and shows
+      workload A on the memory engine in its place.
+      [Performance](performance.md#throughput-without-pipelining) has shorter runs
+      of \`redis-benchmark\` with 500 clients, beside Redis and Valkey.`,
   };
 }
 

@@ -28,7 +28,7 @@ const RUN = JSON.parse(JSON.stringify({
   memory: [{
     name: "strings",
     figures: [60, 120, 80].map((residentBytes) => (
-      { residentBytes, usedBytes: NaN, idleMib: 1 }
+      { residentBytes, usedBytes: NaN, idleMib: 1, totalMib: residentBytes + 1 }
     )),
   }],
 }));
@@ -50,7 +50,9 @@ Deno.test("the README's headline figures are AiKv's divided by each peer's", () 
     "| Pipelined GET, requests per second | 8.00× | 4.00× | higher |",
     "| GET without pipelining, 50 clients, CPU time per request | 1.25× | 2.00× | lower |",
     "| GET without pipelining, 500 clients, CPU time per request | 12.50× | 20.00× | lower |",
-    "| Memory per small string key (RSS) | 0.50× | 0.75× | lower |",
+    "| Memory per additional small string key (RSS) | 0.50× | 0.75× | lower |",
+    "",
+    "With the base cost of the process, strings take 61 MiB in AiKv, 121 MiB in Redis, 81 MiB in Valkey.",
   ]);
 });
 

@@ -42,10 +42,10 @@ function verdicts(results: Results, goal: RegExp, suite = SUITE): boolean[] {
 Deno.test("a rate meets its target only if it is high enough and no operation failed", () => {
   const ofNode = (changes: Partial<Measurement>) =>
     verdicts({ memory: comparison(changes) }, /one node/);
-  assert.deepEqual(ofNode({ perSecond: 220_000 }), [true, true]);
-  assert.deepEqual(ofNode({ perSecond: 219_999 }), [false, false]);
+  assert.deepEqual(ofNode({ perSecond: 220_000 }), [true]);
+  assert.deepEqual(ofNode({ perSecond: 219_999 }), [false]);
   for (const failure of ["errors", "misses", "wrong"]) {
-    assert.deepEqual(ofNode({ perSecond: 1e6, [failure]: 1 }), [false, false]);
+    assert.deepEqual(ofNode({ perSecond: 1e6, [failure]: 1 }), [false]);
   }
 });
 
