@@ -1,5 +1,6 @@
-/** Micro benchmarks of JSON documents: `deno bench -A bench/json_bench.ts`. */
+/** Micro benchmarks of JSON documents: `deno bench bench/json_bench.ts`. */
 
+import source wasm from "../wasm/aikv.wasm";
 import { Core } from "../src/core/mod.ts";
 import {
   compilePath,
@@ -12,13 +13,7 @@ const TEXT =
 const MEMBERS = 1_000_000;
 
 const bytes = new TextEncoder().encode(TEXT);
-const core = await Core.start(
-  new WebAssembly.Module(
-    await Deno.readFile(new URL("../wasm/aikv.wasm", import.meta.url)),
-  ),
-  1,
-  new Uint8Array(24),
-);
+const core = await Core.start(wasm, 1, new Uint8Array(24));
 const { x } = core;
 const json = new JsonDocuments(core, 2 ** 31);
 

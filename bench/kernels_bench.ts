@@ -1,13 +1,14 @@
 /**
- * The WASM kernels by themselves: `deno bench --allow-read bench/`. Each run
+ * The WASM kernels by themselves: `deno bench bench/kernels_bench.ts`. Each run
  * of a benchmark does BATCH operations, so a figure in microseconds is one in
  * nanoseconds an operation, the call from JS included.
  */
+import source wasm from "../wasm/aikv.wasm";
 import { bytes, Kernels } from "../tests/unit/asm/_kernels.ts";
 import { encode, join } from "../tests/unit/asm/resp/_harness.ts";
 
 const BATCH = 1000;
-const kernels = new Kernels("aikv");
+const kernels = new Kernels(wasm);
 const { call } = kernels;
 
 const state = kernels.alloc(32);

@@ -1,16 +1,20 @@
 /**
- * `deno bench -A bench/scripts_bench.ts`: scripts without the sockets. How long
+ * `deno bench bench/scripts_bench.ts`: scripts without the sockets. How long
  * a script takes, and how long it takes to undo one: in a sorted set of a
  * million members, a change of one must cost what it costs in a small one.
  */
 
+import source wasm from "../wasm/aikv.wasm";
+import { Core } from "../src/core/mod.ts";
+import { DenoFiles } from "../src/platform/deno/files.ts";
 import { DirectClient } from "../tests/property/_direct_client.ts";
 import { TestServer } from "../tests/unit/commands/server_harness.ts";
 
 const MEMBERS = 1_000_000;
 const MEMBERS_AT_ONCE = 1000;
 
-const test = await TestServer.start({}, undefined, "aikv");
+const core = await Core.start(wasm, 16, new Uint8Array(24));
+const test = new TestServer(core, {}, new DenoFiles());
 test.stopRecording();
 const client = new DirectClient(test);
 

@@ -11,9 +11,18 @@ import { DenoFiles } from "./platform/deno/files.ts";
 import { denoPlatform } from "./platform/deno/mod.ts";
 import { openReactor } from "./platform/deno/sockets.ts";
 import { lineTo } from "./platform/deno/worker_line.ts";
-import { serve } from "./bin/serve.ts";
+
+/** The server imports a file that the build generates, so a static import would fail without advice. */
+function explainMissingBuild(error: Error): never {
+  if (!error.message.includes("/wasm/constants.ts")) throw error;
+  console.error(
+    'AiKv is not built. Run "deno task build" in its directory, or "deno task start" to build and serve.',
+  );
+  Deno.exit(1);
+}
 
 if (import.meta.main) {
+  const { serve } = await import("./bin/serve.ts").catch(explainMissingBuild);
   await serve({
     ...denoPlatform,
     files: new DenoFiles(cachedRead),

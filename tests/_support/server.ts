@@ -61,11 +61,11 @@ export function ioThreadsOptions(): string[] {
   return count === undefined ? [] : ["--io-threads", count];
 }
 
-let firstTierSize = Deno.env.get("AIKV_TEST_FIRST_TIER");
+let firstTierSize: string | undefined;
 
 /** `first-tier-size` for all AiKv servers of this run or this test file, if it says so. */
 export function chosenFirstTier(): string | undefined {
-  return firstTierSize;
+  return firstTierSize ?? Deno.env.get("AIKV_TEST_FIRST_TIER");
 }
 
 /** Sets {@linkcode chosenFirstTier} for the rest of a test file. */

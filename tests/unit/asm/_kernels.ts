@@ -19,11 +19,12 @@ export class Kernels {
   /** Every export, untyped: pointers come back signed. */
   readonly call: Exports;
 
-  constructor(build: Build = "aikv_invariants") {
+  constructor(build: Build | WebAssembly.Module = "aikv_invariants") {
     this.memory = new WebAssembly.Memory({ initial: 64, maximum: 65536 });
-    const url = new URL(`../../../wasm/${build}.wasm`, import.meta.url);
-    const module = new WebAssembly.Module(
-      Deno.readFileSync(url),
+    const module = typeof build !== "string" ? build : new WebAssembly.Module(
+      Deno.readFileSync(
+        new URL(`../../../wasm/${build}.wasm`, import.meta.url),
+      ),
     );
     const imports: WebAssembly.Imports = { env: { memory: this.memory } };
     for (

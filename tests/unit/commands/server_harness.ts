@@ -160,7 +160,7 @@ export class TestServer {
   blocksRead = 0;
   #nextPort = 40_000;
 
-  private constructor(
+  constructor(
     core: Core,
     settings: Readonly<Record<string, string>>,
     files: Files,
@@ -170,7 +170,6 @@ export class TestServer {
       log: () => {},
       temporarySuffix: () => "",
     }, OPTION_TABLE);
-    config.assign("first-tier-size", [chosenFirstTier() ?? "0"]);
     for (const [name, value] of Object.entries(settings)) {
       config.assign(name as OptionNameOf, [value]);
     }
@@ -242,7 +241,8 @@ export class TestServer {
       new Uint8Array(24),
       settings["cluster-enabled"] === "yes",
     );
-    return new TestServer(core, settings, files);
+    const tier = { "first-tier-size": chosenFirstTier() ?? "0" };
+    return new TestServer(core, { ...tier, ...settings }, files);
   }
 
   connect(): TestClient {
