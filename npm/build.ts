@@ -1,14 +1,22 @@
 /**
  * Puts the npm package together in `dist/npm`: the server and the library as one file
  * of JavaScript, the WASM, the console's page, types, and the licences of whatever has
- * gone into them. An argument names another folder directly below `dist`.
+ * gone into them. An argument names another folder directly below `dist`. Does nothing
+ * when no input is newer than the output.
  */
 
 import { strict as assert } from "node:assert";
+import { existsSync } from "node:fs";
 import * as esbuild from "esbuild";
 import manifest from "../package.json" with { type: "json" };
 
 const OUT = Deno.args[0] ?? "dist/npm";
+const INPUTS = [
+  ...["src", "npm", "wasm", "console/dist"],
+  ...["LICENSE", "deno.json", "deno.lock", "package.json"],
+];
+/** Written last, so an interrupted build is stale. */
+const LICENCES = `${OUT}/LICENSES.txt`;
 const TOOLS = ["aikv-backup", "aikv-check", "aikv-cluster", "aikv-follow"];
 /** Files that the bundler reads: fengari's modules as functions, and the server's entry. */
 const MODULES = `${OUT}/fengari_modules.js`;
@@ -142,6 +150,27 @@ function publishedManifest(): string {
   return `${text.replaceAll("dist/npm/", "")}\n`;
 }
 
+/** The time of the last change of a file, or in a folder. */
+function changedMs(path: string): number {
+  const { isDirectory, mtime } = Deno.statSync(path);
+  const entries = isDirectory ? [...Deno.readDirSync(path)] : [];
+  return Math.max(
+    mtime?.getTime() ?? Infinity,
+    ...entries.map(({ name }) => changedMs(`${path}/${name}`)),
+  );
+}
+
+function isFresh(): boolean {
+  return existsSync(LICENCES) &&
+    changedMs(LICENCES) > Math.max(...INPUTS.map(changedMs));
+}
+
+// A second build waits here, and then finds nothing to do.
+Deno.mkdirSync("dist", { recursive: true });
+using lock = Deno.createSync("dist/npm.lock");
+lock.lockSync(true);
+if (isFresh()) Deno.exit(0);
+
 console.error(`Bundling the npm package in ${OUT}`);
 for (const folder of ["wasm", "console/dist", "examples"]) {
   Deno.mkdirSync(`${OUT}/${folder}`, { recursive: true });
@@ -172,6 +201,6 @@ require("./server.cjs").runTool("${name}", process.argv.slice(2));
 }
 Deno.writeTextFileSync(`${OUT}/package.json`, publishedManifest());
 Deno.writeTextFileSync(
-  `${OUT}/LICENSES.txt`,
+  LICENCES,
   BUNDLED.map(licenceOf).join(`\n${"-".repeat(80)}\n\n`),
 );

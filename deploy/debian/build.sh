@@ -20,10 +20,8 @@ version=$(sed -n 's/^export const AIKV_VERSION = "\(.*\)";$/\1/p' "$root/src/bas
 
 # Directories get the modes of a system, whatever the user's umask.
 umask 022
-mkdir -p "$root/dist"
 tree=$(mktemp -d)
-library=$(mktemp -d "$root/dist/library-XXXXXX")
-trap 'rm -rf "$tree" "$library"' EXIT
+trap 'rm -rf "$tree"' EXIT
 chmod 755 "$tree"
 
 put() { install -D -m "$1" "$2" "$tree/$3"; }
@@ -34,7 +32,7 @@ run_deno() {
 
 # A built checkout in /usr/lib/aikv, so each program runs with the launcher's permissions.
 put_programs() {
-  (cd "$root" && run_deno task -q --node-modules-dir=manual build-npm "dist/${library##*/}")
+  (cd "$root" && run_deno task -q --node-modules-dir=manual build-npm)
   mkdir -p "$tree/usr/lib/aikv" "$tree/usr/bin" "$tree/usr/share/nodejs"
   tar -C "$root" --exclude=.deno-path -cf - bin src node_modules deno.json \
     console/dist wasm/aikv.wasm wasm/aikv_lsm.wasm wasm/aikv_search.wasm \
@@ -44,7 +42,7 @@ put_programs() {
   for program in "$root"/bin/*; do
     ln -s "../lib/aikv/bin/${program##*/}" "$tree/usr/bin/"
   done
-  cp -R "$library" "$tree/usr/share/nodejs/aikv"
+  cp -R "$root/dist/npm" "$tree/usr/share/nodejs/aikv"
   chmod -R u=rwX,go=rX "$tree/usr"
 }
 

@@ -1,8 +1,9 @@
 /** Checks that every installation of AiKv has to pass, whatever put it there. */
 
 import { strict as assert } from "node:assert";
+import config from "../../deno.json" with { type: "json" };
 import { MockS3 } from "../_support/mock_s3.ts";
-import { RespClient, startServer } from "../_support/mod.ts";
+import { repositoryRoot, RespClient, startServer } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { findFreePorts } from "../_support/ports.ts";
 
@@ -22,6 +23,43 @@ export async function outputOf(
   const text = decoder.decode(stdout) + decoder.decode(stderr);
   assert.equal(code, 0, `${program} ${args.join(" ")}\n${text}`);
   return text;
+}
+
+/** The directory of Deno's cache. */
+export async function denoCache(): Promise<string> {
+  return JSON.parse(await outputOf([Deno.execPath(), "info", "--json"]))
+    .denoDir;
+}
+
+/** A specifier such as `redis@6.3.1`, from the import map. */
+export function pinned(name: string): string {
+  return config.imports[name].replace("npm:", "");
+}
+
+/** Builds `dist/npm` if it is stale. Test files can do so at the same time. */
+export async function buildPackage(): Promise<void> {
+  await outputOf([Deno.execPath(), "task", "build-npm"], {
+    cwd: repositoryRoot,
+  });
+}
+
+/** Installs packages in a project. A folder is packed, and installed as a tarball. */
+export async function npmInstall(
+  project: string,
+  ...packages: string[]
+): Promise<void> {
+  const options = ["--prefer-offline", "--install-links", "--no-audit"];
+  await outputOf(["npm", "install", ...options, ...packages], { cwd: project });
+}
+
+/** A new project with the npm package and these others. */
+export async function installPackage(...others: string[]): Promise<string> {
+  await buildPackage();
+  const project = await temporaryDirectory();
+  // Without it, npm would install into a project further up.
+  await Deno.writeTextFile(`${project}/package.json`, "{}");
+  await npmInstall(project, `${repositoryRoot}dist/npm`, ...others);
+  return project;
 }
 
 /** Starts a cluster and migrates the server at `sourcePort` to it. */
@@ -77,6 +115,17 @@ async function checkS3Client(bin: string, env: Environment): Promise<void> {
   // The exit code of "There is no archive".
   await assert.rejects(listing, { actual: 3 });
   assert.deepEqual(s3.tokens, ["token"]);
+}
+
+/** Checks that each name in the directory `bin` starts its program. */
+export async function checkLinks(
+  bin: string,
+  env: Environment = {},
+): Promise<void> {
+  for (const { name } of Deno.readDirSync(`${repositoryRoot}bin`)) {
+    const usage = await outputOf([`${bin}/${name}`, "--help"], { env });
+    assert(usage.includes(name), usage);
+  }
 }
 
 /** Has each program in the directory `bin` do its job once. */

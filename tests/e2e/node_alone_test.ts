@@ -1,4 +1,4 @@
-/** A newcomer's first commands, on a machine with Node.js, no Deno and empty caches. */
+/** A newcomer's first commands, on a machine with Node.js and no Deno. */
 
 import { strict as assert } from "node:assert";
 import { existsSync, readdirSync } from "node:fs";
@@ -6,15 +6,34 @@ import { AIKV_VERSION } from "../../src/base/version.ts";
 import { findFreePort, repositoryRoot } from "../_support/mod.ts";
 import { findNode } from "../_support/node.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
-import { checkLibrary, checkPrograms, outputOf } from "./_installed.ts";
+import {
+  buildPackage,
+  checkLibrary,
+  checkLinks,
+  denoCache,
+  outputOf,
+} from "./_installed.ts";
 
 const SOURCES = [
   ...["asm", "bin", "console", "npm", "src", ".gitignore", "LICENSE"],
   ...["README.md", "deno.json", "deno.lock", "package.json"],
 ];
+const TEST_PACKAGES = ["bullmq", "playwright-core", "fast-check", "redis"];
 const node = await findNode();
 
-/** The environment of this process with new caches, and without Deno on `PATH`. */
+/** Copies the downloads in Deno's cache, except some that only tests need. */
+async function copyCache(to: string): Promise<void> {
+  const excluded = [...TEST_PACKAGES, "echarts"].map((name) =>
+    `--exclude='npm/*/${name}'`
+  );
+  await Deno.mkdir(to);
+  await outputOf(
+    ["sh", "-c", `tar -c ${excluded.join(" ")} dl npm | tar -xC '${to}'`],
+    { cwd: await denoCache() },
+  );
+}
+
+/** The environment of this process with a copy of Deno's cache, and without Deno on `PATH`. */
 async function nodeAlone(directory: string): Promise<Record<string, string>> {
   const folders = Deno.env.get("PATH")!.split(":");
   await Deno.mkdir(`${directory}/path`);
@@ -22,6 +41,7 @@ async function nodeAlone(directory: string): Promise<Record<string, string>> {
     const path = folders.map((folder) => `${folder}/${name}`).find(existsSync);
     await Deno.symlink(path!, `${directory}/path/${name}`);
   }
+  await copyCache(`${directory}/deno-cache`);
   const withoutDeno = folders.filter((one) => !existsSync(`${one}/deno`));
   // npm and npx describe the run that started the tests in these.
   const inherited = Object.entries(Deno.env.toObject()).filter(([name]) =>
@@ -30,7 +50,7 @@ async function nodeAlone(directory: string): Promise<Record<string, string>> {
   return {
     ...Object.fromEntries(inherited),
     PATH: [`${directory}/path`, ...withoutDeno].join(":"),
-    npm_config_cache: `${directory}/npm-cache`,
+    npm_config_prefer_offline: "true",
     DENO_DIR: `${directory}/deno-cache`,
     AIKV_DENO: "",
     NO_COLOR: "1",
@@ -38,18 +58,17 @@ async function nodeAlone(directory: string): Promise<Record<string, string>> {
 }
 
 /**
- * Commits the working tree to a new repository. It includes the core module, which takes
- * half a minute to compile; Git writes it after `asm/`, so it counts as up to date.
+ * Commits the working tree to a new repository. It includes the WASM, which takes
+ * long to compile; Git writes it after `asm/`, so it counts as up to date.
  */
 async function makeRepository(path: string): Promise<void> {
   await Deno.mkdir(path);
   await outputOf(["cp", "-RP", ...SOURCES, path], { cwd: repositoryRoot });
   await outputOf(["cp", "-R", "wasm", path], { cwd: repositoryRoot });
   await Deno.remove(`${path}/console/dist`, { recursive: true });
-  await Deno.remove(`${path}/wasm/aikv_lsm.wasm`);
   const git = (...args: string[]) => outputOf(["git", ...args], { cwd: path });
   await git("init");
-  await git("add", "--force", ".");
+  await git("-c", "core.compression=0", "add", "--force", ".");
   await git(
     ...["-c", "user.name=test", "-c", "user.email=test@example.com"],
     ...["-c", "commit.gpgsign=false", "commit", "--message", "test"],
@@ -88,17 +107,21 @@ Deno.test({
   ignore: node.path === undefined,
   fn: async (t) => {
     const directory = await temporaryDirectory();
+    await buildPackage();
     const env = await nodeAlone(directory);
     const checkout = `${directory}/aikv`;
     const inside = (cwd: string) => ({ cwd, env, clearEnv: true });
     await makeRepository(checkout);
+    const registries = readdirSync(`${env.DENO_DIR}/npm`).map((name) =>
+      `${env.DENO_DIR}/npm/${name}`
+    );
 
     await t.step("npm start builds quietly, serves, and saves", async () => {
       const port = findFreePort();
       const text = await startAndInterrupt(inside(checkout), port);
       assert.match(text, /Installing \d+ packages/);
-      assert.match(text, /\[1\/1\] wrote wasm\/aikv_lsm\.wasm/);
-      assert.doesNotMatch(text, /Download|╭/);
+      assert.match(text, /Bundling the console/);
+      assert.doesNotMatch(text, /Download|╭|Compiling/);
       assert(text.includes(`connections tcp on 127.0.0.1:${port}\n`), text);
       assert(existsSync(`${checkout}/dump.rdb`), text);
       assert.equal(
@@ -111,15 +134,13 @@ Deno.test({
     });
 
     await t.step("no package of the tests has been fetched", () => {
-      const [registry] = readdirSync(`${env.DENO_DIR}/npm`);
-      const fetched = readdirSync(`${env.DENO_DIR}/npm/${registry}`);
+      const fetched = registries.flatMap((path) => readdirSync(path));
       assert(fetched.includes("fengari"));
-      for (const name of ["bullmq", "playwright-core", "fast-check", "redis"]) {
-        assert(!fetched.includes(name), name);
-      }
+      for (const name of TEST_PACKAGES) assert(!fetched.includes(name), name);
     });
 
     await t.step("npm start then works without a registry", async () => {
+      // Deno's cache has nothing of this registry either.
       const registry = `http://127.0.0.1:${findFreePort()}/`;
       const text = await outputOf(["npm", "start", "--", "--version"], {
         ...inside(checkout),
@@ -127,7 +148,6 @@ Deno.test({
           ...env,
           npm_config_registry: registry,
           NPM_CONFIG_REGISTRY: registry,
-          DENO_DIR: await temporaryDirectory(),
         },
       });
       assert.match(text, /AiKv server v=/);
@@ -138,18 +158,18 @@ Deno.test({
       for (const name of readdirSync(`${checkout}/bin`)) {
         await Deno.symlink(`${checkout}/bin/${name}`, `${links}/${name}`);
       }
-      await checkPrograms(links, env);
+      await checkLinks(links, env);
     });
 
     await t.step(
-      "npm pack makes a tarball, with Deno's cache gone",
+      "npm pack makes a tarball",
       async () => {
-        const options = inside(checkout);
-        const DENO_DIR = await temporaryDirectory();
-        await outputOf(["npm", "pack"], {
-          ...options,
-          env: { ...env, DENO_DIR },
+        // The next step bundles the package.
+        await outputOf(["cp", "-R", "--parents", "dist/npm", checkout], {
+          cwd: repositoryRoot,
         });
+        await outputOf(["touch", "dist/npm/LICENSES.txt"], inside(checkout));
+        await outputOf(["npm", "pack"], inside(checkout));
         const project = await temporaryDirectory();
         await Deno.writeTextFile(`${project}/package.json`, "{}");
         await outputOf(
@@ -166,13 +186,25 @@ Deno.test({
     );
 
     await t.step("npm installs everything from a Git URL", async () => {
+      // The build has to fetch what the cache lacks.
+      await outputOf([
+        "rm",
+        "-rf",
+        ...registries.map((path) => `${path}/porter2`),
+      ]);
       const project = await temporaryDirectory();
       await Deno.writeTextFile(`${project}/package.json`, "{}");
       await outputOf(
         ["npm", "install", "--no-audit", `git+file://${checkout}`],
         inside(project),
       );
-      await checkPrograms(`${project}/node_modules/.bin`, env);
+      await checkLinks(`${project}/node_modules/.bin`, env);
+      const filesOf = (root: string) =>
+        readdirSync(`${root}/dist/npm`, { recursive: true }).sort();
+      assert.deepEqual(
+        filesOf(`${project}/node_modules/aikv`),
+        filesOf(checkout),
+      );
       await checkLibrary(project, "aikv");
     });
   },

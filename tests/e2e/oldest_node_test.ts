@@ -6,7 +6,7 @@ import { repositoryRoot } from "../_support/mod.ts";
 import { findNode } from "../_support/node.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { checkEveryCommand } from "./_every_command.ts";
-import { checkPrograms, outputOf } from "./_installed.ts";
+import { checkPrograms, installPackage, outputOf } from "./_installed.ts";
 
 const oldest = Deno.env.get("AIKV_TEST_OLDEST_NODE");
 const node = oldest ? { path: oldest, reason: "" } : await findNode();
@@ -15,25 +15,25 @@ Deno.test({
   name: `the npm package on the oldest Node.js${node.reason}`,
   ignore: node.path === undefined,
   async fn(t) {
-    const run = (...words: string[]) =>
-      outputOf(words, { cwd: repositoryRoot });
+    const project = await installPackage();
+    const run = (...words: string[]) => outputOf(words, { cwd: project });
     if (oldest) {
       const version = manifest.engines.node.replace(">=", "v");
       assert.equal(await run(oldest, "--version"), `${version}.0\n`);
     }
-    await run(Deno.execPath(), "task", "build-npm");
     const bin = await temporaryDirectory();
-    for (const [name, path] of Object.entries(manifest.bin)) {
+    for (const name of Object.keys(manifest.bin)) {
       await Deno.writeTextFile(
         `${bin}/${name}`,
-        `#!/bin/sh\nexec '${node.path}' '${repositoryRoot}${path}' "$@"\n`,
+        `#!/bin/sh\nexec '${node.path}' '${project}/node_modules/.bin/${name}' "$@"\n`,
         { mode: 0o755 },
       );
     }
     await t.step("runs every command", () => checkEveryCommand(`${bin}/aikv`));
     await t.step("runs every tool", () => checkPrograms(bin));
     await t.step("is a library", async () => {
-      await run(node.path, "--test", "npm/tests/library.test.mjs");
+      await run("cp", `${repositoryRoot}npm/tests/library.test.mjs`, ".");
+      await run(node.path, "--test", "library.test.mjs");
     });
   },
 });
