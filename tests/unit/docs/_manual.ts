@@ -1,4 +1,4 @@
-/** The pages of the manual. */
+/** The pages of the manual, and their code blocks. */
 
 import { readdirSync, readFileSync } from "node:fs";
 
@@ -18,4 +18,14 @@ export function pagesOfManual() {
     "npm/README.md",
     ...names.sort().map((n) => `docs/${n}`),
   ];
+}
+
+/** The code blocks of a page, as `{ language, text }`, without a list's indentation. */
+export function blocksOf(page) {
+  return [...readText(page).matchAll(/^( *)```(.*)\n([^]*?)^ *```$/gm)].map(
+    ([, indent, language, text]) => ({
+      language,
+      text: text.replace(new RegExp(`^${indent}`, "gm"), ""),
+    }),
+  );
 }
