@@ -70,9 +70,9 @@ export const NOTES = {
     {
       at: "aikv-backup run",
       before:
-        `serve aikv-server --protected-mode no --databases 32 ${NO_DELAY} &&
+        `serve aikv-server --protected-mode no ${NO_DELAY} &&
         redis-cli MSET a 1 b 2 && redis-cli HSET h f v &&
-        redis-cli -n 20 XADD s '*' f v && redis-cli FT.CREATE i SCHEMA f TEXT`,
+        redis-cli -n 2 XADD s '*' f v && redis-cli FT.CREATE i SCHEMA f TEXT`,
       replace: [/$/, " &"],
       after: "await 'backup_age_seconds:[0-9]' redis-cli INFO",
     },
