@@ -78,12 +78,19 @@ async function asCommand(directory: string): Promise<void> {
 async function asLibrary(directory: string): Promise<void> {
   const name = "library.test.mjs";
   await copyFile(`${repositoryRoot}/npm/tests/${name}`, `${directory}/${name}`);
+  // Those that depend on the runtime's threads and processes.
+  const filter =
+    "/a server in a|clients may do|LSM engine|not start|whose end/";
   const isInstalled = ["--no-check", "--node-modules-dir=manual"];
-  await mustRun(
-    directory,
-    Deno.execPath(),
-    ...["test", "--allow-all", ...isInstalled, name],
-  );
+  const text = await mustRun(directory, Deno.execPath(), ...[
+    "test",
+    "--allow-all",
+    ...isInstalled,
+    "--filter",
+    filter,
+    name,
+  ]);
+  assert.match(text, / 6 passed/);
 }
 
 Deno.test({

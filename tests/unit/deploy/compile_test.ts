@@ -51,6 +51,8 @@ Deno.test("the executable embeds every worker and asset that the source loads", 
     files.filter((path) => !executable.includes(read(path))),
     [],
   );
+  // src/main.ts imports the server dynamically.
+  assert(executable.includes("Ready to accept connections"));
   // Scripts load fengari's modules by computed names.
   assert(executable.includes(read("node_modules/fengari/src/lapi.js")));
 });
