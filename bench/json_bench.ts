@@ -1,6 +1,6 @@
 /** Micro benchmarks of JSON documents: `deno bench bench/json_bench.ts`. */
 
-import source wasm from "../wasm/aikv.wasm";
+import { wasm } from "./_wasm.ts";
 import { Core } from "../src/core/mod.ts";
 import {
   compilePath,

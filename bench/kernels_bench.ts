@@ -3,7 +3,7 @@
  * of a benchmark does BATCH operations, so a figure in microseconds is one in
  * nanoseconds an operation, the call from JS included.
  */
-import source wasm from "../wasm/aikv.wasm";
+import { wasm } from "./_wasm.ts";
 import { bytes, Kernels } from "../tests/unit/asm/_kernels.ts";
 import { encode, join } from "../tests/unit/asm/resp/_harness.ts";
 

@@ -4,7 +4,7 @@
  * million members, a change of one must cost what it costs in a small one.
  */
 
-import source wasm from "../wasm/aikv.wasm";
+import { wasm } from "./_wasm.ts";
 import { Core } from "../src/core/mod.ts";
 import { DenoFiles } from "../src/platform/deno/files.ts";
 import { DirectClient } from "../tests/property/_direct_client.ts";
