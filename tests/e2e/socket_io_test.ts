@@ -90,8 +90,8 @@ async function probedMain(): Promise<string> {
   }
   // The program serves only as the main module, so it is copied and not imported.
   const main = Deno.readTextFileSync(new URL("main.ts", SOURCE)).replaceAll(
-    'from "./',
-    `from "${SOURCE}`,
+    '"./',
+    `"${SOURCE}`,
   );
   write("main.ts", `import "./redirect.js";\n${main}\n${probing("main")}`);
   return `${directory}/main.ts`;
