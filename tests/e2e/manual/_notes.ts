@@ -69,8 +69,7 @@ export const NOTES = {
   "docs/operating/backup-and-restore.md": [
     {
       at: "aikv-backup run",
-      before:
-        `serve aikv-server --protected-mode no ${NO_DELAY} &&
+      before: `serve aikv-server --protected-mode no ${NO_DELAY} &&
         redis-cli MSET a 1 b 2 && redis-cli HSET h f v &&
         redis-cli -n 2 XADD s '*' f v && redis-cli FT.CREATE i SCHEMA f TEXT`,
       replace: [/$/, " &"],
