@@ -24,6 +24,14 @@ export interface Library {
   readonly functions: ReadonlyMap<string, LibraryFunction>;
 }
 
+function bytesOf({ name, code, functions }: Library): number {
+  let bytes = OBJECT_BYTES + name.length + code.length;
+  for (const { name, description } of functions.values()) {
+    bytes += OBJECT_BYTES + 2 * name.length + (description?.length ?? 0);
+  }
+  return bytes;
+}
+
 /** See the top of the file. */
 export class Libraries {
   readonly #libraries = new Map<string, Library>();
@@ -31,6 +39,7 @@ export class Libraries {
   readonly #functions = new Map<string, LibraryFunction>();
   /** The one found last, as long as it is there. */
   #last: LibraryFunction | undefined = undefined;
+  #bytes = 0;
 
   get count(): number {
     return this.#libraries.size;
@@ -42,14 +51,7 @@ export class Libraries {
 
   /** Memory of the libraries, about. */
   get bytes(): number {
-    let bytes = 0;
-    for (const { name, code, functions } of this.#libraries.values()) {
-      bytes += OBJECT_BYTES + name.length + code.length;
-      for (const { name, description } of functions.values()) {
-        bytes += OBJECT_BYTES + 2 * name.length + (description?.length ?? 0);
-      }
-    }
-    return bytes;
+    return this.#bytes;
   }
 
   all(): Iterable<Library> {
@@ -85,6 +87,7 @@ export class Libraries {
     if (library === undefined) return false;
     this.#last = undefined;
     this.#libraries.delete(name);
+    this.#bytes -= bytesOf(library);
     for (const functionName of library.functions.keys()) {
       this.#functions.delete(lowerCase(functionName));
     }
@@ -95,6 +98,7 @@ export class Libraries {
     this.#last = undefined;
     this.#libraries.clear();
     this.#functions.clear();
+    this.#bytes = 0;
   }
 
   /**
@@ -116,6 +120,7 @@ export class Libraries {
 
   #link(library: Library): void {
     this.#libraries.set(library.name, library);
+    this.#bytes += bytesOf(library);
     for (const [name, one] of library.functions) {
       this.#functions.set(lowerCase(name), one);
     }
