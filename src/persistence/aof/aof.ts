@@ -87,6 +87,8 @@ export type RewriteStart = "started" | "scheduled" | "running" | "failed";
 
 /** A rewrite under way. */
 interface Rewrite {
+  /** It turns the file on. */
+  readonly isFirst: boolean;
   readonly base: BaseFile;
   /** With the base in it; replaces the manifest when that is done. */
   readonly suffix: "rdb" | "aof";
@@ -163,6 +165,11 @@ export class Aof {
   /** On as soon as a base is written. */
   get isWaiting(): boolean {
     return this.#state === "waiting";
+  }
+
+  /** On, and past the first rewrite, which ends by syncing the manifest. */
+  get isEstablished(): boolean {
+    return this.#state === "on" && !this.#rewrite?.isFirst;
   }
 
   get isRewriting(): boolean {
@@ -477,7 +484,8 @@ export class Aof {
       const { manifest, prefix } = this.directory;
       const { name } = manifest.withBase(prefix, suffix, 0).base!;
       const base = this.#parts.startBase(this.#baseOptions(name));
-      const rewrite = { base, suffix, startedMs: clock.nowMs() };
+      const isFirst = this.isWaiting;
+      const rewrite = { base, suffix, isFirst, startedMs: clock.nowMs() };
       this.#rewrite = rewrite;
       this.#rewrites++;
       this.#isScheduled = false;

@@ -268,8 +268,8 @@ export class AppendOnly implements AofControl {
 
   /** Until a base is written there is nothing that a restart would find. */
   hasSynced(position: number): boolean {
-    const { isOn, isWaiting, writer } = this.#aof;
-    return isOn && !isWaiting && writer.hasSynced(position);
+    const { isEstablished, writer } = this.#aof;
+    return isEstablished && writer.hasSynced(position);
   }
 
   /** Has the disk take what there is now; resolves also if that fails, or nothing is kept. */
