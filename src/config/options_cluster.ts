@@ -195,6 +195,8 @@ export const CLUSTER_OPTIONS = [
     "cluster-announce-ip",
     null,
     "Address that this node advertises; by default, the address at which it was met.",
+    // Blanks and line breaks separate the fields of CLUSTER NODES.
+    { validate: (text) => /\s/.test(text) ? checkHostname(text) : null },
   ),
   string(
     "cluster-announce-hostname",
