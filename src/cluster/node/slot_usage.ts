@@ -44,7 +44,7 @@ export class SlotUsage {
 
   of(slot: number): SlotFigures {
     return {
-      microseconds: Math.round(this.#microseconds[slot]),
+      microseconds: Math.floor(this.#microseconds[slot]),
       bytesIn: this.#bytesIn[slot],
       bytesOut: this.#bytesOut[slot],
     };
