@@ -5,7 +5,7 @@ import { SUITE_VERSION } from "../../tests/conformance/_source.ts";
 import {
   changedWords,
   type Waiting,
-  waitingIn,
+  waitingInSoak,
   waitingTests,
 } from "../../tests/conformance/_waiting.ts";
 import { count, rate, rounded } from "./format.ts";
@@ -196,7 +196,7 @@ function clusterSuite({ baseline, waiting }: Conformance): Target {
   const units = Object.keys(baseline).filter((unit) =>
     unit.startsWith("cluster/")
   );
-  const entries = waitingIn(waiting, SUITE_VERSION);
+  const entries = waitingInSoak(waiting);
   const passed = units.reduce((sum, unit) => sum + baseline[unit].passed, 0);
   const skipped = units.flatMap((unit) => waitingTests(entries, unit)).length;
   const changed =

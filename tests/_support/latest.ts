@@ -40,7 +40,7 @@ function pathOf({ variable, name }: Program): string {
 }
 
 /** Why tests with this server are to be ignored, or `undefined` if it is there. */
-function latestIgnore(server: LatestServer): string | undefined {
+export function latestIgnore(server: LatestServer): string | undefined {
   const program = PROGRAMS[server];
   const version = programVersion(pathOf(program));
   if (version?.startsWith(`${program.version}.`)) return undefined;

@@ -7,10 +7,9 @@
  * port, which the system releases however the process ends.
  */
 
-/** The blocks, with both offsets, stay clear of the conformance suite's ports. */
 const FIRST_PORT = 12_000;
 const BLOCK_COUNT = 64;
-const BLOCK_PORTS = 64;
+export const BLOCK_PORTS = 64;
 
 /** The distance from a cluster node's port to its direct port, in `aikv-cluster`. */
 export const DIRECT_PORT_OFFSET = 5000;

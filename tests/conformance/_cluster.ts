@@ -18,10 +18,8 @@ const SERVERS_OF_UNIT: Readonly<Record<string, number>> = {
   "cluster/19-cluster-nodes-slots": 4,
   "cluster/20-half-migrated-slot": 2,
   "cluster/22-replica-in-sync": 2,
-  "cluster/24-links": 4,
   "cluster/25-pubsubshard-slot-migration": 6,
   "cluster/26-pubsubshard": 6,
-  "cluster/27-endpoints": 6,
   "cluster/28-cluster-shards": 20,
   "cluster/29-slot-migration-response": 2,
 };
@@ -67,20 +65,6 @@ proc spawn_instance {type base_port count args} {
     # So many servers may all stand still for longer than AiKv waits by default until it
     # elects another leader. Redis has no such option.
     foreach_redis_id id {catch {R $id config set cluster-failover-timeout ${failoverMs}}}
-}
-
-# The suite takes a port for free if no server has it. Nodes have a second one, which a
-# connection may have had a moment ago.
-rename find_available_port find_port_without_server
-proc find_available_port {start count} {
-    for {set try 0} {$try < $count} {incr try} {
-        set port [find_port_without_server $start $count]
-        if {![catch {socket -server list -myaddr 0.0.0.0 [expr {$port + 10000}]} server]} {
-            close $server
-            return $port
-        }
-    }
-    error "no free port from $start on"
 }
 ${MOVES_ALL_SLOTS.has(unit) ? FEW_SLOTS : ""}`;
 }

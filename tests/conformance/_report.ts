@@ -1,7 +1,7 @@
 /** Compares results with `baseline.json` and prints them. */
 
 import type { UnitResult } from "./_output.ts";
-import { entriesOf, type Waiting } from "./_waiting.ts";
+import { type Waiting, waitingTests } from "./_waiting.ts";
 
 /** Tests that a unit has passed; the number may only go up. */
 export interface UnitBaseline {
@@ -11,8 +11,8 @@ export interface UnitBaseline {
    * least that it can have, and is not raised by a run that had more.
    */
   readonly varies?: true;
-  /** It takes minutes: a run may leave it to another one. */
-  readonly isLong?: true;
+  /** Why only the soak tier runs the unit. */
+  readonly soak?: string;
 }
 
 /** By unit. */
@@ -20,15 +20,15 @@ export type Baseline = Readonly<Record<string, UnitBaseline>>;
 
 /**
  * Units that a run has without arguments: all, or with `part` (`K/N`, from 1 on)
- * those that are short and every N-th of the long ones. N runs have them all.
+ * those of CI and every N-th of the soak tier's. N runs have them all.
  */
 export function unitsOf(baseline: Baseline, part = "1/1"): string[] {
   const match = /^(\d+)\/(\d+)$/.exec(part);
   const [index, count] = match === null ? [0, 0] : match.slice(1).map(Number);
   if (index < 1 || index > count) throw new RangeError(`no such part: ${part}`);
-  let longUnits = 0;
+  let soakUnits = 0;
   return Object.keys(baseline).filter((unit) =>
-    !baseline[unit].isLong || longUnits++ % count === index - 1
+    !baseline[unit].soak || soakUnits++ % count === index - 1
   );
 }
 
@@ -82,9 +82,9 @@ export function unusedWaiting(
   const unused: string[] = [];
   for (const { unit, skipped, aborted } of results) {
     if (aborted !== undefined) continue;
-    for (const entry of entriesOf(waiting, unit)) {
-      if ("name" in entry && !skipped.includes(entry.name)) {
-        unused.push(`${unit}: no test is named ${JSON.stringify(entry.name)}`);
+    for (const name of waitingTests(waiting, unit)) {
+      if (!skipped.includes(name)) {
+        unused.push(`${unit}: no test is named ${JSON.stringify(name)}`);
       }
     }
   }

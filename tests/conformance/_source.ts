@@ -1,177 +1,125 @@
 /**
- * Fetches the sources of Redis as Debian (or Ubuntu) packages them, for their
- * test suite. They are kept in a cache folder that is not part of the
- * repository.
- *
- * Package lists are kept in the same folder, made from the machine's own
- * package sources with `deb` turned into `deb-src`: no system file changes, and
- * no root is needed.
+ * Fetches Debian's source package of Redis, for its test suite, into a cache folder that
+ * is not part of the repository. apt asks the machine's own mirror and keeps its state in
+ * that folder, so no system file changes and no root is needed.
  */
 
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 /** The only version whose suite the baseline counts. */
-export const SUITE_VERSION = "7.0.15";
+export const SUITE_VERSION = "8.6.3";
+/** Of the upstream archive, which all Debian revisions of a version share. */
+const ARCHIVE_SHA256 =
+  "58d0d1eb49a1ea6c2179659707fec171b1e2e2b8d5157ed2ec59d1d66ad5a654";
 
-/** The sources could not be obtained; the message says what to do. */
+/** Debian's distributions, in the order in which a version passes through them. */
+const DISTRIBUTIONS = ["experimental", "unstable", "testing", "stable"];
+const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
+const COMMAND_TIMEOUT_MS = 5 * 60_000;
+
+/** The suite or its tools could not be obtained; the message says what to do. */
 export class SourceError extends Error {
   override readonly name = "SourceError";
 }
 
-const COMMAND_TIMEOUT_MS = 5 * 60_000;
-
 /**
  * The folder with Redis's sources, fetched into `cacheDirectory` when it is not
- * there yet.
+ * there yet. Of several processes one fetches, and the others wait for it.
  * @throws {SourceError}
  */
 export async function obtainSource(cacheDirectory: string): Promise<string> {
-  const target = join(cacheDirectory, `redis-${SUITE_VERSION}`);
-  if (await sourceVersion(target) === SUITE_VERSION) return target;
+  const name = `redis-${SUITE_VERSION}`;
+  const target = join(cacheDirectory, name);
   await Deno.mkdir(cacheDirectory, { recursive: true });
-  const aptOptions = await privateAptOptions(cacheDirectory);
-  await run("apt-get", [...aptOptions, "-q", "update"], cacheDirectory);
-  await run(
-    "apt-get",
-    [...aptOptions, "-q", "source", "--only-source", "redis"],
-    cacheDirectory,
-  );
-  const version = await sourceVersion(target);
-  if (version !== SUITE_VERSION) {
-    throw new SourceError(
-      `the package source of redis is not ${SUITE_VERSION}` +
-        `: ${target} ${version ? `holds ${version}` : "was not unpacked"}`,
-    );
-  }
-  return target;
-}
-
-/** The version a source folder holds, or `undefined` when it is none. */
-export async function sourceVersion(
-  directory: string,
-): Promise<string | undefined> {
+  using lock = await Deno.create(join(cacheDirectory, "lock"));
+  await lock.lock(true);
+  if (existsSync(target)) return target;
+  const work = await Deno.makeTempDir({ dir: cacheDirectory, prefix: "apt-" });
   try {
-    const header = await Deno.readTextFile(join(directory, "src/version.h"));
-    // That of Valkey tells its own first, and then the one it is compatible with.
-    return /(?:REDIS|VALKEY)_VERSION "([^"]+)"/.exec(header)?.[1];
+    const archive = await download(work);
+    const sha256 = createHash("sha256").update(await Deno.readFile(archive))
+      .digest("hex");
+    if (sha256 !== ARCHIVE_SHA256) {
+      throw new Error(`its SHA-256 is ${sha256}, not ${ARCHIVE_SHA256}`);
+    }
+    await run("tar", ["--no-same-owner", "-xzf", archive], work);
+    await Deno.rename(join(work, name), target);
+    return target;
   } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return undefined;
-    throw error;
-  }
-}
-
-async function privateAptOptions(cacheDirectory: string): Promise<string[]> {
-  const aptDirectory = join(cacheDirectory, "apt");
-  const partsDirectory = join(aptDirectory, "sources.list.d");
-  await Deno.mkdir(join(aptDirectory, "lists/partial"), { recursive: true });
-  await Deno.mkdir(join(aptDirectory, "cache/archives/partial"), {
-    recursive: true,
-  });
-  await Deno.mkdir(partsDirectory, { recursive: true });
-  const { stanzas, lines } = await distributionSources();
-  if (stanzas.length + lines.length === 0) {
     throw new SourceError(
-      "no Debian or Ubuntu package source on this machine; pass --source with " +
-        `the unpacked sources of redis ${SUITE_VERSION}`,
+      `cannot fetch Redis ${SUITE_VERSION}: ${(error as Error).message}\n` +
+        `Unpack its sources as ${target}, or see "Another version" in ` +
+        "tests/conformance/README.md.",
     );
+  } finally {
+    await Deno.remove(work, { recursive: true });
   }
-  await Deno.writeTextFile(
-    join(partsDirectory, "source.sources"),
-    stanzas.join("\n\n") + "\n",
-  );
-  const listPath = join(aptDirectory, "sources.list");
-  await Deno.writeTextFile(listPath, lines.join("\n") + "\n");
-  const options = {
-    "Dir::Etc::sourcelist": listPath,
-    "Dir::Etc::sourceparts": partsDirectory,
-    "Dir::State::lists": join(aptDirectory, "lists"),
-    "Dir::Cache": join(aptDirectory, "cache"),
-    "APT::Get::List-Cleanup": "false",
-    "APT::Sandbox::User": "root",
-  };
-  return Object.entries(options).flatMap(([name, value]) => [
-    "-o",
-    `${name}=${value}`,
-  ]);
 }
 
-/** The machine's own distribution archives, rewritten to offer sources. */
-async function distributionSources(): Promise<
-  { stanzas: string[]; lines: string[] }
-> {
-  const stanzas: string[] = [];
-  const lines: string[] = [];
-  for (const path of await sourceListFiles()) {
-    const text = await Deno.readTextFile(path);
-    if (path.endsWith(".sources")) {
-      for (const stanza of text.split(/\n\s*\n/)) {
-        if (!/^Types:.*\bdeb\b/m.test(stanza)) continue;
-        if (!isDistribution(stanza)) continue;
-        stanzas.push(stanza.trim().replace(/^Types:.*$/m, "Types: deb-src"));
+/** Downloads the upstream archive into `work`, and returns its path. */
+async function download(work: string): Promise<string> {
+  const mirror = await debianMirror(work);
+  const list = join(work, "sources.list");
+  await Deno.mkdir(join(work, "lists/partial"), { recursive: true });
+  const options = [
+    `Dir::Etc::sourcelist=${list}`,
+    "Dir::Etc::sourceparts=-",
+    `Dir::State::lists=${join(work, "lists")}`,
+    `Dir::Cache=${work}`,
+    "APT::Sandbox::User=root",
+    "APT::Update::Error-Mode=any",
+  ].flatMap((option) => ["-o", option]);
+  const apt = (program: string, ...args: string[]): Promise<string> =>
+    run(program, [...options, "-q", ...args], work);
+  const offered = new Set<string>();
+  for (const distribution of DISTRIBUTIONS) {
+    await Deno.writeTextFile(
+      list,
+      `deb-src [signed-by=${KEYRING}] ${mirror} ${distribution} main\n`,
+    );
+    await apt("apt-get", "update");
+    const records = await apt("apt-cache", "showsrc", "--only-source", "redis");
+    for (const [, version] of records.matchAll(/^Version: (.+)$/gm)) {
+      if (version.includes(`:${SUITE_VERSION}-`)) {
+        const flags = ["--only-source", "--download-only"];
+        await apt("apt-get", "source", ...flags, `redis=${version}`);
+        return join(work, `redis_${SUITE_VERSION}.orig.tar.gz`);
       }
-    } else {
-      for (const line of text.split("\n")) {
-        if (/^\s*deb\s/.test(line) && isDistribution(line)) {
-          lines.push(line.replace(/^\s*deb\s/, "deb-src "));
-        }
-      }
+      offered.add(version);
     }
   }
-  return { stanzas, lines };
+  throw new Error(`Debian offers only ${[...offered].join(", ")}`);
 }
 
-function isDistribution(source: string): boolean {
-  return /\b(debian|ubuntu)\b/i.test(source) &&
-    /\b(main|universe)\b/.test(source);
+/** The address of Debian's main archive among the machine's package sources. */
+async function debianMirror(cwd: string): Promise<string> {
+  const targets = await run("apt-get", [
+    ...["indextargets", "--no-release-info"],
+    ...["--format", "$(REPO_URI) $(RELEASE) $(COMPONENT)"],
+  ], cwd);
+  // The archive of security updates has a hyphen in the names of its releases.
+  const mirror = /^(\S*\bdebian\b\S*) [a-z]+ main$/m.exec(targets)?.[1];
+  if (mirror === undefined) throw new Error("apt has no Debian mirror");
+  return mirror;
 }
 
-async function sourceListFiles(): Promise<string[]> {
-  const paths: string[] = [];
-  const main = "/etc/apt/sources.list";
-  if (await exists(main)) paths.push(main);
-  const parts = "/etc/apt/sources.list.d";
-  if (!await exists(parts)) return paths;
-  for await (const entry of Deno.readDir(parts)) {
-    if (/\.(list|sources)$/.test(entry.name)) {
-      paths.push(join(parts, entry.name));
-    }
-  }
-  return paths;
-}
-
-async function exists(path: string): Promise<boolean> {
-  try {
-    await Deno.stat(path);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
+/** What a program prints. Throws if it fails. */
 async function run(
   program: string,
-  args: readonly string[],
+  args: string[],
   cwd: string,
-): Promise<void> {
-  let output: Deno.CommandOutput;
-  try {
-    output = await new Deno.Command(program, {
-      args: [...args],
-      cwd,
-      stdin: "null",
-      stdout: "piped",
-      stderr: "piped",
-      signal: AbortSignal.timeout(COMMAND_TIMEOUT_MS),
-    }).output();
-  } catch (error) {
-    throw new SourceError(`cannot run ${program}: ${error}`);
-  }
-  if (output.success) return;
+): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command(program, {
+    args,
+    cwd,
+    stdin: "null",
+    signal: AbortSignal.timeout(COMMAND_TIMEOUT_MS),
+  }).output();
   const decoder = new TextDecoder();
-  throw new SourceError(
-    `${program} ${
-      args.at(-1)
-    } failed (dpkg-dev and network access are needed):\n` +
-      decoder.decode(output.stdout) + decoder.decode(output.stderr),
+  if (success) return decoder.decode(stdout);
+  throw new Error(
+    `${program} ${args.at(-1)} failed:\n${decoder.decode(stderr)}`,
   );
 }

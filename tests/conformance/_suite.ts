@@ -1,8 +1,18 @@
 /** Runs single units of Redis's test suite against a given server binary. */
 
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { chosenFirstTier, chosenReactor } from "../_support/mod.ts";
+import { join, resolve } from "node:path";
+import {
+  chosenFirstTier,
+  chosenIoThreads,
+  chosenReactor,
+} from "../_support/server.ts";
+import {
+  latestBinary,
+  latestIgnore,
+  type LatestServer,
+} from "../_support/latest.ts";
+import { ADDITIONS, withoutAbsent } from "./_adaptations.ts";
 import {
   forwardedUnit,
   ForwardingCluster,
@@ -17,8 +27,7 @@ import {
   instanceUnitPath,
 } from "./_instances.ts";
 import type { PortRange } from "./_ports.ts";
-import { clientFor, withChosenThreads } from "./_threads.ts";
-import { parseUnadapted, UNADAPTED, UNADAPTED_TIMEOUTS } from "./_unadapted.ts";
+import { SourceError } from "./_source.ts";
 import {
   changedWords,
   leaveOutBlocks,
@@ -57,8 +66,8 @@ const TOOLS = [
 
 /** What the suite's servers are configured with. */
 const DEFAULT_CONFIG = "tests/assets/default.conf";
-/** With this one, Valkey lets its suite end it by a failed assertion. */
-const CRASH_OPTION = "enable-debug-assert yes";
+/** Of those, a file that all servers would share, and an option that only Valkey has. */
+const DROPPED_OPTIONS = /^(?:pidfile|enable-debug-assert) .*$/gm;
 /** The client of all suites. */
 const CLIENT = "tests/support/redis.tcl";
 /** The framework of the suites that start several servers. */
@@ -80,18 +89,14 @@ export function unitVariant(name: string): UnitVariant {
   return { unit, directive };
 }
 
-/** Directives, behind that for the first tier of the whole run. */
-function withChosenFirstTier(directive: string): string {
-  const size = chosenFirstTier();
-  return size === undefined
-    ? directive
-    : `first-tier-size ${size}\n${directive}`;
-}
-
-/** Directives, behind that for the reactor of the whole run. */
-function withChosenReactor(directive: string): string {
-  const choice = chosenReactor();
-  return choice === undefined ? directive : `reactor ${choice}\n${directive}`;
+/** A unit's own directive, behind those that the environment gives the whole run. */
+function withChosen(directive: string): string {
+  const chosen = Object.entries({
+    "reactor": chosenReactor(),
+    "first-tier-size": chosenFirstTier(),
+    "io-threads": chosenIoThreads(),
+  }).filter(([, value]) => value !== undefined);
+  return [...chosen.map((pair) => pair.join(" ")), directive].join("\n");
 }
 
 /** A suite made ready to run; see {@linkcode prepareSuite}. */
@@ -103,18 +108,10 @@ export class Suite {
    * end or its time limit. Never throws for a failure.
    */
   async runUnit(name: string): Promise<UnitResult> {
-    if (name === UNADAPTED) return await this.#runUnadapted();
-    const { scratch } = this.options;
     const { unit, directive: own } = unitVariant(name);
-    const directive = withChosenReactor(
-      withChosenFirstTier(withChosenThreads(own)),
-    );
+    const directive = withChosen(own);
     if (forwardedUnit(unit) !== undefined) {
       return await this.#runForwarded(name, forwardedUnit(unit)!, directive);
-    }
-    // Valkey's suite has a client of another name, and waits by itself.
-    if (existsSync(join(scratch, CLIENT))) {
-      await this.#adapt(CLIENT, (text) => clientFor(text, directive));
     }
     const program = instanceProgram(unit);
     const unitPath = program === undefined
@@ -137,7 +134,7 @@ export class Suite {
     await using cluster = await ForwardingCluster.start(server, directive);
     await this.#adapt(
       CLIENT,
-      (text) => clientFor(text, directive) + cluster.clientScript,
+      (text) => text + cluster.clientScript,
     );
     const path = `tests/${unit}.tcl`;
     const skipFile = await this.#applyWaiting(
@@ -150,6 +147,7 @@ export class Suite {
       ...command,
       ...cluster.arguments,
     ]);
+    await this.#adapt(CLIENT, (text) => text);
     // A few tests by themselves need not span shards.
     const text = this.options.only.length > 0
       ? ""
@@ -176,7 +174,7 @@ export class Suite {
       (text) =>
         change(
           leaveOutBlocks(
-            renewWords(text.replace(ABSENT, "ping"), words),
+            renewWords(withoutAbsent(text), words),
             blocks,
           ),
         ),
@@ -184,7 +182,7 @@ export class Suite {
     const skipFile = join(scratch, "skip.txt");
     await Deno.writeTextFile(
       skipFile,
-      tests.map(({ name }) => name).join("\n"),
+      tests.join("\n"),
     );
     return skipFile;
   }
@@ -193,41 +191,15 @@ export class Suite {
     name: string,
     command: readonly string[],
   ): Promise<UnitResult> {
-    const { scratch, unitTimeoutMs } = this.options;
+    const { unitTimeoutMs } = this.options;
     const startMs = performance.now();
-    const { output, timedOut } = await this.#execute(
-      command,
-      scratch,
-      unitTimeoutMs,
-    );
+    const { output, timedOut } = await this.#execute(command);
     const outcome = parseSuiteOutput(output);
     const aborted = timedOut
       ? `no end after ${unitTimeoutMs} ms; last: ${lastLine(output)}`
       : outcome.aborted;
     const durationMs = Math.round(performance.now() - startMs);
     return { unit: name, ...outcome, aborted, durationMs };
-  }
-
-  /** Runs the cluster suite in a tree of its own, in which no file is changed. */
-  async #runUnadapted(): Promise<UnitResult> {
-    const { scratch, source, waiting, unitTimeoutMs, keepsFiles } =
-      this.options;
-    const tree = join(scratch, UNADAPTED);
-    const program = "runtest-cluster";
-    await copyTree(join(source, "tests"), join(tree, "tests"));
-    await Deno.mkdir(join(tree, "tests/cluster/tmp"), { recursive: true });
-    await Deno.copyFile(join(scratch, program), join(tree, program));
-    await Deno.symlink(join(scratch, "src"), join(tree, "src"));
-    const limitMs = UNADAPTED_TIMEOUTS * unitTimeoutMs;
-    const command = [`./${program}`, ...keepsFiles ? ["--dont-clean"] : []];
-    const startMs = performance.now();
-    const { output, timedOut } = await this.#execute(command, tree, limitMs);
-    const outcome = parseUnadapted(output, waiting);
-    const aborted = timedOut
-      ? `no end after ${limitMs} ms; last: ${lastLine(output)}`
-      : outcome.aborted;
-    const durationMs = Math.round(performance.now() - startMs);
-    return { unit: UNADAPTED, ...outcome, aborted, durationMs };
   }
 
   /** Writes a file of the scratch tree anew, from the suite's own. */
@@ -246,7 +218,7 @@ export class Suite {
       this.options;
     await this.#adapt(
       DEFAULT_CONFIG,
-      (text) => `${text.replace(CRASH_OPTION, "")}\n${directive}\n`,
+      (text) => `${text.replace(DROPPED_OPTIONS, "")}\n${directive}\n`,
     );
     const noProgressSeconds = Math.max(1, Math.floor(unitTimeoutMs / 1000) - 5);
     return [
@@ -255,6 +227,7 @@ export class Suite {
       ...only.flatMap((name) => ["--only", name]),
       // A failed command then fails its test instead of ending the run.
       "--durable",
+      "--no-latency",
       ...["--clients", "1", "--timeout", String(noProgressSeconds)],
       ...["--baseport", String(basePort), "--portcount", String(portCount)],
       ...keepsFiles ? ["--dont-clean"] : [],
@@ -274,14 +247,12 @@ export class Suite {
 
   async #execute(
     [program, ...args]: readonly string[],
-    cwd: string,
-    limitMs: number,
   ): Promise<{ output: string; timedOut: boolean }> {
-    const { scratch, onLine } = this.options;
+    const { scratch, unitTimeoutMs, onLine } = this.options;
     const child = new Deno.Command(program, {
-      cwd,
+      cwd: scratch,
       args,
-      env: homeIn(cwd),
+      env: homeIn(scratch),
       // A process group of its own, so that the limit below ends every server.
       detached: true,
       stdin: "null",
@@ -292,7 +263,7 @@ export class Suite {
     const timer = setTimeout(() => {
       timedOut = true;
       killGroup(child.pid);
-    }, limitMs);
+    }, unitTimeoutMs);
     const onSignal = () => {
       killGroup(child.pid);
       Deno.removeSync(scratch, { recursive: true });
@@ -314,133 +285,46 @@ export class Suite {
   }
 }
 
-/**
- * Redis saves and rewrites in a child process, which some tests find and kill.
- * AiKv has none. What such a test means is that writing fails: so the "child" is
- * known by the name of its temporary file, or by none where it sends to replicas,
- * and killing it is DEBUG FAIL-SNAPSHOT.
- * A real Redis has the child, and is left alone.
- */
-const NO_CHILD = `
-rename get_child_pid get_real_child_pid
-proc get_child_pid {idx} {
-    set client [srv $idx client]
-    if {![string match *aikv_version* [$client info server]]} {
-        return [get_real_child_pid $idx]
-    }
-    set dir [lindex [$client config get dir] 1]
-    for {set try 0} {$try < 50} {incr try} {
-        set names [glob -nocomplain -directory $dir -tails temp-*.rdb */temp-rewriteaof-bg-*.aof]
-        set newest 0
-        foreach name $names {
-            if {[regexp {([0-9]+)-([0-9]+)\\.(rdb|aof)$} $name - pid number] && $number > $newest} {
-                set newest $number
-                set child $pid-$number
-            }
-        }
-        if {$newest > 0} {
-            set ::client_of_child($child) $client
-            return $child
-        }
-        after 10
-    }
-    if {[status $client rdb_bgsave_in_progress]} {
-        set child [srv $idx pid]-0
-        set ::client_of_child($child) $client
-        return $child
-    }
-}
-rename exec exec_program
-proc exec args {
-    lassign $args program signal child
-    if {$program eq "kill" && [info exists ::client_of_child($child)]} {
-        return [$::client_of_child($child) debug fail-snapshot]
-    }
-    uplevel 1 [list exec_program {*}$args]
-}
-`;
-
-/**
- * The suite of Redis 7.0 knows no listpacks of lists and sets, which 7.2 and AiKv
- * make of small ones. Where it expects the encoding that it knows, a listpack is
- * right as well, but only of a value within the limits. Programs that write in the
- * background load the same file without assertions.
- */
-export const SMALL_LISTPACKS = `
-if {[info procs assert_encoding] ne ""} {
-rename assert_encoding assert_old_encoding
-proc assert_encoding {enc key} {
-    set old "$enc [r type $key]"
-    if {$old ni {"quicklist list" "hashtable set"} || [r object encoding $key] ne "listpack"} {
-        return [uplevel 1 [list assert_old_encoding $enc $key]]
-    }
-    if {$enc eq "hashtable"} {
-        set elements [r smembers $key]
-        set count_max [lindex [r config get set-max-listpack-entries] 1]
-        set bytes_max [lindex [r config get set-max-listpack-value] 1]
-        set bytes [tcl::mathfunc::max {*}[lmap element $elements {string length $element}]]
-    } else {
-        set elements [r lrange $key 0 -1]
-        set size [lindex [r config get list-max-listpack-size] 1]
-        set count_max [expr {$size < 0 ? Inf : $size}]
-        set bytes_max [expr {$size < 0 ? 2048 << -$size : 8192}]
-        set bytes [string length [join $elements {}]]
-    }
-    assert {[llength $elements] <= $count_max && $bytes <= $bytes_max}
-}
-}
-`;
-
-/**
- * What suites since Redis 8 ask for, and AiKv has not: a secret by which modules of a
- * cluster's nodes know each other, and replies that point into values.
- */
-const ABSENT = /debug (?:internal_secret|reply-copy-avoidance \d)/g;
-
-async function adaptClusters(scratch: string): Promise<void> {
-  const path = join(scratch, "tests/support/cluster_util.tcl");
-  const text = await Deno.readTextFile(path).catch(() => undefined);
-  if (text === undefined) return;
-  await Deno.writeTextFile(
-    path,
-    // Valkey's clusters may have several databases.
-    text.replace(ABSENT, "ping").replace("cluster-databases 16 ", ""),
-  );
-}
-
 /** Builds the scratch tree in which the suite believes it runs Redis's build. */
 export async function prepareSuite(options: SuiteOptions): Promise<Suite> {
   const { source, scratch, server } = options;
+  const version = await Deno.readTextFile(join(source, "src/version.h"));
+  // Valkey's suite differs in what the programs are called.
+  const brand = version.includes("VALKEY_VERSION") ? "valkey" : "redis";
+  const tools = await toolsDirectory(brand);
   await Deno.remove(scratch, { recursive: true }).catch(() => {});
   await Deno.mkdir(join(scratch, "src"), { recursive: true });
   await copyTree(join(source, "tests"), join(scratch, "tests"));
   for (const folder of ["tests/tmp", ...INSTANCE_FOLDERS]) {
     await Deno.mkdir(join(scratch, folder), { recursive: true });
   }
-  const version = await Deno.readTextFile(join(source, "src/version.h"));
-  await Deno.writeTextFile(
-    join(scratch, "tests/support/util.tcl"),
-    version.includes('"7.0.') ? NO_CHILD + SMALL_LISTPACKS : NO_CHILD,
-    { append: true },
-  );
-  await adaptClusters(scratch);
+  for (const [file, addition] of Object.entries(ADDITIONS)) {
+    const path = join(scratch, file);
+    if (!existsSync(path)) continue;
+    const text = await Deno.readTextFile(path);
+    await Deno.writeTextFile(path, withoutAbsent(text) + addition);
+  }
   for (const program of ["runtest", ...INSTANCE_PROGRAMS]) {
     await Deno.copyFile(join(source, program), join(scratch, program));
     await Deno.chmod(join(scratch, program), 0o755);
   }
-  // Valkey's suite differs in what the programs are called.
-  const brand = version.includes("VALKEY_VERSION") ? "valkey" : "redis";
   await Deno.symlink(
     await Deno.realPath(server),
     join(scratch, `src/${brand}-server`),
   );
   for (const tool of TOOLS) {
-    const path = await findOnPath(`${brand}-${tool}`);
-    if (path !== undefined) {
-      await Deno.symlink(path, join(scratch, `src/${brand}-${tool}`));
-    }
+    const name = `${brand}-${tool}`;
+    await Deno.symlink(join(tools, name), join(scratch, "src", name));
   }
   return new Suite(options);
+}
+
+/** The folder of the latest server. Older tools lack options that the suite uses. */
+async function toolsDirectory(brand: LatestServer): Promise<string> {
+  const missing = latestIgnore(brand);
+  if (missing !== undefined) throw new SourceError(`the suite ${missing}`);
+  const binary = latestBinary(brand);
+  return resolve(await findOnPath(binary) ?? binary, "..");
 }
 
 async function copyTree(from: string, to: string): Promise<void> {

@@ -1,23 +1,15 @@
-/**
- * `waiting.json`: tests of Redis's suite that need a feature of a later stage, or
- * ask for what Redis has changed since. They are skipped by name, so that the
- * unknown command which would abort them does not hide the tests after them.
- */
+/** `waiting.json`: the exceptions to Redis's suite, each with its reason. */
 
-/** A test that is skipped. */
-export interface WaitingTest {
-  /** The test's name exactly as the suite prints it. */
-  readonly name: string;
-  /** What it waits for. */
+/** Tests that are skipped. */
+export interface WaitingTests {
+  /** Their names exactly as the suite prints them. */
+  readonly tests: readonly string[];
   readonly reason: string;
-  /**
-   * The suite expects something else since this version of Redis, which AiKv
-   * does: only older suites skip the test.
-   */
-  readonly changedIn?: string;
+  /** They pass, but are slow or depend on timing: only the soak tier runs them. */
+  readonly soak?: true;
 }
 
-/** A `start_server` block that is left out because its server cannot start. */
+/** A `start_server` or `start_cluster` block that is left out with all its tests. */
 export interface WaitingBlock {
   /** The source line that opens the block, without surrounding blanks. */
   readonly line: string;
@@ -26,48 +18,38 @@ export interface WaitingBlock {
   readonly reason: string;
 }
 
-/**
- * Words that an older suite expects and a newer one does not, or with which a test
- * fails now and then with Redis, too, or takes too long. The tests run with the other
- * words: skipped, they would leave out what later ones need.
- */
+/** An edit of a unit, where skipping a test would lose more than the edit does. */
 export interface ChangedWords {
   readonly expected: string;
   readonly now: string;
-  /** Why, where no version of Redis has changed it. */
-  readonly reason?: string;
-  /** As in {@linkcode WaitingTest}. */
-  readonly changedIn?: string;
+  readonly reason: string;
 }
 
 /** Entries by unit name, such as `unit/expire`. */
 export type Waiting = Readonly<
-  Record<string, readonly (WaitingTest | WaitingBlock | ChangedWords)[]>
+  Record<string, readonly (WaitingTests | WaitingBlock | ChangedWords)[]>
 >;
 
-/** What a suite of this version skips. */
-export function waitingIn(waiting: Waiting, version: string): Waiting {
-  const isOlder = (other: string) =>
-    version.localeCompare(other, undefined, { numeric: true }) < 0;
+/** The exceptions that remain in the soak tier. */
+export function waitingInSoak(waiting: Waiting): Waiting {
   return Object.fromEntries(
     Object.entries(waiting).map(([unit, entries]) => [
       unit,
-      entries.filter((entry) =>
-        !("changedIn" in entry) || entry.changedIn === undefined ||
-        isOlder(entry.changedIn)
-      ),
+      entries.filter((entry) => !("soak" in entry)),
     ]),
   );
 }
 
 /** Entries of a unit; run with a directive it has those without, if none of its own. */
-export function entriesOf(waiting: Waiting, unit: string): Waiting[string] {
+function entriesOf(waiting: Waiting, unit: string): Waiting[string] {
   return waiting[unit] ?? waiting[unit.replace(/ \(.*\)$/, "")] ?? [];
 }
 
-/** The entries that name tests. */
-export function waitingTests(waiting: Waiting, unit: string): WaitingTest[] {
-  return entriesOf(waiting, unit).filter((entry) => "name" in entry);
+/** The names of the tests that a unit skips. */
+export function waitingTests(waiting: Waiting, unit: string): string[] {
+  return entriesOf(waiting, unit).flatMap((entry) =>
+    "tests" in entry ? entry.tests : []
+  );
 }
 
 /** The entries that name blocks. */
@@ -81,8 +63,8 @@ export function changedWords(waiting: Waiting, unit: string): ChangedWords[] {
 }
 
 /**
- * A unit's source that expects the newer words.
- * @throws when it has not the older ones, since then waiting.json is wrong.
+ * A unit's source with its edits.
+ * @throws when an edit matches nothing, since then waiting.json is wrong.
  */
 export function renewWords(
   source: string,
@@ -97,6 +79,8 @@ export function renewWords(
   }
   return renewed;
 }
+
+const BLOCK_START = /start_(?:server\w*|cluster) /;
 
 /**
  * A unit's source with the given blocks made inert: `start_server {…} {` becomes
@@ -115,12 +99,12 @@ export function leaveOutBlocks(
         ? [index]
         : []
     );
-    if (at.length !== 1 || !line.startsWith("start_server ")) {
+    if (at.length !== 1 || !BLOCK_START.test(line)) {
       throw new Error(
         `waiting.json: block ${JSON.stringify(line)} occurs ${at.length} times`,
       );
     }
-    lines[at[0]] = lines[at[0]].replace("start_server ", "list ");
+    lines[at[0]] = lines[at[0]].replace(BLOCK_START, "list ");
   }
   return lines.join("\n");
 }

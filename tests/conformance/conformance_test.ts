@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { ADDITIONS } from "./_adaptations.ts";
 import { instanceScript } from "./_instances.ts";
 import { parseSuiteOutput, type UnitResult } from "./_output.ts";
 import {
@@ -9,9 +10,8 @@ import {
   unitsOf,
   unusedWaiting,
 } from "./_report.ts";
-import { SMALL_LISTPACKS, unitVariant } from "./_suite.ts";
-import { parseUnadapted } from "./_unadapted.ts";
-import { leaveOutBlocks, renewWords, waitingIn } from "./_waiting.ts";
+import { unitVariant } from "./_suite.ts";
+import { leaveOutBlocks, renewWords, waitingInSoak } from "./_waiting.ts";
 
 const OUTPUT = `Starting test server at port 21168
 [ready]: 4711
@@ -116,7 +116,7 @@ Deno.test("a unit that repeats tests at random keeps the least that it can have"
 });
 
 Deno.test("long units take turns, and none is left out", () => {
-  const long = { passed: 1, isLong: true } as const;
+  const long = { passed: 1, soak: "slow" } as const;
   const baseline = { a: long, b: { passed: 1 }, c: long, d: long };
   assert.deepEqual(unitsOf(baseline), ["a", "b", "c", "d"]);
   assert.deepEqual(unitsOf(baseline, "1/2"), ["a", "b", "d"]);
@@ -135,8 +135,7 @@ Deno.test("totals count an aborted unit as a failure", () => {
 Deno.test("waiting names that no test has are reported", () => {
   const waiting = {
     "unit/x": [
-      { name: "seen", reason: "r" },
-      { name: "misspelt", reason: "r" },
+      { tests: ["seen", "misspelt"], reason: "r" },
       { line: "start_server {} {", reason: "r" },
     ],
   };
@@ -161,11 +160,11 @@ Deno.test("a left-out block becomes a list, and must be there once", () => {
   );
 });
 
-Deno.test("an older suite expects newer words, and must have the older", () => {
+Deno.test("an edit applies everywhere, and must apply somewhere", () => {
   const change = {
     expected: "{*keys*}",
     now: "{*a $& key*}",
-    changedIn: "7.2",
+    reason: "r",
   };
   assert.equal(
     renewWords("test {keys} {x} {*keys*}\n{*keys*}", [change]),
@@ -174,46 +173,11 @@ Deno.test("an older suite expects newer words, and must have the older", () => {
   assert.throws(() => renewWords("{*key*}", [change]), /no test has "\{\*keys/);
 });
 
-Deno.test("a test whose expectation has changed is skipped in older suites only", () => {
-  const other = { name: "other", reason: "" };
-  const changed = { name: "changed", reason: "", changedIn: "7.2" };
-  const waiting = { unit: [other, changed] };
-  assert.deepEqual(waitingIn(waiting, "7.0.15"), waiting);
-  assert.deepEqual(waitingIn(waiting, "7.2.0"), { unit: [other] });
-  assert.deepEqual(waitingIn(waiting, "7.10.1"), { unit: [other] });
+Deno.test("the soak tier runs its own tests, and skips the other exceptions", () => {
+  const gap = { tests: ["gap"], reason: "r" };
+  const slow = { tests: ["slow"], reason: "r", soak: true } as const;
+  assert.deepEqual(waitingInSoak({ unit: [gap, slow] }), { unit: [gap] });
 });
-
-/** Values as the suite's `r` would describe them: type, encoding, elements. */
-const LISTPACKS_SCRIPT = `
-array set values [list \\
-  set {set listpack {a b}} longset {set listpack {a b c}} wideset {set listpack {a bcdef}} \\
-  list {list listpack {a b}} longlist {list listpack {a b c}} \\
-  hash {hash listpack {a b}} table {set hashtable {a b c}}]
-array set limits {set-max-listpack-entries 2 set-max-listpack-value 4 list-max-listpack-size 2}
-proc r {command args} {
-    set name [lindex $args end]
-    switch $command {
-        type { lindex $::values($name) 0 }
-        object { lindex $::values($name) 1 }
-        config { list $name $::limits($name) }
-        smembers { lindex $::values($name) 2 }
-        lrange { lindex $::values([lindex $args 0]) 2 }
-    }
-}
-proc assert {condition} {
-    if {![uplevel 1 [list expr $condition]]} { error "assertion" }
-}
-proc assert_encoding {enc key} {
-    if {[r object encoding $key] ne $enc} { error "encoding" }
-}
-${SMALL_LISTPACKS}
-foreach {enc key} {
-    hashtable set  hashtable longset  hashtable wideset  quicklist list
-    quicklist longlist  hashtable hash  hashtable table  quicklist set
-} {
-    puts "$enc $key [expr {[catch {assert_encoding $enc $key}] ? "wrong" : "right"}]"
-}
-`;
 
 function hasTcl(): boolean {
   try {
@@ -241,66 +205,20 @@ const ignore = Deno.env.get("CI") !== "true" && !hasTcl();
 const reason = ignore ? " (ignored: needs tclsh)" : "";
 
 Deno.test({
-  name:
-    `the old suite takes listpacks of small lists and sets, no others${reason}`,
+  name: `short waits get longer, and still see the caller's variables${reason}`,
   ignore,
   async fn() {
-    assert.deepEqual(await runTcl(LISTPACKS_SCRIPT), [
-      "hashtable set right",
-      "hashtable longset wrong",
-      "hashtable wideset wrong",
-      "quicklist list right",
-      "quicklist longlist wrong",
-      "hashtable hash wrong",
-      "hashtable table right",
-      "quicklist set wrong",
-    ]);
+    const output = await runTcl(`
+proc wait_for_condition {tries delay condition else script} {
+    puts "$tries [uplevel 1 [list expr $condition]]"
+}
+${ADDITIONS["tests/support/test.tcl"]}
+proc check {count} {wait_for_condition $count 100 {$count} else {}}
+check 5
+check 900
+`);
+    assert.deepEqual(output, ["200 5", "900 900"]);
   },
-});
-
-Deno.test({
-  name:
-    `programs that write in the background live without assertions${reason}`,
-  ignore,
-  async fn() {
-    const script = `if {[catch {${SMALL_LISTPACKS}} e]} {puts $e} {puts fine}`;
-    assert.deepEqual(await runTcl(script), ["fine"]);
-  },
-});
-
-const UNADAPTED_OUTPUT = `Starting redis #0 at port 30000
-\x1b[0;33;49mTesting unit: 01-x.tcl\x1b[0m
-10:00:00> first: with a colon: \x1b[0;32;49mOK\x1b[0m
-10:00:01> prints: 
-lines
-OK
-10:00:02> waits: FAILED: as expected
-(Jumping to next unit after error)
-FAILED: caught an error in the test 
-Testing unit: 02-y.tcl
-10:00:03> waits: FAILED: caught an error in the test ERR too bad
-`;
-
-Deno.test("in the unadapted run only the waiting tests of a unit may fail", () => {
-  const waiting = { "cluster/01-x": [{ name: "waits", reason: "a rule" }] };
-  const parse = (end: string) =>
-    parseUnadapted(UNADAPTED_OUTPUT + end, waiting);
-  const { passed, skipped, failed, aborted } = parse(
-    "WARNING 4 test(s) failed.\n",
-  );
-  assert.deepEqual(passed, [
-    "cluster/01-x: first: with a colon",
-    "cluster/01-x: prints",
-  ]);
-  assert.deepEqual(skipped, ["cluster/01-x: waits"]);
-  assert.deepEqual(failed.map(({ name }) => name), ["cluster/02-y: waits"]);
-  assert.equal(aborted, undefined);
-  assert.match(parse("WARNING 5 test(s) failed.\n").aborted!, /crashed/);
-  assert.equal(
-    parse(">>>>>>>> Problems starting\n").aborted,
-    "Problems starting",
-  );
-  assert.match(parse("").aborted!, /without a summary/);
 });
 
 const SENTINEL_UNIT = `

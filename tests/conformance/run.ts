@@ -20,16 +20,11 @@ import {
   unitsOf,
   unusedWaiting,
 } from "./_report.ts";
-import {
-  obtainSource,
-  SourceError,
-  sourceVersion,
-  SUITE_VERSION,
-} from "./_source.ts";
+import { obtainSource, SourceError } from "./_source.ts";
 import { unitsNamed } from "./_instances.ts";
 import { prepareSuite } from "./_suite.ts";
-import { ServerStartError, startServer } from "../_support/mod.ts";
-import { type Waiting, waitingIn } from "./_waiting.ts";
+import { claimRange } from "./_ports.ts";
+import { type Waiting, waitingInSoak } from "./_waiting.ts";
 
 const HERE = fileURLToPath(new URL("./", import.meta.url));
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
@@ -39,18 +34,17 @@ const USAGE = `deno task conformance [options] [unit …]
   sentinel stands for all units that need Sentinel, such as sentinel/05-manual,
   cluster for those of clusters, such as cluster/02-failover;
   forwarding for those that run through a forwarding port of three shards,
-  such as forwarding/unit/multi;
-  cluster-unadapted is ./runtest-cluster as it is, on ports from 30000 and 40000
+  such as forwarding/unit/multi
   --server PATH       the server under test (bin/aikv-server)
   --source DIR        unpacked sources of redis, or valkey (fetched when not given)
   --update            raise baseline.json to the counts reached
+  --soak              run the soak tier's tests of each unit as well
   --include-waiting   run the tests of waiting.json as well
   --only TEST         run this test only; may be given more than once
-  --part K/N          without units: of the long ones every N-th, from the K-th on
-  --baseport N        first port for the suite's servers (21200)
-  --portcount N       how many ports it may use (200)
-  --unit-timeout S    limit for a unit, in seconds (600);
-                      cluster-unadapted has nine times as long
+  --part K/N          without units: of the soak tier's every N-th, from the K-th on
+  --baseport N        first port for the suite's servers (a free range)
+  --portcount N       how many ports it may use from --baseport on (200)
+  --unit-timeout S    limit for a unit, in seconds (600)
   --summary PATH      where to write the results as JSON
                       (.work/conformance/summary.json)
   --keep              leave the servers' files in .work/conformance/tree-PID
@@ -70,8 +64,9 @@ function parseOptions() {
       update: { type: "boolean", default: false },
       "include-waiting": { type: "boolean", default: false },
       only: { type: "string", multiple: true, default: [] },
+      soak: { type: "boolean", default: false },
       part: { type: "string" },
-      baseport: { type: "string", default: "21200" },
+      baseport: { type: "string" },
       portcount: { type: "string", default: "200" },
       "unit-timeout": { type: "string", default: "600" },
       summary: { type: "string", default: join(WORK, "summary.json") },
@@ -88,13 +83,19 @@ async function main(): Promise<number> {
     console.log(USAGE);
     return 0;
   }
+  if (values.update && (values.soak || values["include-waiting"])) {
+    console.error(
+      "conformance: --update counts only the tests that always run",
+    );
+    return 2;
+  }
   const baselinePath = join(HERE, "baseline.json");
   const baseline = await readJson<Baseline>(baselinePath);
   const source = values.source ?? await obtainSource(WORK);
-  const version = await sourceVersion(source) ?? SUITE_VERSION;
-  const waiting: Waiting = values["include-waiting"]
+  const listed: Waiting = values["include-waiting"]
     ? {}
-    : waitingIn(await readJson(join(HERE, "waiting.json")), version);
+    : await readJson(join(HERE, "waiting.json"));
+  const waiting = values.soak ? waitingInSoak(listed) : listed;
   const units: string[] = [];
   for (const name of positionals) {
     units.push(
@@ -104,8 +105,6 @@ async function main(): Promise<number> {
     );
   }
   if (units.length === 0) units.push(...unitsOf(baseline, values.part));
-  // The suite waits two minutes for a server that cannot start, each time.
-  await (await startServer({ binary: values.server })).stop();
   const scratch = join(WORK, `tree-${Deno.pid}`);
   const suite = await prepareSuite({
     source,
@@ -113,8 +112,10 @@ async function main(): Promise<number> {
     server: values.server,
     waiting,
     only: values.only,
-    basePort: Number(values.baseport),
-    portCount: Number(values.portcount),
+    ...values.baseport === undefined ? claimRange() : {
+      basePort: Number(values.baseport),
+      portCount: Number(values.portcount),
+    },
     unitTimeoutMs: Number(values["unit-timeout"]) * 1000,
     keepsFiles: values.keep,
     onLine: values.verbose ? (line) => console.log(line) : undefined,
@@ -153,9 +154,7 @@ async function main(): Promise<number> {
 try {
   Deno.exit(await main());
 } catch (error) {
-  const isExpected = error instanceof SourceError ||
-    error instanceof ServerStartError;
-  if (!isExpected) throw error;
+  if (!(error instanceof SourceError)) throw error;
   console.error(`conformance: ${error.message}`);
   Deno.exit(2);
 }

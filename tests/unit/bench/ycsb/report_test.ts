@@ -11,7 +11,7 @@ const SUITE: Conformance = {
     "cluster/01": { passed: 6 },
     "unit/x": { passed: 9 },
   },
-  waiting: { "unit/x": [{ name: "another suite's", reason: "" }] },
+  waiting: { "unit/x": [{ tests: ["another suite's"], reason: "" }] },
 };
 
 function comparison(changes: Partial<Measurement>) {
@@ -82,7 +82,7 @@ Deno.test("times and sizes meet their targets only below them", () => {
 
 Deno.test("one skipped test of the cluster suite misses its target", () => {
   assert.deepEqual(verdicts({}, /suite/), [true]);
-  const waiting = { "cluster/01": [{ name: "a test", reason: "gossip" }] };
+  const waiting = { "cluster/01": [{ tests: ["a test"], reason: "gossip" }] };
   assert.match(
     pageOf({}, { ...SUITE, waiting }),
     /passed: 20; skipped: 1;.*\*\*missed\*\*/,
