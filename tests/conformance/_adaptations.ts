@@ -115,11 +115,10 @@ export const ADDITIONS: Readonly<Record<string, string>> = {
 
 /**
  * Steps of a setup that concern what AiKv lacks: a secret by which modules of a cluster's
- * nodes know each other, replies that point into values, counters of key sizes, and a
- * choice of how migrated slots are emptied.
+ * nodes know each other, replies that point into values, and counters of key sizes.
  */
 const ABSENT =
-  /debug (?:internal_secret|(?:reply-copy-avoidance|keysizes-hist-assert|allocsize-slots-assert|asm-trim-method) \w+)/gi;
+  /debug (?:internal_secret|(?:reply-copy-avoidance|keysizes-hist-assert|allocsize-slots-assert) \w+)/gi;
 
 /** A file of the suite without those steps, and without Valkey's databases in clusters. */
 export function withoutAbsent(source: string): string {
