@@ -30,8 +30,8 @@ jobs:
   test:
     runs-on: ubuntu-latest
     container:
-      # Debian 12 has the Redis 7.0.15 that the differential tests and the
-      # conformance baseline refer to. Node 20 is the oldest supported line.
+      # Debian 12 has the Redis 7.0.15 that the differential tests refer to.
+      # Node 20 is the oldest supported line.
       image: node:20-bookworm
       # Tests kill processes and wait until they are gone, so orphans must be reaped.
       options: --init

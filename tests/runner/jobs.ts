@@ -36,7 +36,7 @@ function filesJob(paths: readonly string[], flags: readonly string[]): Job {
   return { name: `${first} and ${others.length} more`, paths, args };
 }
 
-function unitJob(path: string): Job {
+function unitJob(path: string, tier: Tier): Job {
   return {
     name: path,
     paths: [path],
@@ -44,9 +44,10 @@ function unitJob(path: string): Job {
       "run",
       "-A",
       "tests/conformance/run.ts",
+      ...tier === "soak" ? ["--soak"] : [],
       path.slice(UNIT_PREFIX.length),
     ],
-    needs: ["tclsh", "dpkg-source", "redis-cli"],
+    needs: ["tclsh", "redis-cli"],
   };
 }
 
@@ -56,12 +57,12 @@ function kindOf(path: string): string {
 }
 
 /** The jobs for paths of one kind. */
-function jobsOf(paths: readonly string[], flags: readonly string[]): Job[] {
+function jobsOf(paths: readonly string[], { flags, tier }: RunOptions): Job[] {
   // `--ignore` applies only to the files that `deno test` is given.
   const isIgnoring = flags.some((flag) => flag.startsWith("--ignore"));
   const shared = isIgnoring ? [] : paths.filter(canShare);
   const jobs = paths.filter((path) => !shared.includes(path)).map((path) =>
-    path.startsWith(UNIT_PREFIX) ? unitJob(path) : filesJob([path], flags)
+    path.startsWith(UNIT_PREFIX) ? unitJob(path, tier) : filesJob([path], flags)
   );
   const size = kindOf(paths[0]) === "unit" ? UNIT_FILES_MAX : OTHER_FILES_MAX;
   const groups: Job[] = [];
@@ -89,11 +90,11 @@ function selectPaths(
   );
   // Flags of `deno test` mean nothing to the units.
   for (
-    const [unit, { isLong }] of Object.entries(
+    const [unit, { soak }] of Object.entries(
       flags.length > 0 ? {} : baseline as Baseline,
     )
   ) {
-    tiers.set(UNIT_PREFIX + unit, isLong ? "soak" : "full");
+    tiers.set(UNIT_PREFIX + unit, soak ? "soak" : "full");
   }
   const isIn = (path: string, tier: Tier) =>
     TIERS.indexOf(tiers.get(path)!) <= TIERS.indexOf(tier);
@@ -119,9 +120,9 @@ function selectPaths(
  * @throws {RangeError} for a path that selects nothing
  */
 export function selectJobs(options: RunOptions): Job[] {
-  const { flags, orderSeed } = options;
+  const { orderSeed } = options;
   const kinds = Map.groupBy(selectPaths(options), kindOf).values();
-  const jobs = interleave([...kinds].map((paths) => jobsOf(paths, flags)));
+  const jobs = interleave([...kinds].map((paths) => jobsOf(paths, options)));
   return orderSeed === undefined
     ? jobs
     : new SeededRandom(orderSeed).shuffle(jobs);

@@ -43,7 +43,7 @@ Deno.test("every test file is in a tier, and each tier includes the one before",
   );
   const named = [
     ...Object.keys(SOAK).map((name) => `tests/${name}_test.ts`),
-    ...Object.keys(baseline).filter((unit) => baseline[unit].isLong).map((
+    ...Object.keys(baseline).filter((unit) => baseline[unit].soak).map((
       unit,
     ) => `conformance/${unit}`),
   ];
