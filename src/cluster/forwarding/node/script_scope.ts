@@ -19,7 +19,7 @@ export function followsPatterns(
   const { x } = core;
   const slot = x.keySlot(x.argPtr(1), x.argLength(1));
   return sortPatternsOf({ name: fullName, args: frameTexts(core) })
-    .some((pattern) =>
+    .some(([, pattern]) =>
       x.patternSlot(core.putText(pattern), pattern.length) !== slot
     );
 }

@@ -86,7 +86,11 @@ export function execRefusal(
   isRefused: boolean,
 ): string | undefined {
   const { client, pipeline } = state;
-  if (client.multiFailed) return undefined;
+  if (client.multiFailed) {
+    // Nothing will run, so a replica must not refuse EXEC for the queued writes.
+    client.queueFlags &= ~CHANGES;
+    return undefined;
+  }
   if (state.transaction!.isSpanning) return ELSEWHERE;
   const isElsewhere = isRefused || runsElsewhere(state, map);
   // Keys that are watched somewhere else than the transaction runs by now may have

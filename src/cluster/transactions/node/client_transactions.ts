@@ -114,10 +114,9 @@ export class ClientTransactions {
     statement: Statement,
     entry: CommandEntry,
   ): string | undefined {
-    const [pattern] = sortPatternsOf(statement);
-    if (pattern === undefined) return undefined;
+    const option = sortPatternsOf(statement).at(0)?.[0];
+    if (option === undefined) return undefined;
     if (this.#parts.access.mayReadAllKeys(client, entry)) return undefined;
-    const option = statement.args[statement.args.indexOf(pattern, 3) - 1];
     return `ERR ${option.toUpperCase()} option of SORT denied due to insufficient ACL permissions.`;
   }
 
@@ -127,7 +126,8 @@ export class ClientTransactions {
    */
   command(client: Client, statement: Statement, untilMs?: number): Running {
     const { flagBits } = this.#detached.entryOf(statement.name)!;
-    if ((flagBits & FLAG_BITS.blocking) !== 0) {
+    // Without keys it is malformed, and its handler on this node says how.
+    if ((flagBits & FLAG_BITS.blocking) !== 0 && this.#isRelayed(statement)) {
       return this.#blocking(client, statement, untilMs);
     }
     const job = new Job();

@@ -58,7 +58,8 @@ export function derived(
   args: readonly string[],
   flags = 0,
 ): Statement {
-  const name = args[0] === "memory" ? "memory|usage" : args[0];
+  const hasSubcommands = args[0] === "memory" || args[0] === "bless";
+  const name = hasSubcommands ? `${args[0]}|${args[1]}` : args[0];
   return { name, args, db, protocol: 2, flags: inherited & INHERITED | flags };
 }
 

@@ -9,19 +9,15 @@ import { Refusal, TOO_LARGE } from "../errors.ts";
 import { DISCARD, QUIET, type Result, type Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, derived, type Key, type Outcome } from "./context.ts";
-import {
-  bulkOf,
-  errorReply,
-  isError,
-  isNull,
-  lineOf,
-  stringsOf,
-} from "./resp.ts";
+import { bulkOf, errorReply, isError, lineOf, stringsOf } from "./resp.ts";
 
 const EVALUATED = DISCARD | QUIET;
 
 /** Stands in for a value that the command may overwrite, but does not read. */
 const PLACEHOLDER = "\0aikv:placeholder\0";
+
+/** They give their second key the BLESS flag of their first, which a payload does not hold. */
+const COPYING = new Set(["copy", "rename", "renamenx"]);
 
 /** A key, with what the command does to it under all its names. */
 interface Operand {
@@ -84,17 +80,26 @@ export async function gather(
   const operands = operandsOf(keys);
   const ask = (key: Key) => (args: readonly string[]): Piece =>
     context.on(statement, key, args, QUIET);
-  const sizes = await transaction.run(
-    operands.map(({ key }) => ask(key)(["memory", "usage", key.name])),
-  );
-  sizes.forEach(({ reply }, at) => {
+  const flagged = COPYING.has(statement.name) ? keys : [];
+  const found = await transaction.run([
+    // MEMORY USAGE also finds a key that has expired.
+    ...operands.flatMap(({ key }) =>
+      [["exists", key.name], ["memory", "usage", key.name]].map(ask(key))
+    ),
+    ...flagged.map((key) => ask(key)(["bless", "get", key.name])),
+  ]);
+  operands.forEach((operand, at) => {
+    const [exists, { reply }] = found.slice(2 * at, 2 * at + 2);
     if (isError(reply)) throw new Refusal(lineOf(reply));
-    if (!isNull(reply)) operands[at].bytes = Number(lineOf(reply));
+    if (exists.reply !== ":0\r\n") operand.bytes = Number(lineOf(reply));
   });
+  const [isBlessed, wasBlessed] = found.slice(2 * operands.length)
+    .map(({ reply }) => reply.startsWith("*1"));
   const home = homeOf(context, operands);
   const isHome = ({ key }: Operand): boolean => context.shardOf(key) === home;
   const guests = operands.filter((operand) => !isHome(operand));
   const copied = guests.filter(({ isRead, bytes }) => isRead && bytes);
+
   const copies = await transaction.run(
     copied.flatMap(({ key }) => exportOf(key).map(ask(key))),
   );
@@ -145,6 +150,15 @@ export async function gather(
   }));
   const refused = stored.find((one) => isError(one.reply));
   if (refused !== undefined) throw new Refusal(lineOf(refused.reply));
+  if (isBlessed !== wasBlessed) {
+    const args = [
+      "bless",
+      isBlessed ? "set" : "clear",
+      keys[1].name,
+      "no-evict",
+    ];
+    await transaction.run([ask(keys[1])(args)]);
+  }
   return { reply };
 }
 
@@ -163,16 +177,18 @@ const SORT_OPTIONS: Readonly<Record<string, number>> = {
   get: 1,
 };
 
-/** The patterns of SORT's BY and GET that name other keys. */
+/** The patterns of SORT's BY and GET that a cluster confines to the slot of the key. */
 export function sortPatternsOf(
   { name, args }: Pick<Statement, "name" | "args">,
-): string[] {
-  const patterns: string[] = [];
+): [option: string, pattern: string][] {
+  const patterns: [string, string][] = [];
   if (name !== "sort" && name !== "sort_ro") return patterns;
   for (let at = 2; at + 1 < args.length; at++) {
     const option = args[at].toLowerCase();
-    const isPattern = option === "by" || option === "get";
-    if (isPattern && args[at + 1].includes("*")) patterns.push(args[at + 1]);
+    const isPattern = option === "get"
+      ? args[at + 1] !== "#"
+      : option === "by" && args[at + 1].includes("*");
+    if (isPattern) patterns.push([option, args[at + 1]]);
     if (Object.hasOwn(SORT_OPTIONS, option)) at += SORT_OPTIONS[option];
   }
   return patterns;
@@ -194,8 +210,9 @@ export async function sortWithPatterns(
     ),
   ]);
   const elements = isError(reply) ? [] : stringsOf(reply);
-  const reached = sortPatternsOf(statement).flatMap((pattern) => {
+  const reached = sortPatternsOf(statement).flatMap(([, pattern]) => {
     const star = pattern.indexOf("*");
+    if (star < 0) return [];
     const arrow = pattern.indexOf("->", star + 1);
     const end = arrow >= 0 && arrow + 2 < pattern.length ? arrow : undefined;
     return elements.map((element): Key => {

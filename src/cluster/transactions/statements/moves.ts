@@ -172,9 +172,11 @@ export async function moveInSortedSets(
     removal.push(words[at]);
     addition.push(words[at + 1], words[at]);
   }
-  if (removal.length > 2) {
-    await apply(context, statement, keys, removal, addition);
-  }
+  if (removal.length === 2) return evaluation.outcome;
+  // A move from one end is notified as a pop.
+  const end = /^(min|max)/.exec(named[0].toLowerCase())?.[0];
+  const pop = end && [`zpop${end}`, source, String(removal.length - 2)];
+  await apply(context, statement, keys, pop || removal, addition);
   return evaluation.outcome;
 }
 
