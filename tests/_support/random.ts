@@ -4,7 +4,7 @@
  * the seed.
  */
 
-const SEED_DEFAULT = 20261125;
+export const SEED_DEFAULT = 20261125;
 
 /** The seed for a test run: `AIKV_TEST_SEED`, or always the same one. */
 export function testSeed(): number {

@@ -7,10 +7,10 @@ import {
   encodeCommand,
 } from "../resp_client.ts";
 import {
-  isErrorValue,
   type PlainValue,
   ReplyError,
   RespDecoder,
+  type RespValue,
   toPlain,
 } from "../resp_value.ts";
 import type { VirtualTime } from "./time.ts";
@@ -26,7 +26,7 @@ export class SimulatedClient {
   #bytes = new Uint8Array(0);
   #sent: Promise<void> = Promise.resolve();
   /** Replies that came, and how many of them somebody waits for. */
-  readonly #replies: PlainValue[] = [];
+  readonly #replies: RespValue[] = [];
   #takenCount = 0;
   isClosed = false;
   /** Set to false, it leaves what comes to its socket. */
@@ -76,8 +76,7 @@ export class SimulatedClient {
     for (;;) {
       const value = this.#decoder.next(bytes);
       if (value === undefined) return;
-      const plain = toPlain(value);
-      this.#replies.push(isErrorValue(value) ? plain as ReplyError : plain);
+      this.#replies.push(value);
     }
   }
 
@@ -105,6 +104,11 @@ export class SimulatedClient {
    * @throws {ConnectionClosedError} when none will come.
    */
   async reply(): Promise<PlainValue> {
+    return toPlain(await this.typedReply());
+  }
+
+  /** The same, with its exact bytes and RESP types. */
+  async typedReply(): Promise<RespValue> {
     const index = this.#takenCount++;
     const isThere = () => this.#replies.length > index;
     const isOver = await this.#time.runUntil(

@@ -44,6 +44,8 @@ export class World {
   onCreated: (server: Server) => void = () => {};
   /** The build of the core for servers that start from here on. */
   build: "aikv" | "aikv_invariants" = "aikv";
+  /** If set, every wall clock shows this Unix time. Timers and monotonic clocks still run. */
+  wallClockMs: number | undefined = undefined;
   readonly #lastEvents: string[] = [];
   #history = 0x811c9dc5;
 

@@ -72,6 +72,7 @@ export interface ServerWorld {
   onCreated(server: Server): void;
   /** The build of the core that servers run. */
   readonly build: string;
+  readonly wallClockMs?: number;
   note(event: string): void;
 }
 
@@ -104,6 +105,8 @@ export class SimulatedServer implements Clock {
   #clockBaseMs = 0;
   #clockSinceMs = 0;
   #admin: SimulatedClient | undefined = undefined;
+  /** The `user` lines of its configuration file. */
+  #users: Parameters<Server["access"]["loadAtStart"]>[0] = [];
 
   constructor(world: ServerWorld, name: string, settings: string) {
     this.#world = world;
@@ -136,7 +139,8 @@ export class SimulatedServer implements Clock {
   }
 
   nowMs(): number {
-    return Math.floor(EPOCH_MS + this.aheadMs + this.monotonicMs());
+    const ownMs = Math.floor(EPOCH_MS + this.aheadMs + this.monotonicMs());
+    return this.#world.wallClockMs ?? ownMs;
   }
 
   advance(durationMs: number): void {
@@ -194,6 +198,7 @@ export class SimulatedServer implements Clock {
       readStandardInput: () => new Uint8Array(0),
     });
     if (startup.action === "exit") throw new Error(startup.stderr);
+    this.#users = startup.directives.users;
     return config;
   }
 
@@ -213,6 +218,8 @@ export class SimulatedServer implements Clock {
     });
     const server = new Server(this.#parts(config, core, actor, lifecycle));
     this.#world.onCreated(server);
+    const problems = server.access.loadAtStart(this.#users);
+    if (problems !== undefined) throw new Error(problems.join("\n"));
     if (config.values.storageEngine === "lsm") {
       await this.#openStore(server).catch((error) => {
         this.#note(`The LSM store cannot be opened: ${error.message}`);

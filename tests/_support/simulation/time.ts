@@ -156,6 +156,14 @@ export class VirtualTime {
     });
   }
 
+  /** Abandons all waits, so that nothing of this world runs in the next one. */
+  async stop(): Promise<void> {
+    do {
+      this.#waits = [];
+      await this.#settle();
+    } while (this.#isRunning);
+  }
+
   /** Waits for something that happens in real time, such as compiling, while nothing else does. */
   async outside<T>(work: () => Promise<T>): Promise<T> {
     const before = this.#outside;
@@ -171,7 +179,7 @@ export class VirtualTime {
     this.#isRunning = true;
     while (this.#waits.length > 0) {
       await this.#settle();
-      if (this.#answerWaits()) continue;
+      if (this.#answerWaits() || this.#waits.length === 0) continue;
       const untilMs = Math.min(...this.#waits.map((wait) => wait.untilMs));
       const task = this.#tasks.at(-1);
       if (task === undefined || task.atMs > untilMs) this.#nowMs = untilMs;
