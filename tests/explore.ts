@@ -6,7 +6,12 @@
 
 import { parseArgs } from "node:util";
 
-const GENERATED = ["tests/property", "tests/differential", "tests/crash"];
+const GENERATED = [
+  "tests/metamorphic",
+  "tests/property",
+  "tests/differential",
+  "tests/crash",
+];
 
 /** How much longer than by default; a setting that is there already wins. */
 const LONGER: Readonly<Record<string, string>> = {

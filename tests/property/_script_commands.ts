@@ -9,7 +9,8 @@ import {
   type NamedFixture,
 } from "../unit/types/suite/_fixtures.ts";
 
-const KEYS: readonly Maker[] = [
+/** Writes to keys of any type. */
+export const KEYS: readonly Maker[] = [
   (r) => ["DEL", ...r.many(r.key)],
   (r) => ["UNLINK", r.key()],
   (r) => [r.pick(["RENAME", "RENAMENX"]), r.key(), r.key()],

@@ -1,0 +1,44 @@
+/** Calls that a workload leaves out, because the manual allows their results to differ. */
+
+import { slotOfKey } from "../_support/slots.ts";
+import type { Configuration } from "./_configuration.ts";
+
+/** A call, and the run that it would be part of. */
+export interface Use extends Configuration {
+  /** The words of the call, with spaces between them. */
+  readonly text: string;
+  readonly keys: readonly string[];
+  /** It is in a transaction, a script or a function. */
+  readonly isNested: boolean;
+  readonly topics: readonly string[];
+  readonly events: readonly string[];
+}
+
+export const spansSlots = ({ shards, keys }: Pick<Use, "shards" | "keys">) =>
+  shards > 0 && new Set(keys.map(slotOfKey)).size > 1;
+
+export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
+  "SPOP chooses at random": ({ text }) => /^SPOP \S+( [1-9]\d*)?$/.test(text),
+  "ranges by name are unspecified among different scores": ({ text }) =>
+    /^Z.*LEX/.test(text) && / [[(]/.test(text),
+  "SORT leaves ties in the order of a set": ({ text, topics }) =>
+    /^SORT.* BY (nosort|#|.* ALPHA)/.test(text) && topics.includes("set"),
+  "BLESS SCAN covers one node": ({ text, shards }) =>
+    shards > 0 && /^BLESS SCAN/.test(text),
+  "a cluster has no SWAPDB": ({ text, shards }) =>
+    shards > 0 && /^SWAPDB/.test(text),
+  "a compaction rule stays within a slot": (use) =>
+    spansSlots(use) &&
+    (/^TS\.(CREATERULE|N.* LATEST)/.test(use.text) ||
+      /^RENAME/.test(use.text) && use.topics.includes("time_series")),
+  "queries of all shards cannot be nested": ({ text, shards, isNested }) =>
+    shards > 0 && isNested &&
+    /^(FT\.(?!SUG)|TS\.(MGET|M(REV)?RANGE|QUERY))/.test(text),
+  "a nested flush keeps a cluster's search definitions": (use) =>
+    use.shards > 0 && use.isNested && /^FLUSH/.test(use.text) &&
+    use.topics.includes("search"),
+  "scores depend on the shard, and ties on the order of indexing": ({ text }) =>
+    /^FT\.(SEARCH|AGGREGATE).* (WITHSCORES|ADDSCORES|LIMIT|WITHCURSOR)/.test(
+      text,
+    ),
+};
