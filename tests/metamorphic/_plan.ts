@@ -17,10 +17,10 @@ import { drawFor, GENERAL, keysFor, type Topic, TOPICS } from "./_topics.ts";
 import { WAYS } from "./_ways.ts";
 
 export interface Step {
-  /** `populate`, `pipeline`, `block`, `elapse`, `check`, or a way, a dialogue or an event. */
+  /** `populate`, `pipeline`, `block`, `elapse`, `compare`, `check`, or a way, a dialogue or an event. */
   readonly name: string;
   readonly commands?: readonly Command[];
-  /** The keys of a dialogue. */
+  /** The keys of a dialogue, or to compare. */
   readonly keys?: readonly string[];
   /** The milliseconds of `elapse`, or the seed of an event's choices. */
   readonly number?: number;
@@ -37,9 +37,12 @@ export interface Plan {
 /** The number of fixed seeds. Consecutive seeds take turns through the topics. */
 export const RUNS = 2 * TOPICS.length;
 /** A step costs several times as much in a cluster. */
-const STEPS = { cluster: 200, single: 300 };
+const STEPS = { cluster: 150, single: 250 };
 /** A maker whose call is left out draws again, up to so many times. */
 const DRAWS_MAX = 8;
+const BURST_ROUNDS = 3;
+/** These leave the commands after them without data, so most are dropped. */
+const EMPTYING = /^(FLUSH|SWAPDB|SELECT)/;
 
 /** Reads and writes more data than `TIGHT_BYTES`, in one slot of a database of its own. */
 const BALLAST: Step = {
@@ -108,16 +111,21 @@ class Planner {
     );
   }
 
+  #comparable(make: () => Command, isNested: boolean): Command[] {
+    for (let attempt = 0; attempt < DRAWS_MAX; attempt++) {
+      const command = make();
+      if (this.#isComparable(command, isNested)) return [command];
+    }
+    return [];
+  }
+
   #commands(count: number, isNested: boolean): Command[] {
     return times(count, () => {
       if (this.#deck.length === 0) this.#shuffle();
-      const make = this.#deck.pop()!;
-      for (let attempt = 0; attempt < DRAWS_MAX; attempt++) {
-        const command = make();
-        if (this.#isComparable(command, isNested)) return [command];
-      }
-      return [];
-    }).flat();
+      return this.#comparable(this.#deck.pop()!, isNested);
+    }).flat().filter(([name]) =>
+      !EMPTYING.test(name) || this.random.chance(0.3)
+    );
   }
 
   /** A pipeline. If one of its commands may block, another client sends that one first. */
@@ -135,8 +143,18 @@ class Planner {
     };
   }
 
-  populate(topic: Topic): Step {
-    return { name: "populate", commands: topic.populate(this.#draw(topic)) };
+  /** Fresh values, and a burst of each of their writes, so that writes build on each other. */
+  populate(topic: Topic): Step[] {
+    const draw = this.#draw(topic);
+    const writes = this.random.shuffle(
+      times(BURST_ROUNDS, () => topic.writes ?? []).flat(),
+    )
+      .flatMap((make) => this.#comparable(() => make(draw), false));
+    return [
+      { name: "populate", commands: topic.populate(draw) },
+      { name: "pipeline", commands: [["SELECT", "0"], ...writes] },
+      { name: "compare", keys: topic.folders.flatMap(keysFor) },
+    ];
   }
 
   /** Now and then, a step finds some of its keys expired but not yet removed. */
@@ -149,9 +167,9 @@ class Planner {
     ];
   }
 
-  step(): Step {
+  step(): Step | Step[] {
     const { random } = this;
-    return random.pickWeighted<() => Step>([
+    return random.pickWeighted<() => Step | Step[]>([
       [45, () => this.#pipeline()],
       [35, () => ({
         name: random.chance(0.25)
@@ -179,12 +197,12 @@ export function planOf(seed: number): Plan {
   const planner = new Planner(seed);
   const { configuration, topics, folders } = planner;
   const steps = [
-    ...topics.map((topic) => planner.populate(topic)),
+    ...topics.flatMap((topic) => planner.populate(topic)),
     ...configuration.memory === "tight" ? [BALLAST] : [],
     ...times(
       configuration.shards > 0 ? STEPS.cluster : STEPS.single,
       () => planner.step(),
-    ).flatMap((step) => [...planner.expiryBefore(step), step]),
+    ).flat().flatMap((step) => [...planner.expiryBefore(step), step]),
   ];
   return { seed, configuration, keys: folders.flatMap(keysFor), steps };
 }

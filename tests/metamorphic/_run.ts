@@ -165,6 +165,7 @@ class Run {
   async step(
     { name, commands = [], keys = [], number = 0 }: Step,
   ): Promise<void> {
+    if (name === "compare") return await this.#checkData(keys);
     if (commands.some(([word]) => SEES_EXPIRED.test(word))) {
       await this.#expire();
     }

@@ -20,6 +20,8 @@ export interface Topic {
   /** The folders of the types whose keys it uses. */
   readonly folders: readonly string[];
   readonly makers: readonly Maker[];
+  /** Those of them that write, and never block. */
+  readonly writes?: readonly Maker[];
   /** Commands that give it something to work on. */
   populate(r: Draw): Command[];
 }
@@ -64,13 +66,14 @@ function topicOf(type: typeof DATA_TYPES[number]): Topic {
   return {
     name: fixture.folder,
     folders: [fixture.folder],
+    writes: fixture.writes,
     makers: [
       ...makersOf(fixture),
       ...fixture.reads("").map((_, at) => (r) => readsOf(fixture, r.key())[at]),
       ...fromSpecs(type),
     ],
     populate: (r) =>
-      keysFor(fixture.folder).filter(() => r.below(5) < 3).flatMap((key) => [
+      keysFor(fixture.folder).filter(() => r.below(5) > 0).flatMap((key) => [
         ["DEL", key],
         ...r.pick(fixture.samples).commands(key),
         ...r.below(3) === 0 ? [["PEXPIRE", key, r.ms()]] : [],
