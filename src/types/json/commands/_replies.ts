@@ -17,9 +17,9 @@ import { fromText } from "../../../base/byte_string.ts";
 import { JSON_REPLY_BYTES_MAX as REPLY_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../commands/call.ts";
 
-/** Whether the client speaks RESP3. */
+/** Whether the client, or the script that calls, speaks RESP3. */
 export function isResp3(call: Call): boolean {
-  return call.client.protocol === 3;
+  return call.reply.protocol() === 3;
 }
 
 /** Longer strings become bytes at once, not a byte string first. */
