@@ -31,8 +31,8 @@ import { LIBRARY, WAYS } from "./_ways.ts";
 const QUIET_MS = 50;
 const CRON_MS = 150;
 
-/** Commands whose results show whether expired keys have been removed yet. */
-const SEES_EXPIRED = /^(DBSIZE|FLUSH|SWAPDB|RANDOMKEY)/;
+/** Commands whose results show whether expired keys or elements have been removed yet. */
+const SEES_EXPIRED = /^(DBSIZE|FLUSH|SWAPDB|RANDOMKEY|HLEN|SCARD)/;
 
 class Run {
   /** Those of the subject, and those of the reference. */
