@@ -263,6 +263,11 @@ function arrpopHandler(call: Call): void {
   );
   if (results.some((result) => result !== null)) {
     call.notify("module", "json.arrpop", 1);
+    // Logs and replicas run commands in RESP2, which refuses FORMAT.
+    if (call.argc > 3 && call.argIs(2, "format")) {
+      const kept = [0, 1, 4, 5].filter((at) => at < call.argc);
+      call.rewrite(kept.map((at) => call.effectArg(at)));
+    }
   }
   const replyOne = ({ value }: Popped) => {
     if (format === "STRINGS") replyJson(call, value);
