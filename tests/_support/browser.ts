@@ -5,10 +5,23 @@
 
 import { type Browser, chromium, type Page } from "playwright-core";
 import { redisTest } from "./redis_tools.ts";
+import { shared } from "./shared.ts";
 
 const CHROMIUM = Deno.env.get("AIKV_TEST_CHROMIUM") ?? "chromium";
 /** A machine that is busy is slow to draw. */
 const WAIT_MS = 30_000;
+
+const sharedBrowser = shared(async () =>
+  chromium.launch({
+    executablePath: await pathOf(CHROMIUM),
+    // Its sandbox takes rights that containers do not have. DNS is answered here.
+    args: [
+      "--no-sandbox",
+      "--disable-gpu",
+      "--host-resolver-rules=MAP *.example 127.0.0.1",
+    ],
+  })
+);
 
 /** Defines a test that is given a browser; ignored where there is none. */
 export function browserTest(
@@ -16,15 +29,11 @@ export function browserTest(
   run: (browser: Browser) => Promise<void>,
 ): void {
   redisTest(name, async () => {
-    const browser = await chromium.launch({
-      executablePath: await pathOf(CHROMIUM),
-      // Its sandbox takes rights that containers do not have. DNS is answered here.
-      args: ["--no-sandbox", "--host-resolver-rules=MAP *.example 127.0.0.1"],
-    });
+    const browser = await sharedBrowser();
     try {
       await run(browser);
     } finally {
-      await browser.close();
+      for (const context of browser.contexts()) await context.close();
     }
   }, [CHROMIUM]);
 }

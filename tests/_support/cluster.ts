@@ -7,6 +7,9 @@ import { aikvBinary, sleep, startServer, type TestServer } from "./server.ts";
 const SLOT_COUNT = 16384;
 const SETTLE_MS_MAX = 30_000;
 
+/** Keeps a loaded machine from causing failovers. A file store notices an exit at once. */
+export const PATIENT_FAILOVER = ["--cluster-failover-timeout", "3000"];
+
 /** Options of all nodes. */
 export interface ClusterOptions {
   readonly binary?: string;
@@ -72,7 +75,9 @@ export class TestCluster implements AsyncDisposable {
       environment: this.#options.environment,
       options: [
         ...["--cluster-enabled", "yes", "--cluster-node-timeout", "5000"],
-        ...isAikv ? ["--cluster-store", `file:${this.#store}`] : [],
+        ...isAikv
+          ? ["--cluster-store", `file:${this.#store}`, ...PATIENT_FAILOVER]
+          : [],
         ...options,
       ],
     });

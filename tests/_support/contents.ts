@@ -12,6 +12,8 @@ import { sleep, type TestServer } from "./server.ts";
 export type Contents = Record<string, unknown>;
 
 const WAIT_MS_MAX = 60_000;
+/** Polls slow down to this, since they take the CPU from what they wait for. */
+const POLL_MS_MAX = 100;
 /**
  * Fields that differ between a master and its replica of the same kind, too; and `lag`,
  * which Valkey derives from the other fields in another way than Redis.
@@ -22,13 +24,13 @@ const PRODUCERS = /^(idmp-|pids-|iids-|nacked-)/;
 /** Resolves once a condition holds. */
 export async function until(
   what: string,
-  holds: () => Promise<boolean>,
+  holds: () => boolean | Promise<boolean>,
   waitMsMax = WAIT_MS_MAX,
 ): Promise<void> {
   const endMs = performance.now() + waitMsMax;
-  while (!await holds()) {
+  for (let pauseMs = 10; !await holds(); pauseMs += 5) {
     assert(performance.now() < endMs, `timed out until ${what}`);
-    await sleep(20);
+    await sleep(Math.min(pauseMs, POLL_MS_MAX));
   }
 }
 

@@ -46,7 +46,7 @@ export type Address =
   | { readonly path: string };
 
 export interface RespClientOptions {
-  /** Limit of every wait, in milliseconds. 10 s unless given. */
+  /** Limit of every wait, in milliseconds. 30 s unless given. */
   readonly timeoutMs?: number;
 }
 
@@ -60,7 +60,7 @@ export class ConnectionClosedError extends Error {
   override readonly name = "ConnectionClosedError";
 }
 
-const TIMEOUT_MS_DEFAULT = 10_000;
+const TIMEOUT_MS_DEFAULT = 30_000;
 const READ_CHUNK_BYTES = 64 * 1024;
 const encoder = new TextEncoder();
 
