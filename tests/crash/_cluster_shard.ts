@@ -11,11 +11,12 @@ import {
 import { AppendedList } from "../property/_appended_list.ts";
 import { Victim } from "./_victim.ts";
 
-const POLL_MS = 10;
-const SETTLE_MS_MAX = 30_000;
+const POLL_MS = 50;
+const SETTLE_MS_MAX = 60_000;
 const LAST_SLOT = 16383;
 /** Without a server that answers, a client tries the next so much later. */
 const RETRY_MS = 2;
+const PAUSE_MS = 20;
 const READ_SHARE = 0.02;
 
 /** Nodes of one shard, which meet in a folder. */
@@ -100,6 +101,8 @@ export class ClusterShard {
 export class ShardClient {
   /** When it got its latest replies. */
   readonly answeredMs: number[] = [];
+  /** Whether it sends without a pause, so that a fault meets requests in flight. */
+  isEager = false;
   readonly #shard: ClusterShard;
   readonly #random: SeededRandom;
   #isStopping = false;
@@ -121,7 +124,7 @@ export class ShardClient {
         port = await this.#use(client, key, list) ?? port;
       } catch {
         port = this.#random.pick(this.#shard.nodes).port;
-        await sleep(RETRY_MS);
+        await sleep(this.isEager ? RETRY_MS : PAUSE_MS);
       }
     }
   }
@@ -135,12 +138,13 @@ export class ShardClient {
     while (!this.#isStopping) {
       try {
         await this.#act(client, key, list);
+        if (!this.isEager) await sleep(PAUSE_MS);
       } catch (error) {
         if (!(error instanceof ReplyError)) throw error;
         const [word, , place] = error.message.split(" ");
         if (word === "MOVED") return Number(place.split(":")[1]);
         assert.match(error.message, /^CLUSTERDOWN|^LOADING/);
-        await sleep(RETRY_MS);
+        await sleep(this.isEager ? RETRY_MS : PAUSE_MS);
       }
     }
     return undefined;

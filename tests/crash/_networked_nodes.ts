@@ -7,7 +7,7 @@ import { Namespaces, type NetworkMachine } from "../_support/namespaces.ts";
 /** The port of every node. */
 export const PORT = 6379;
 const ETCD_PORT = 2379;
-const POLL_MS = 20;
+const POLL_MS = 100;
 /** On an overloaded machine, the restart of a node alone can take a minute. */
 const WAIT_MS_MAX = 180_000;
 

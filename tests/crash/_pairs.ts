@@ -7,7 +7,7 @@ import { Victim } from "./_victim.ts";
 import { disturb } from "./_writers.ts";
 
 const SETTLE_MS_MAX = 60_000;
-const POLL_MS = 20;
+const POLL_MS = 100;
 
 /** How two servers are set up, one after the other. */
 export interface Setup {

@@ -73,6 +73,22 @@ export class Victim {
     throw new Error(`the server does not answer; its log ends:\n${this.log}`);
   }
 
+  /** Starts it, and kills it so long after it listens, which is when it begins to load. */
+  async interruptStart(
+    delayMs: number,
+    ...more: readonly string[]
+  ): Promise<void> {
+    this.spawn(...more);
+    const endMs = performance.now() + READY_TIMEOUT_MS;
+    while (performance.now() < endMs && this.isRunning) {
+      using client = await this.connect().catch(() => undefined);
+      if (client !== undefined) break;
+      await sleep(POLL_MS);
+    }
+    await sleep(delayMs);
+    await this.kill();
+  }
+
   /** The end of its log. */
   get log(): string {
     const log = Deno.readTextFileSync(this.#log);

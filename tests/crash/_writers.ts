@@ -1,6 +1,7 @@
 /** Clients of crash tests: what each has sent, what it was told when, and whether all of it is there. */
 
 import { strict as assert } from "node:assert";
+import { until } from "../_support/contents.ts";
 import { type Argument, type RespClient, sleep } from "../_support/mod.ts";
 import { lastStep, type Ledger, SMALL_LEDGER } from "./_ledger.ts";
 import type { Store } from "./_stores.ts";
@@ -84,6 +85,20 @@ export class Writer {
     return this.acknowledged.findLast(({ atMs }) => atMs <= sureMs - keeps)
       ?.step ?? 0;
   }
+}
+
+/** Resolves when each writer has a new step that the store has taken. */
+export function untilWritten(
+  { keeps }: Store,
+  writers: readonly Writer[],
+): Promise<void> {
+  const stepOf = (writer: Writer) =>
+    keeps === "saved" ? writer.saved : writer.lastAcknowledged;
+  const before = writers.map(stepOf);
+  return until(
+    "all have written",
+    () => writers.every((writer, index) => stepOf(writer) > before[index]),
+  );
 }
 
 /** Runs the store's disturbance until the connection breaks. */

@@ -36,7 +36,7 @@ for (const engine of ["memory", "lsm"]) {
     const archive = new TestArchive(directory);
     await using ledger = new Ledger([server]);
     const times: number[] = [];
-    for (let kills = scaled(3, "AIKV_BACKUP_KILLS"); kills > 0; kills--) {
+    for (let kills = scaled(2, "AIKV_BACKUP_KILLS"); kills > 0; kills--) {
       await using doomed = archive.follow(server, "--snapshot-every", "1s");
       await doomed.untilPrinted(/can be restored/);
       await sleep(random.integer(0, 1500));

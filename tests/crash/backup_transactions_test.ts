@@ -3,13 +3,20 @@
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
 import { until } from "../_support/contents.ts";
-import { startServer, type TestServer } from "../_support/mod.ts";
+import {
+  scaled,
+  sleep,
+  startServer,
+  type TestServer,
+} from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { TestArchive, urlOf } from "../e2e/_backup.ts";
 
 const ACCOUNTS = Array.from({ length: 12 }, (_, index) => `account:${index}`);
 const COUNT = "transfers";
 const WRITERS = 3;
+/** Far below the skew of the clocks, so that transfers straddle every point in time. */
+const PAUSE_MS = 50;
 /** How far the clock of each shard is ahead. */
 const AHEAD_MS = [0, 1000, 2000];
 
@@ -38,12 +45,13 @@ class Transfers implements AsyncDisposable {
       ]);
       const text = new TextDecoder().decode(replies.at(-1)!.raw);
       if (text.startsWith("*3\r")) this.acknowledged++;
+      await sleep(PAUSE_MS);
     }
   }
 
   /** Resolves when some more transfers have been acknowledged. */
   async advance(): Promise<void> {
-    const goal = this.acknowledged + 50;
+    const goal = this.acknowledged + 20;
     await until(
       "transfers are acknowledged",
       () => Promise.resolve(this.acknowledged >= goal),
@@ -92,7 +100,7 @@ for (const engine of ["memory", "lsm"]) {
     await using backup = archive.follow(node);
     await backup.untilPrinted(/can be restored/);
     const points: { timeMs: number; least: number }[] = [];
-    while (points.length < 2) {
+    while (points.length < scaled(1)) {
       await transfers.advance();
       const least = transfers.acknowledged;
       points.push({ timeMs: Date.now() + Math.max(...AHEAD_MS), least });

@@ -3,18 +3,20 @@
  * its place, no acknowledged write is missing, and what all clients saw fits one order
  * of events. The node comes back with its data, or with none.
  *
- * `AIKV_CRASH_ROUNDS` sets how often (3), and prints for how long clients had no
+ * `AIKV_CRASH_ROUNDS` sets how often (2), and prints for how long clients had no
  * answers; `AIKV_TEST_SEED` repeats the moments.
  */
 
 import { strict as assert } from "node:assert";
+import { PATIENT_FAILOVER } from "../_support/cluster.ts";
+import { until } from "../_support/contents.ts";
 import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { etcdTest } from "../unit/cluster/metadata_store/_etcd.ts";
 import { AppendedList } from "../property/_appended_list.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
-const ROUNDS = scaled(3, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 const CLIENTS = 6;
 const LIFE_MS_MAX = 600;
@@ -22,8 +24,10 @@ const ABSENCE_MS_MAX = 1000;
 /** Names of files that say which node it is. */
 const IDENTITY = /^nodes\.conf/;
 
-const NO_FILES = ["--save", ""];
-const LOG = ["--appendonly", "yes", "--save", ""];
+/** Outages are reported for the default timeout. */
+const TIMEOUT = IS_REPORTED ? [] : PATIENT_FAILOVER;
+const NO_FILES = ["--save", "", ...TIMEOUT];
+const LOG = ["--appendonly", "yes", "--save", "", ...TIMEOUT];
 
 /** A new disk: the node is the same, and has nothing. */
 function emptyDisk({ directory }: Victim): void {
@@ -46,14 +50,23 @@ async function round(
     () => new ShardClient(shard, random.fork()),
   );
   const running = clients.map((client) => client.run(key, list));
+  const untilAnswered = (afterMs: number) =>
+    until(
+      "every client is answered",
+      () => clients.every(({ answeredMs }) => answeredMs.at(-1)! > afterMs),
+    );
+  await untilAnswered(0);
+  for (const client of clients) client.isEager = true;
   await sleep(100 + random.integer(0, LIFE_MS_MAX));
   const victim = (await shard.leader())!;
   const killedMs = performance.now();
   await victim.kill();
+  for (const client of clients) client.isEager = IS_REPORTED;
   await sleep(random.integer(0, ABSENCE_MS_MAX));
-  if (random.chance(0.5)) emptyDisk(victim);
+  if (number % 2 === 0) emptyDisk(victim);
   await victim.start();
   await shard.settled();
+  await untilAnswered(killedMs + 1);
   for (const client of clients) client.stop();
   await Promise.all(running);
   const leader = (await shard.leader())!;

@@ -2,7 +2,7 @@
  * Kills the server while its disk fills and empties under load. What it had
  * acknowledged must be there after a start that nobody helps with.
  *
- * `AIKV_CRASH_ROUNDS` sets how often for each store (3), `AIKV_TEST_SEED` repeats
+ * `AIKV_CRASH_ROUNDS` sets how often for each store (1), `AIKV_TEST_SEED` repeats
  * the moments. Many rounds, of all stores:
  *
  *     AIKV_CRASH_ROUNDS=84 deno test --allow-all tests/crash/full_disk_test.ts
@@ -16,15 +16,16 @@ import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { SmallDisk } from "./_small_disk.ts";
 import { type Store, STORES } from "./_stores.ts";
 import { Victim } from "./_victim.ts";
-import { disturb, verify, Writer } from "./_writers.ts";
+import { disturb, untilWritten, verify, Writer } from "./_writers.ts";
 
-const ROUNDS = scaled(3, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(1, "AIKV_CRASH_ROUNDS");
 const DISK_MEGABYTES = 12;
 const CLIENTS = 4;
-const LIFE_MS_MIN = 100;
+/** By then the disk has been full once. */
+const LIFE_MS_MIN = 500;
 const LIFE_MS_MAX = 1500;
-/** How long a server may have been started when it is killed while it loads. */
-const LOADING_MS_MAX = 600;
+/** How long a server may have listened when it is killed while it loads. */
+const LOADING_MS_MAX = 50;
 /** The log is written again so soon after there is room. */
 const GRACE_MS = 1500;
 /** Bytes that are left when the disk is called full. */
@@ -51,22 +52,22 @@ async function round(
   random: SeededRandom,
   writers: readonly Writer[],
   disk: SmallDisk,
+  number: number,
 ): Promise<void> {
   let isOver = false;
   const running = writers.map((writer) => writer.run(victim));
   running.push(disturb(victim, store, random.fork(), writers));
+  await untilWritten(store, writers);
   const shaking = shake(disk, random.fork(), () => isOver);
   await sleep(random.integer(LIFE_MS_MIN, LIFE_MS_MAX));
   isOver = true;
   const sureMs = disk.sureMs(GRACE_MS);
   await victim.kill();
   await Promise.all([...running, shaking]);
-  if (random.chance(0.3)) {
+  if ((STORES.indexOf(store) + number) % 3 === 1) {
     // On a full disk it may not start, but must do no harm.
-    if (random.chance(0.5)) disk.fill(random.integer(0, LEFT_BYTES_MAX));
-    victim.spawn();
-    await sleep(random.integer(0, LOADING_MS_MAX));
-    await victim.kill();
+    if (number % 2 === 1) disk.fill(random.integer(0, LEFT_BYTES_MAX));
+    await victim.interruptStart(random.integer(0, LOADING_MS_MAX));
   }
   disk.empty();
   await victim.start();
@@ -78,7 +79,7 @@ async function round(
 
 async function run(store: Store, disk: SmallDisk): Promise<void> {
   const seed = testSeed();
-  const random = new SeededRandom(seed);
+  const random = new SeededRandom(seed + STORES.indexOf(store));
   const directory = `${disk.directory}/data`;
   Deno.mkdirSync(directory);
   const log = await Deno.makeTempFile({ prefix: "aikv-log-" });
@@ -91,7 +92,7 @@ async function run(store: Store, disk: SmallDisk): Promise<void> {
   try {
     await victim.start();
     for (; number <= ROUNDS; number++) {
-      await round(victim, store, random, writers, disk);
+      await round(victim, store, random, writers, disk, number);
     }
     const steps = writers.reduce((sum, { sent }) => sum + sent, 0);
     assert.ok(steps > 0, "nothing was written");

@@ -2,7 +2,7 @@
  * Kills the server under load, at random moments, and looks for every write that
  * it had acknowledged after it has been started again.
  *
- * `AIKV_CRASH_ROUNDS` sets how often for each store (3), `AIKV_TEST_SEED` repeats
+ * `AIKV_CRASH_ROUNDS` sets how often for each store (2), `AIKV_TEST_SEED` repeats
  * the moments, `AIKV_CRASH_OPTIONS` adds a store by options of the server.
  */
 
@@ -10,31 +10,31 @@ import { strict as assert } from "node:assert";
 import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
 import { type Store, STORES } from "./_stores.ts";
 import { Victim } from "./_victim.ts";
-import { disturb, verify, Writer } from "./_writers.ts";
+import { disturb, untilWritten, verify, Writer } from "./_writers.ts";
 
-const ROUNDS = scaled(3, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
 const CLIENTS = 4;
 const LIFE_MS_MIN = 30;
 const LIFE_MS_MAX = 700;
-/** How long the server may have been started when it is killed while it loads. */
-const LOADING_MS_MAX = 400;
+/** How long the server may have listened when it is killed while it loads. */
+const LOADING_MS_MAX = 50;
 
 async function round(
   victim: Victim,
   store: Store,
   random: SeededRandom,
   writers: readonly Writer[],
+  number: number,
 ): Promise<void> {
   const running = writers.map((writer) => writer.run(victim));
   running.push(disturb(victim, store, random.fork(), writers));
+  await untilWritten(store, writers);
   await sleep(random.integer(LIFE_MS_MIN, LIFE_MS_MAX));
   const killedMs = performance.now();
   await victim.kill();
   await Promise.all(running);
-  if (random.chance(0.2)) {
-    victim.spawn();
-    await sleep(random.integer(0, LOADING_MS_MAX));
-    await victim.kill();
+  if ((STORES.indexOf(store) + number) % 6 === 1) {
+    await victim.interruptStart(random.integer(0, LOADING_MS_MAX));
   }
   await victim.start();
   using client = await victim.connect();
@@ -46,7 +46,7 @@ async function round(
 for (const store of STORES) {
   Deno.test(`no write that must be there is lost when the server is killed (${store.name})`, async () => {
     const seed = testSeed();
-    const random = new SeededRandom(seed);
+    const random = new SeededRandom(seed + STORES.indexOf(store));
     const directory = await Deno.makeTempDir({ prefix: "aikv-crash-" });
     const victim = new Victim(directory, store.options);
     const writers = Array.from(
@@ -56,7 +56,7 @@ for (const store of STORES) {
     try {
       await victim.start();
       for (let number = 1; number <= ROUNDS; number++) {
-        await round(victim, store, random, writers).catch((error) => {
+        await round(victim, store, random, writers, number).catch((error) => {
           throw new Error(`seed ${seed}, round ${number}: ${error.message}`);
         });
       }

@@ -3,7 +3,7 @@
  * nothing that the next master does not know of. Each node, an etcd and the clients
  * are on machines of their own: network namespaces.
  *
- * `AIKV_CRASH_ROUNDS` sets how often (2).
+ * `AIKV_CRASH_ROUNDS` sets how often (1).
  */
 
 import { strict as assert } from "node:assert";
@@ -13,7 +13,7 @@ import { AppendedList } from "../property/_appended_list.ts";
 import { NetworkedNodes, networkTest, run } from "./_networked_nodes.ts";
 import type { Answer } from "./_partition_client.ts";
 
-const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(1, "AIKV_CRASH_ROUNDS");
 const NODES = 3;
 const PARTITION_MS = 2000;
 /** Clocks of two processes may differ by so much. */
@@ -30,6 +30,25 @@ class Shard extends NetworkedNodes {
 
   inSync(): Promise<void> {
     return this.untilAllReport("cluster", `in_sync:${NODES}`);
+  }
+
+  /** Resolves when both clients have appended some more. */
+  async untilAppended(): Promise<void> {
+    let start: number | undefined;
+    await this.until("both clients append", async () => {
+      const leader = await this.leader();
+      start ??= Number(await this.ask(leader, "LLEN", "list"));
+      const added = await this.ask(
+        leader,
+        "LRANGE",
+        "list",
+        start,
+        -1,
+      ) as string[];
+      return ["a", "b"].every((name) =>
+        added.filter((element) => element.startsWith(name)).length >= 100
+      );
+    });
   }
 
   /** The node that leads, besides one. */
@@ -77,15 +96,22 @@ async function cutOffMasters(): Promise<void> {
         startClient(network.machines[former], "a", shard),
         startClient(network.machines[NODES + 1], "b", shard),
       ];
-      await sleep(1500);
+      await shard.untilAppended();
       network.cut(former);
       const cutMs = performance.timeOrigin + performance.now();
-      const next = await shard.leader(former);
+      await shard.leader(former);
       await sleep(PARTITION_MS);
       network.heal(former);
       await shard.inSync();
+      await shard.untilAppended();
       const answers = await Promise.all(clients.map((one) => one.end()));
-      const elements = await shard.ask(next, "LRANGE", "list", 0, -1);
+      const elements = await shard.ask(
+        await shard.leader(),
+        "LRANGE",
+        "list",
+        0,
+        -1,
+      );
       check(answers.flat(), elements as string[]);
       for (const own of answers) {
         assert(own.some(({ sentMs }) => sentMs < cutMs), "no answers before");

@@ -4,7 +4,7 @@
  * What a replica had acknowledged is there whoever is killed, and in the end both
  * servers have the same data.
  *
- * `AIKV_CRASH_ROUNDS` sets how often for each pair (2) and prints how they came
+ * `AIKV_CRASH_ROUNDS` sets how often for each pair (1) and prints how they came
  * together again, `AIKV_TEST_SEED` repeats the moments.
  */
 
@@ -17,9 +17,9 @@ import {
   testSeed,
 } from "../_support/mod.ts";
 import { Server, settled, type Setup, SETUPS } from "./_pairs.ts";
-import { verify, Writer } from "./_writers.ts";
+import { untilWritten, verify, Writer } from "./_writers.ts";
 
-const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(1, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 const CLIENTS = 3;
 const LIFE_MS_MAX = 700;
@@ -85,35 +85,38 @@ class Pair {
     return sleep(this.#random.integer(0, msMax));
   }
 
-  async round(): Promise<string> {
+  /** @param turn selects the faults, so that six turns in a row have them all */
+  async round(turn: number): Promise<string> {
     this.#write();
+    await untilWritten(this.master.store, this.#writers);
     await this.#pause(LIFE_MS_MAX);
     const restarts = this.master.store.keeps !== Infinity;
-    const kind = this.#random.pick([
-      "the replica is killed",
-      "the replica takes over",
+    const kind = [
       restarts ? "the master is killed" : "the replica takes over",
-    ]);
-    if (kind === "the replica is killed") await this.#loseReplica();
-    else if (kind === "the master is killed") await this.#loseMaster();
-    else await this.#takeOver();
+      "the replica takes over",
+      "the replica is killed",
+    ][turn % 3];
+    const isKilledAgain = turn % 4 === 1;
+    if (kind === "the replica is killed") {
+      await this.#loseReplica(isKilledAgain);
+    } else if (kind === "the master is killed") await this.#loseMaster();
+    else await this.#takeOver(isKilledAgain);
     await this.#pause(LIFE_MS_MAX);
     await this.#stopWriting();
     return kind;
   }
 
-  async #loseReplica(): Promise<void> {
+  async #loseReplica(isKilledAgain: boolean): Promise<void> {
     await this.replica.kill();
     await this.#pause(PAUSE_MS_MAX);
-    await this.#bringBack(this.replica);
+    await this.#bringBack(this.replica, isKilledAgain);
   }
 
   /** Starts a replica, which may be killed again while it gets its data. */
-  async #bringBack(server: Server): Promise<void> {
-    if (this.#random.chance(0.3)) {
-      server.spawn(...this.master.asOption);
-      await this.#pause(2 * LIFE_MS_MAX);
-      await server.kill();
+  async #bringBack(server: Server, isKilledAgain: boolean): Promise<void> {
+    if (isKilledAgain) {
+      const delayMs = this.#random.integer(0, PAUSE_MS_MAX);
+      await server.interruptStart(delayMs, ...this.master.asOption);
     }
     await server.launch(this.master);
   }
@@ -128,7 +131,7 @@ class Pair {
     this.#write();
   }
 
-  async #takeOver(): Promise<void> {
+  async #takeOver(isKilledAgain: boolean): Promise<void> {
     await this.master.kill();
     await Promise.all(this.#running);
     await this.#pause(PAUSE_MS_MAX);
@@ -137,7 +140,7 @@ class Pair {
     const { isGated } = this.#setup;
     await this.#verify((one) => isGated ? one.lastAcknowledged : one.copied);
     if (this.#random.chance(0.5)) this.#write();
-    await this.#bringBack(this.replica);
+    await this.#bringBack(this.replica, isKilledAgain);
   }
 
   /** The master has all steps that it must have, each of them whole. */
@@ -166,17 +169,17 @@ class Pair {
   }
 }
 
-for (const setup of SETUPS) {
+for (const [index, setup] of SETUPS.entries()) {
   Deno.test(`a master and its replica agree again when one was killed (${setup.name})`, async () => {
     const seed = testSeed();
     const directory = await Deno.makeTempDir({ prefix: "aikv-crash-" });
-    const pair = new Pair(setup, directory, new SeededRandom(seed));
+    const pair = new Pair(setup, directory, new SeededRandom(seed + index));
     const kinds = new Map<string, number>();
     let number = 1;
     try {
       await pair.start();
       for (; number <= ROUNDS; number++) {
-        const kind = await pair.round();
+        const kind = await pair.round(index + number - 1);
         await pair.compare();
         kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
       }

@@ -9,6 +9,7 @@
 import { strict as assert } from "node:assert";
 import {
   findFreePort,
+  scaled,
   SeededRandom,
   sleep,
   testSeed,
@@ -19,7 +20,7 @@ import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 import { ShardClient } from "./_cluster_shard.ts";
 import { Victim } from "./_victim.ts";
 
-const ROUNDS = Number(Deno.env.get("AIKV_CRASH_ROUNDS") ?? 1);
+const ROUNDS = scaled(1, "AIKV_CRASH_ROUNDS");
 const KEY = "b";
 const SLOT = 3300;
 const PATIENCE_MS = 30_000;
@@ -44,8 +45,8 @@ async function ownerOf(nodes) {
   return owners[0];
 }
 
-async function round(nodes, etcd, random) {
-  const how = random.pick(["wiped", "restored"]);
+async function round(nodes, etcd, random, turn) {
+  const how = turn % 2 === 0 ? "wiped" : "restored";
   if (how === "restored") etcd.backUp();
   const source = await ownerOf(nodes);
   const target = nodes.find((node) => node !== source);
@@ -53,6 +54,7 @@ async function round(nodes, etcd, random) {
   const client = new ShardClient({ nodes }, random.fork());
   const running = client.run(KEY, list);
   try {
+    client.isEager = true;
     await sleep(100);
     await call(target, "CLUSTER", "MIGRATION", "IMPORT", SLOT, SLOT)
       .catch((error) => assert.match(error.message, /already/));
@@ -65,6 +67,7 @@ async function round(nodes, etcd, random) {
     await source.kill();
     await sleep(random.integer(0, 100));
     await target.kill();
+    client.isEager = false;
     await etcd.restart(how);
     for (const node of random.shuffle(nodes)) {
       await node.start();
@@ -81,7 +84,9 @@ async function round(nodes, etcd, random) {
   await call(owner, "DEL", KEY);
 }
 
-for (const engine of [["--appendonly", "yes"], ["--storage-engine", "lsm"]]) {
+const ENGINES = [["--appendonly", "yes"], ["--storage-engine", "lsm"]];
+
+for (const [index, engine] of ENGINES.entries()) {
   etcdTest(
     `a slot whose move etcd loses keeps its writes (${engine.join(" ")})`,
     async (etcd) => {
@@ -106,7 +111,9 @@ for (const engine of [["--appendonly", "yes"], ["--storage-engine", "lsm"]]) {
         await call(nodes[1], "CLUSTER", "ADDSLOTSRANGE", 8192, 16383);
         const place = ["127.0.0.1", nodes[0].port, busPorts[0]];
         await call(nodes[1], "CLUSTER", "MEET", ...place);
-        while (++number <= ROUNDS) await round(nodes, etcd, random);
+        while (++number <= ROUNDS) {
+          await round(nodes, etcd, random, index + number);
+        }
       } catch (error) {
         const logs = nodes.map(({ port, log }) => `${port}:\n${log}`).join(
           "\n",

@@ -3,7 +3,7 @@
  * are killed, stopped or stalled in a script: no acknowledged write is missing, and the
  * shard returns by itself.
  *
- * `AIKV_CRASH_ROUNDS` sets how many rounds each engine gets (1), `AIKV_TEST_SEED` repeats
+ * `AIKV_CRASH_ROUNDS` sets how many rounds each engine gets (4), `AIKV_TEST_SEED` repeats
  * the faults.
  */
 
@@ -18,7 +18,7 @@ import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 import { ClusterShard, ShardClient } from "./_cluster_shard.ts";
 import type { Victim } from "./_victim.ts";
 
-const ROUNDS = scaled(1, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(4, "AIKV_CRASH_ROUNDS");
 const CLIENTS = 2;
 /** Longer than a failover takes, and than a stall that counts as an absence. */
 const ABSENCE_MS = 2_500;
@@ -144,9 +144,9 @@ async function round(
   await client.call("DEL", "list");
 }
 
-for (
-  const engine of [["--appendonly", "yes"], ["--storage-engine", "lsm"]]
-) {
+const ENGINES = [["--appendonly", "yes"], ["--storage-engine", "lsm"]];
+
+for (const [index, engine] of ENGINES.entries()) {
   etcdTest(
     `a shard whose etcd and nodes fail loses no write (${engine.join(" ")})`,
     async (etcd) => {
@@ -168,9 +168,12 @@ for (
       try {
         await shard.start();
         for (let number = 1; number <= ROUNDS; number++) {
-          const fault = random.pick(Object.keys(FAULTS));
+          // The engines take turns, and meet every fault between them.
+          const faults = Object.keys(FAULTS);
+          const turn = (number - 1) * ENGINES.length + index;
+          const fault = faults[(seed + turn) % faults.length];
           step = `round ${number}, ${fault}`;
-          if (ROUNDS > 1) console.log(`seed ${seed}, ${step}`);
+          console.log(`seed ${seed}, ${step}`);
           await round(shard, etcd, fault, random);
         }
       } catch (error) {

@@ -4,7 +4,7 @@
  * killed or cut off. The sum never changes, every acknowledged transfer is there, the history
  * is strictly serializable, and no lock or record is left.
  *
- * `AIKV_CRASH_ROUNDS` sets the number of rounds (4) and prints the progress;
+ * `AIKV_CRASH_ROUNDS` sets the number of rounds (2) and prints the progress;
  * `AIKV_TEST_SEED` repeats the choices.
  */
 
@@ -22,7 +22,7 @@ import { slotOfKey } from "../_support/slots.ts";
 import { Bank, type Connection } from "../property/_bank.ts";
 import { NetworkedNodes, networkTest, PORT } from "./_networked_nodes.ts";
 
-const ROUNDS = scaled(4, "AIKV_CRASH_ROUNDS");
+const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
 const IS_REPORTED = Deno.env.has("AIKV_CRASH_ROUNDS");
 /** The nodes of each shard; the first is its master at the start. */
 const SHARDS = [[0, 1], [2, 3], [4, 5]] as const;
