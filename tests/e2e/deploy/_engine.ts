@@ -64,7 +64,7 @@ export async function eventually(
   const endMs = performance.now() + WAIT_MS_MAX;
   while (!await holds()) {
     assert(performance.now() < endMs, `timed out until ${what}`);
-    await sleep(100);
+    await sleep(250);
   }
 }
 

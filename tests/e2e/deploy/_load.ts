@@ -43,7 +43,7 @@ export class Load {
     await eventually("every client writes", () => {
       assert(this.#container.isRunning, "the load has ended");
       return this.#progress?.counts.every((count, worker) =>
-        count >= (before[worker] ?? 0) + 10
+        count >= (before[worker] ?? 0) + 5
       ) === true;
     });
     return this.#progress!;

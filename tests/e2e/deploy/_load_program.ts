@@ -33,7 +33,7 @@ export interface Progress {
 const PLAIN_CLIENTS = 6;
 const CLUSTER_WORKERS = 2;
 const IS_LONG = Deno.env.get("LOAD_IS_LONG") === "true";
-const PAUSE_MS = IS_LONG ? 5 : 30;
+const PAUSE_MS = IS_LONG ? 5 : 120;
 /** After this time without a reply, a connection counts as dead, as a lost machine's is. */
 const SILENCE_MS = IS_LONG ? 20_000 : 60_000;
 const RUN_MS_MAX = 3_600_000;

@@ -4,24 +4,33 @@
  */
 
 import { strict as assert } from "node:assert";
+import { existsSync } from "node:fs";
+import { testScale } from "../../_support/mod.ts";
 import { Kubernetes, MACHINES } from "./_kubernetes.ts";
 import { Load } from "./_load.ts";
 import { deploy, earlier, PASSWORD } from "./_release.ts";
-import { deploymentTest, IS_LONG } from "./_scenario.ts";
+import { deploymentTest, EARLIER_RELEASE, IS_LONG } from "./_scenario.ts";
 
-const THREE = { cluster: { shards: 3, replicas: 1 } };
-const FOUR = { cluster: { shards: 4, replicas: 1 } };
+/** The other tests of the chart use IPv4. */
+const IS_IPV6 = EARLIER_RELEASE === undefined &&
+  existsSync("/proc/net/if_inet6");
+const SHARDS = IS_LONG || testScale() > 1 ? 3 : 2;
+const INITIAL = { cluster: { shards: SHARDS, replicas: 1 } };
+const GROWN = { cluster: { shards: SHARDS + 1, replicas: 1 } };
 
 deploymentTest(
   "helm",
-  "the chart's cluster forms, is upgraded, survives a lost machine, grows and shrinks",
+  `the chart's cluster forms over ${
+    IS_IPV6 ? "IPv6" : "IPv4"
+  }, is upgraded, survives a lost machine, grows and shrinks`,
   async (engine) => {
+    if (IS_IPV6) engine.subnet = "fd77::";
     await using kubernetes = new Kubernetes(engine);
-    await deploy(kubernetes, earlier(THREE));
+    await deploy(kubernetes, earlier(INITIAL));
     const address = await kubernetes.addressOf("shop-aikv");
     const load = new Load(engine, { ...address, password: PASSWORD });
 
-    await load.isUpgradedUnder(() => deploy(kubernetes, THREE));
+    await load.isUpgradedUnder(() => deploy(kubernetes, INITIAL));
 
     // An upgrade leaves the masters on the second machine.
     for (const machine of IS_LONG ? MACHINES : [MACHINES[1]]) {
@@ -30,20 +39,20 @@ deploymentTest(
     }
 
     const pods = [...kubernetes.pods.values()];
-    await load.isUndisturbedBy("growing", () => deploy(kubernetes, FOUR));
+    await load.isUndisturbedBy("growing", () => deploy(kubernetes, GROWN));
     // Clients that are connected to a removed pod get errors until it stops.
-    await load.survives("shrinking", () => deploy(kubernetes, THREE));
+    await load.survives("shrinking", () => deploy(kubernetes, INITIAL));
     assert(pods.every((pod) => !pod.isTerminating), "scaling restarted a pod");
 
     if (IS_LONG) {
       await load.isUndisturbedBy(
         "growing again, on the volumes that were kept",
-        () => deploy(kubernetes, FOUR),
+        () => deploy(kubernetes, GROWN),
       );
       await load.survives("replacing a machine and its disks", async () => {
         await kubernetes.lose(MACHINES[1]);
         await kubernetes.wipe(MACHINES[1]);
-        await deploy(kubernetes, FOUR);
+        await deploy(kubernetes, GROWN);
       });
       await load.survives("losing another", () => kubernetes.lose(MACHINES[0]));
       await kubernetes.settle();

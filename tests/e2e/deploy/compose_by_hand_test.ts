@@ -3,13 +3,14 @@
 import { strict as assert } from "node:assert";
 import { Compose, NODES, renderProject } from "./_compose.ts";
 import { eventually } from "./_engine.ts";
-import { assertShape, deploymentTest } from "./_scenario.ts";
+import { assertShape, deploymentTest, PATIENCE } from "./_scenario.ts";
 
 deploymentTest(
   "docker-compose",
   "redis-cli forms the cluster by hand, and `up` then leaves it as it is",
   async (engine) => {
     const compose = new Compose(engine, await renderProject());
+    compose.project.configs.node.content += PATIENCE;
     compose.start(NODES);
     const cli = (node: string, ...words: string[]) =>
       compose.container(node).exec("redis-cli", ...words);

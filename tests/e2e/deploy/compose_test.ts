@@ -3,6 +3,7 @@
  * names the variables that make the test longer and start it from an earlier release.
  */
 
+import { testScale } from "../../_support/mod.ts";
 import { Compose, NODES, type Project, renderProject } from "./_compose.ts";
 import { Load } from "./_load.ts";
 import {
@@ -15,6 +16,11 @@ import {
 } from "./_scenario.ts";
 
 const FOURTH_SHARD = ["deploy/docker/fourth-shard.yml"];
+
+/** Without an earlier release every shard goes through the same steps, so one stands for all. */
+const UPGRADED = IS_LONG || testScale() > 1 || EARLIER_RELEASE !== undefined
+  ? NODES
+  : ["node5", "node1"];
 
 const PASSWORD = "open sesame";
 
@@ -52,7 +58,7 @@ deploymentTest(
 
     compose.project = await render();
     await load.isUpgradedUnder(async () => {
-      for (const name of NODES) {
+      for (const name of UPGRADED) {
         await compose.stop(name);
         await compose.up([name]);
       }
