@@ -148,6 +148,8 @@ interface Write {
 
 const TAGS = Array.from({ length: 24 }, (_, index) => `{tag${index}}`);
 const WRITERS = 4;
+/** Between writes, except while a test waits for them. */
+const PAUSE_MS = 50;
 
 /** Sends commands to whichever of some servers serves their slot. */
 class Router {
@@ -199,6 +201,7 @@ export class Ledger implements AsyncDisposable {
   acknowledged = 0;
   readonly #writes = new Map(TAGS.map((tag) => [tag, [] as Write[]]));
   readonly #writers: Promise<void>[];
+  #goal = 0;
   #isStopped = false;
 
   /** @param servers the nodes to write to; the array may change */
@@ -230,16 +233,18 @@ export class Ledger implements AsyncDisposable {
         write.acknowledgedMs = Date.now();
         this.acknowledged++;
       }
-      if (result === undefined || count % 4 === 0) await sleep(2);
+      if (result === undefined || this.acknowledged >= this.#goal) {
+        await sleep(PAUSE_MS);
+      }
     }
   }
 
   /** Resolves when so many more writes have been acknowledged. */
   async advance(count = 300): Promise<void> {
-    const goal = this.acknowledged + count;
+    this.#goal = this.acknowledged + count;
     await until(
       "writes are acknowledged",
-      () => Promise.resolve(this.acknowledged >= goal),
+      () => this.acknowledged >= this.#goal,
     );
   }
 

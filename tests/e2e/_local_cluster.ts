@@ -5,7 +5,8 @@ import { findFreePorts, repositoryRoot, RespClient } from "../_support/mod.ts";
 
 /** Nodes that a test may add. */
 const NODES_MAX = 4;
-export const PASSWORD = "geheim ß";
+/** Unique, because a test looks for it among all processes of the machine. */
+export const PASSWORD = `${crypto.randomUUID()} ß`;
 export const KEYS = Array.from({ length: 50 }, (_, index) => `key:${index}`);
 
 export function command(...args: readonly string[]): Deno.Command {

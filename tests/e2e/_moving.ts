@@ -12,6 +12,8 @@ import {
 } from "../_support/mod.ts";
 
 const GROUPS = 12;
+/** Between transactions, except while a test waits for them. */
+const PAUSE_MS = 25;
 
 /** Runs the program; its exit code and all that it printed. */
 export async function follow(
@@ -74,6 +76,7 @@ export class Load {
   readonly #clients = new Map<TestServer, RespClient>();
   readonly #done: Promise<void>;
   #rounds = 0;
+  #wanted = 0;
   #isEnding = false;
 
   constructor(kind: LatestServer, servers: readonly TestServer[]) {
@@ -87,7 +90,7 @@ export class Load {
       for (const server of this.#servers) {
         if (await this.#write(server, `{${turn % GROUPS}}`)) break;
       }
-      await sleep(2);
+      if (this.#rounds >= this.#wanted) await sleep(PAUSE_MS);
     }
     for (const client of this.#clients.values()) client.close();
   }
@@ -122,10 +125,10 @@ export class Load {
 
   /** Resolves when all keys have been written to a few more times. */
   async progress(): Promise<void> {
-    const wanted = this.#rounds + 3 * GROUPS;
+    this.#wanted = this.#rounds + 3 * GROUPS;
     await Promise.race([
       this.#done,
-      until("clients write", () => Promise.resolve(this.#rounds >= wanted)),
+      until("clients write", () => this.#rounds >= this.#wanted),
     ]);
   }
 

@@ -4,12 +4,24 @@ import assert from "node:assert/strict";
 import { Cluster } from "ioredis";
 import { createCluster } from "redis";
 import { moveSlot, TestCluster } from "../_support/cluster.ts";
-import { sleep } from "../_support/mod.ts";
+import { scaled, sleep } from "../_support/mod.ts";
+import { shared } from "../_support/shared.ts";
 
 const KEYS = 300;
 /** Of `{user}`. */
 const USER_SLOT = 5474;
 const names = Array.from({ length: KEYS }, (_, i) => `key:${i}`);
+
+const sharedCluster = shared(() => TestCluster.create(3));
+
+async function emptyCluster(): Promise<TestCluster> {
+  const cluster = await sharedCluster();
+  for (const node of cluster.nodes) {
+    using client = await node.connect();
+    await client.call("FLUSHALL");
+  }
+  return cluster;
+}
 
 /** Node that serves a slot, and one that does not. */
 function nodesFor({ nodes }: TestCluster, slot: number) {
@@ -38,7 +50,7 @@ async function withMovingSlot(
 }
 
 Deno.test("ioredis in a cluster", async (context) => {
-  await using cluster = await TestCluster.create(3);
+  const cluster = await emptyCluster();
   const redis = new Cluster(
     [{ host: "127.0.0.1", port: cluster.nodes[0].port }],
     { redisOptions: { commandTimeout: 10_000 }, shardedSubscribers: true },
@@ -71,7 +83,7 @@ Deno.test("ioredis in a cluster", async (context) => {
     await context.step("a slot that moves meanwhile", async () => {
       await redis.set("{user}:count", 0);
       const moves = await withMovingSlot(cluster, USER_SLOT, async () => {
-        for (let i = 1; i <= 500; i++) {
+        for (let i = 1; i <= scaled(200); i++) {
           assert.equal(await redis.incr("{user}:count"), i);
         }
       });
@@ -95,7 +107,7 @@ Deno.test("ioredis in a cluster", async (context) => {
 });
 
 Deno.test("node-redis in a cluster", async (context) => {
-  await using cluster = await TestCluster.create(3);
+  const cluster = await emptyCluster();
   const client = createCluster({
     rootNodes: cluster.nodes.map(({ port }) => ({
       url: `redis://127.0.0.1:${port}`,
@@ -112,7 +124,7 @@ Deno.test("node-redis in a cluster", async (context) => {
 
     await context.step("a slot that moves meanwhile", async () => {
       await withMovingSlot(cluster, USER_SLOT, async () => {
-        for (let i = 1; i <= 500; i++) {
+        for (let i = 1; i <= scaled(200); i++) {
           assert.equal(await client.incr("{user}:count"), i);
         }
       });

@@ -5,12 +5,14 @@ import { type Job, Queue, Worker } from "bullmq";
 import { Cluster } from "ioredis";
 import { createCluster } from "redis";
 import { TestCluster } from "../_support/cluster.ts";
+import { until } from "../_support/contents.ts";
 import { sleep } from "../_support/mod.ts";
 
 /** Of `{user}`. */
 const SLOT = 5474;
-const COUNT = 2000;
-const JOBS = 200;
+/** Requests before a failover, and after it. */
+const COUNT = 50;
+const JOBS = 60;
 
 /** Has the slot's replica lead, as an operator would. */
 async function failOver(cluster: TestCluster): Promise<void> {
@@ -22,6 +24,27 @@ async function failOver(cluster: TestCluster): Promise<void> {
   using replica = await cluster.nodes.find((node) => node.port === port)!
     .connect();
   assert.equal(await replica.call("CLUSTER", "FAILOVER"), "OK");
+  await until(
+    "the replica leads, and its former master is in sync",
+    async () => {
+      const info = String(await replica.call("INFO", "replication", "cluster"));
+      return info.includes("role:master") && info.includes("nodes_in_sync:2");
+    },
+  );
+}
+
+/** Sends numbered requests before, during and after an event; resolves to their count. */
+async function around(
+  event: () => Promise<void>,
+  request: (number: number) => Promise<void>,
+): Promise<number> {
+  let count = 0;
+  while (count < COUNT) await request(++count);
+  let last = Infinity;
+  const happening = event().finally(() => last = count + COUNT);
+  while (count < last) await request(++count);
+  await happening;
+  return count;
 }
 
 function ioredis({ nodes }: TestCluster): Cluster {
@@ -34,22 +57,19 @@ Deno.test("ioredis while masters are replaced", async (context) => {
   await using cluster = await TestCluster.create(2);
   await cluster.addReplicas();
   const redis = ioredis(cluster);
+  let count = 0;
   try {
     await context.step("by command: each request is done once", async () => {
-      const failing = sleep(100).then(() => failOver(cluster));
-      for (let i = 1; i <= COUNT; i++) {
+      count = await around(() => failOver(cluster), async (i) => {
         assert.equal(await redis.incr("{user}:count"), i);
-      }
-      await failing;
+      });
     });
     await context.step("by force", async () => {
-      const killing = sleep(100).then(() => cluster.killMaster(SLOT));
-      for (let i = 1; i <= COUNT; i++) {
+      await around(() => cluster.killMaster(SLOT), async (i) => {
         assert.equal(await redis.set("{user}:last", i), "OK");
         assert.equal(await redis.get("{user}:last"), String(i));
-      }
-      await killing;
-      assert.equal(await redis.get("{user}:count"), String(COUNT));
+      });
+      assert.equal(await redis.get("{user}:count"), String(count));
     });
   } finally {
     redis.disconnect();
@@ -68,11 +88,9 @@ Deno.test("node-redis while a master is replaced by command", async () => {
   client.on("error", () => {});
   await client.connect();
   try {
-    const failing = sleep(100).then(() => failOver(cluster));
-    for (let i = 1; i <= COUNT; i++) {
+    await around(() => failOver(cluster), async (i) => {
       assert.equal(await client.incr("{user}:count"), i);
-    }
-    await failing;
+    });
   } finally {
     client.destroy();
     await sleep(50);

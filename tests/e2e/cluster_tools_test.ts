@@ -11,22 +11,26 @@ import {
 import { addressOf, CLI, cli, idOf, tool } from "./_redis_cli.ts";
 
 const KEYS = 200;
+const NUMBERS = Array.from({ length: KEYS }, (_, i) => String(i));
 
 /** All keys are where clients look for them. */
 async function checkKeys(node: TestServer): Promise<void> {
-  const reads = Array.from({ length: KEYS }, (_, i) => `GET key:${i}\n`);
+  const lines = await type(node, NUMBERS.map((i) => `GET key:${i}`));
+  assert.deepEqual(lines.filter((line) => /^\d+$/.test(line)), NUMBERS);
+}
+
+/** Types commands into one `redis-cli -c`; resolves to the lines that it prints. */
+async function type(node: TestServer, commands: string[]): Promise<string[]> {
   const child = new Deno.Command(CLI, {
     args: ["-c", "-p", String(node.port)],
     stdin: "piped",
     stdout: "piped",
   }).spawn();
   const writer = child.stdin.getWriter();
-  await writer.write(new TextEncoder().encode(reads.join("")));
+  await writer.write(new TextEncoder().encode(`${commands.join("\n")}\n`));
   await writer.close();
   const { stdout } = await child.output();
-  const values = new TextDecoder().decode(stdout).split("\n")
-    .filter((line) => /^\d+$/.test(line));
-  assert.deepEqual(values, reads.map((_, i) => String(i)));
+  return new TextDecoder().decode(stdout).split("\n");
 }
 
 async function slotCountOf(node: TestServer): Promise<number> {
@@ -47,9 +51,7 @@ redisTest(
       const text = await tool("create", ...addresses, "--cluster-replicas", 0);
       assert.match(text, /All 16384 slots covered/);
       await cluster.settle();
-      for (let i = 0; i < KEYS; i++) {
-        await cli("-c", "-p", second.port, "SET", `key:${i}`, i);
-      }
+      await type(second, NUMBERS.map((i) => `SET key:${i} ${i}`));
       await checkKeys(third);
     });
 

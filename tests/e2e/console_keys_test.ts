@@ -5,22 +5,31 @@ import type { Browser, Page } from "playwright-core";
 import { browserTest, newPage } from "../_support/browser.ts";
 import { startConsole } from "../_support/console.ts";
 import type { RespClient } from "../_support/mod.ts";
+import { testScale } from "../_support/mod.ts";
+import { shared } from "../_support/shared.ts";
 
 /** All that a busy machine may need for a million keys. */
 const MILLION_MS = 300_000;
+const MANY = testScale() > 1 ? 1_000_000 : 30_000;
+const MANY_KEYS = `${MANY.toLocaleString("en-US")} keys`;
 
-/** Opens the screen of a new server that has some keys. */
+const sharedServer = shared(async () => {
+  const { server, address } = await startConsole();
+  return Object.assign(server, { consoleAddress: address });
+});
+
+/** Opens the screen of a server that has some keys. */
 async function withKeys(
   browser: Browser,
   fill: (client: RespClient) => Promise<unknown>,
   run: (page: Page, client: RespClient) => Promise<void>,
 ): Promise<void> {
-  const { server, address } = await startConsole();
-  await using _ = server;
+  const server = await sharedServer();
   using client = await server.connect({ timeoutMs: MILLION_MS });
+  await client.call("FLUSHALL");
   await fill(client);
   const { page, problems } = await newPage(browser);
-  await page.goto(`http://${address}/`);
+  await page.goto(`http://${server.consoleAddress}/`);
   await page.getByRole("link", { name: "Keys" }).click();
   await run(page, client);
   assert.deepEqual(problems, []);
@@ -30,19 +39,19 @@ const row = (page: Page, name: string | RegExp) =>
   page.getByRole("treegrid").getByRole("row", { name }).first();
 
 browserTest(
-  "the largest of a million keys are found with one click",
+  `the largest of ${MANY_KEYS} are found with one click`,
   (browser) =>
     withKeys(
       browser,
       async (client) => {
-        await client.call("DEBUG", "POPULATE", 999_998, "user", 20);
+        await client.call("DEBUG", "POPULATE", MANY - 2, "user", 20);
         await client.call("SET", "export:all", "x".repeat(3_000_000));
         await client.call("SET", "export:half", "x".repeat(1_500_000));
       },
       async (page) => {
         await page.getByRole("button", { name: "Show the largest keys" })
           .click();
-        await page.getByText("1,000,000 keys", { exact: true })
+        await page.getByText(MANY_KEYS, { exact: true })
           .waitFor({ timeout: MILLION_MS });
         await page.getByText(/^measured/)
           .waitFor({ state: "detached", timeout: MILLION_MS });
@@ -57,11 +66,11 @@ browserTest(
         // However many there are, the page has those in sight.
         assert((await rows.count()) < 100);
         await page.getByRole("treegrid").press("End");
-        await page.locator("[aria-rowindex='1000001']").waitFor();
+        await page.locator(`[aria-rowindex='${MANY + 1}']`).waitFor();
         // All that has been found is still there after a look at something else.
         await page.getByRole("link", { name: "Clients" }).click();
         await page.getByRole("link", { name: "Keys" }).click();
-        await page.getByText("1,000,000 keys", { exact: true }).waitFor();
+        await page.getByText(MANY_KEYS, { exact: true }).waitFor();
         assert.match(await rows.nth(1).innerText(), /export:all/);
       },
     ),

@@ -97,12 +97,7 @@ browserTest(
     await subscribe(page, "flood");
     await waitFor(async () => await countMode(client, "P") === 1);
     for (let round = 0; round < 50; round++) {
-      await Promise.all(
-        Array.from(
-          { length: 1000 },
-          () => client.call("PUBLISH", "flood", "x"),
-        ),
-      );
+      await client.pipeline(new Array(1000).fill(["PUBLISH", "flood", "x"]));
     }
     await page.getByText(/^50,000 messages, [\d,]+ skipped/).waitFor();
     assert((await page.getByRole("log").getByRole("row").count()) < 1100);

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import type { Page } from "playwright-core";
 import { browserTest, newPage } from "../_support/browser.ts";
 import { startConsole } from "../_support/console.ts";
+import { sleep } from "../_support/mod.ts";
 
 const SCREENS = [
   ...["Search", "Storage", "Replication & cluster"],
@@ -183,7 +184,7 @@ browserTest(
     await page.getByRole("button", { name: "Sample commands" }).click();
     const row = page.getByRole("row", { name: "hog" });
     const ended = assert.rejects(async () => {
-      while (true) await hog.call("PING");
+      for (;; await sleep(5)) await hog.call("PING");
     });
     await row.getByText(/^[1-9][\d,]+$/).waitFor();
     await row.getByRole("button", { name: "Disconnect" }).click();
@@ -203,7 +204,7 @@ browserTest(
     const repeat = async (name: string, ...command: (string | number)[]) => {
       using client = await server.connect();
       await client.call("CLIENT", "SETNAME", name);
-      while (isBusy) await client.call(...command);
+      for (; isBusy; await sleep(2)) await client.call(...command);
     };
     const work = Promise.allSettled([
       repeat("chatty", "PING"),

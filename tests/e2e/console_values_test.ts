@@ -30,16 +30,20 @@ import {
   readGroups,
   readPending,
 } from "../../console/keys/stream.ts";
+import { shared } from "../_support/shared.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const KEY = bytes("key");
 const texts = ({ cells }: Entry) => cells.map(toText).join("=");
 
+const sharedServer = shared(startServer);
+
 async function withSession(
   run: (session: TcpSession) => Promise<void>,
 ): Promise<void> {
-  await using server = await startServer();
+  const server = await sharedServer();
   await using session = await TcpSession.open(server.port);
+  await session.call("FLUSHALL");
   await run(session);
 }
 

@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import { Redis, type RedisOptions } from "ioredis";
 import { sleep, startServer, type TestServer } from "../_support/mod.ts";
 
-const READY_WAIT_MS = 5000;
+const READY_WAIT_MS = 30_000;
 
 /** A connected client, closed when the scope ends. */
 async function open(

@@ -80,7 +80,7 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
         .output();
       const shown = new TextDecoder().decode(stdout);
       assert(shown.includes(`${directory}/cluster/node1/redis.conf`));
-      assert(!shown.includes("geheim"));
+      assert(!shown.includes(PASSWORD.split(" ")[0]));
     });
 
     await context.step("a node that is killed comes back", async () => {
@@ -141,6 +141,7 @@ function countUp(clients: Clients): () => Promise<ReadonlyMap<string, number>> {
       for (let count = 1; !isEnding; count++) {
         await clients.call("INCR", `count:${key}`);
         acknowledged.set(`count:${key}`, count);
+        await sleep(20);
       }
     }),
   );

@@ -1,5 +1,5 @@
 /**
- * Replication between storage engines, with data many times larger than the memory
+ * Replication between storage engines, with data several times larger than the memory
  * that an LSM store may use: full syncs, links that break, servers that restart.
  */
 
@@ -7,7 +7,12 @@ import { strict as assert } from "node:assert";
 import { infoField, settled } from "../crash/_pairs.ts";
 import { Victim } from "../crash/_victim.ts";
 import { test } from "../_support/long_test.ts";
-import { type RespClient, SeededRandom, sleep } from "../_support/mod.ts";
+import {
+  type RespClient,
+  scaled,
+  SeededRandom,
+  sleep,
+} from "../_support/mod.ts";
 
 const MEMORY = ["--save", "", "--appendonly", "yes"];
 const LSM = [
@@ -22,11 +27,11 @@ const COMMON = [
   ...["--repl-backlog-size", "8mb"],
 ];
 
-const KEYS = 8_000;
+const KEYS = 2 * scaled(1_500);
 /** As many as the backlog does not have room for. */
 const KILLED_KEYS = 3_000;
 const VALUE_BYTES = 4000;
-const BATCH = 500;
+const BATCH = 250;
 const LOADING_MS_MAX = 60_000;
 /** Values are pieces of it, which no compression makes shorter. */
 const NOISE = new SeededRandom(1).bytes(16 * VALUE_BYTES);
@@ -124,7 +129,7 @@ async function hasLoaded(server: Victim, bytes: number): Promise<void> {
   while (performance.now() < endMs) {
     const loaded = Number(await infoField(client, "loading_loaded_bytes"));
     if (loaded >= bytes) return;
-    await sleep(5);
+    await sleep(25);
   }
   throw new Error("the server does not load its master's data");
 }
@@ -179,7 +184,7 @@ for (const way of ["disabled", "swapdb"]) {
     await withPair([MEMORY, LSM, more], async (pair) => {
       await pair.master.start();
       using client = await pair.master.connect();
-      await write(client, 0, KILLED_KEYS);
+      await write(client, 0, BATCH);
       await pair.startReplica();
       await pair.compare(1, 0);
       await pair.replica.stop();

@@ -10,6 +10,7 @@ import {
   redisBinary,
   redisTest,
   type RespClient,
+  scaled,
   SeededRandom,
   sleep,
   startServer,
@@ -19,7 +20,7 @@ import { valueDigest } from "../differential/_digest.ts";
 import { KINDS, valueCommands } from "../differential/_values.ts";
 import { ENGINES } from "../suites/_engines.ts";
 
-const ELEMENTS = 3000;
+const MOVES = scaled(50);
 
 async function digests(client: RespClient, keys: readonly string[]) {
   const found: Record<string, string> = {};
@@ -76,8 +77,10 @@ for (const [engine, options] of Object.entries(ENGINES)) {
     using mover = await source.connect({ timeoutMs: 60_000 });
     using there = await target.connect();
     let isWriting = true;
+    let moves = 0;
+    let next = 0;
     const write = async () => {
-      for (let next = 0; next < ELEMENTS; next += 3) {
+      for (; moves < MOVES; next += 3) {
         await writer.call("RPUSH", "k", next);
         await writer.pipeline([
           ["MULTI"],
@@ -95,7 +98,6 @@ for (const [engine, options] of Object.entries(ENGINES)) {
       await there.call("DEL", "k");
     };
     const writing = write();
-    let moves = 0;
     const command = ["MIGRATE", "127.0.0.1", target.port, "k", 0, 10_000];
     while (isWriting) {
       if (await mover.call(...command) !== "OK") continue;
@@ -104,8 +106,7 @@ for (const [engine, options] of Object.entries(ENGINES)) {
     }
     await writing;
     if (await mover.call(...command) === "OK") await take();
-    assert.ok(moves > 10, `${moves} moves`);
-    assert.deepEqual(moved, Array.from({ length: ELEMENTS }, (_, i) => i));
+    assert.deepEqual(moved, Array.from({ length: next }, (_, i) => i));
   });
 }
 

@@ -20,7 +20,8 @@ const SLOTS = 16384;
 const WRITERS = 4;
 /** Groups of keys that a writer uses in turn, each in a slot of its own. */
 const GROUPS = 50;
-const SETTLE_MS_MAX = 10_000;
+const PAUSE_MS = 15;
+const SETTLE_MS_MAX = 60_000;
 
 async function follow(
   from: TestCluster,
@@ -85,6 +86,7 @@ class Writers {
         ]);
         if (replies[5].value.kind !== "array") break;
         this.acknowledged.set(group, number);
+        await sleep(PAUSE_MS);
       }
     } catch {
       // The switch closes the connections.

@@ -15,7 +15,8 @@ import { RespClient } from "../_support/resp_client.ts";
 const WRITERS = 4;
 const PASSWORD = "p@ss word";
 const RETRY_MS = 5;
-const WAIT_MS_MAX = 1000;
+/** Half of the default `--hold`: the cutover lifts its pause, which does not just run out. */
+const WAIT_MS_MAX = 5000;
 
 /** Runs the program; its exit code and all that it printed. */
 async function follow(
@@ -65,6 +66,7 @@ class Writers {
           const nowMs = performance.now();
           this.longestWaitMs = Math.max(this.longestWaitMs, nowMs - lastMs);
           lastMs = nowMs;
+          await sleep(RETRY_MS);
         }
       } catch {
         // Closed by the switch, or READONLY: the other one is the master.

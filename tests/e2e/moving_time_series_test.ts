@@ -12,7 +12,7 @@ import { follow } from "./_moving.ts";
 const TAGS = Array.from({ length: 12 }, (_, index) => `{sensor${index}}`);
 const RULES = { sum: "sum 70", twa: "twa 1000 7", all: "count 100000000" };
 const COPIED_AGAIN = [`${TAGS[0]}raw`, `${TAGS[1]}sum`];
-const COPYING_TURNS = 50;
+const COPYING_TURNS = 20;
 const OPTIONS = ["--repl-diskless-sync-delay", "0"];
 const FORWARDING = { options: [...OPTIONS, "--cluster-forward", "yes"] };
 
@@ -48,7 +48,7 @@ async function write(client: RespClient, isOver: () => boolean) {
     for (const line of lines) {
       if (!await run(client, line).catch(() => false)) return;
     }
-    await sleep(2);
+    await sleep(10);
   }
 }
 

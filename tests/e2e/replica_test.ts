@@ -46,7 +46,9 @@ async function caughtUp(
 }
 
 Deno.test("a script that takes long holds up the master's stream, and no more", async () => {
-  await using master = await startServer();
+  await using master = await startServer({
+    options: ["--repl-diskless-sync-delay", "0"],
+  });
   await using copy = await startServer({
     options: ["--busy-reply-threshold", "10"],
   });

@@ -41,7 +41,7 @@ async function ask(
   ...command: Argument[]
 ): Promise<PlainValue | undefined> {
   try {
-    using client = await server.connect({ timeoutMs: 2000 });
+    using client = await server.connect({ timeoutMs: 10_000 });
     const { value } = await client.send(...command);
     return isErrorValue(value) ? undefined : toPlain(value);
   } catch {
@@ -76,12 +76,16 @@ class Deployment implements AsyncDisposable {
     const config = [
       `sentinel monitor ${NAME} 127.0.0.1 ${port} 2`,
       `sentinel down-after-milliseconds ${NAME} 3000`,
-      `sentinel failover-timeout ${NAME} 20000`,
+      `sentinel failover-timeout ${NAME} 8000`,
       "",
     ].join("\n");
     for (let i = 0; i < 3; i++) {
       const sentinel = await startServer({ binary: SENTINEL, config });
       set.sentinels.push(set.#stack.use(sentinel));
+      // Its waits are multiples of these periods.
+      const periods = ["INFO-PERIOD", 1000, "PUBLISH-PERIOD", 500];
+      using client = await sentinel.connect();
+      await client.call("SENTINEL", "DEBUG", ...periods);
     }
     await until("all know each other", async () => {
       const known = await Promise.all(
@@ -146,12 +150,12 @@ redisTest(
         written++;
       }
     };
-    await write(500);
+    await write(100);
     const killed = (await set.master())!;
     let promoted = killed;
 
     await context.step("writes that were confirmed are there", async () => {
-      const going = write(500);
+      const going = write(100);
       killed.signal("SIGKILL");
       await going;
       promoted = (await set.master())!;

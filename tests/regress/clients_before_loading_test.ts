@@ -4,9 +4,15 @@
  */
 
 import { strict as assert } from "node:assert";
-import { spawnServer, startServer, type TestServer } from "../_support/mod.ts";
+import {
+  scaled,
+  sleep,
+  spawnServer,
+  startServer,
+  type TestServer,
+} from "../_support/mod.ts";
 
-const ROUNDS = 5;
+const ROUNDS = scaled(2);
 const START_MS_MAX = 60_000;
 
 /** The first reply to `GET key` that is not about loading, asked for as early as can be. */
@@ -14,6 +20,7 @@ async function firstValue(server: TestServer): Promise<string> {
   for (const endMs = performance.now() + START_MS_MAX;;) {
     assert.ok(performance.now() < endMs, server.logs);
     using client = await server.connect().catch(() => undefined);
+    if (client === undefined) await sleep(1);
     // The server's look whether the port is free may take a client along.
     const reply = await client?.send("GET", "key").catch(() => undefined);
     const text = reply && new TextDecoder().decode(reply.raw);

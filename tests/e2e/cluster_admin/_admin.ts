@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../../_support/cluster.ts";
+import { testScale } from "../../_support/mod.ts";
 import { encodeCommands, RespClient } from "../../_support/resp_client.ts";
 import {
   repositoryRoot,
@@ -11,6 +12,7 @@ import {
 
 const CONDITION_MS_MAX = 60_000;
 const KEYS = 2000;
+const PAUSE_MS = 100 / testScale();
 
 /** A loaded machine must not cause failovers, and any node serves every key. */
 export const NODE_OPTIONS = [
@@ -115,7 +117,7 @@ export async function until(
   const deadlineMs = performance.now() + CONDITION_MS_MAX;
   while (!await condition()) {
     assert(performance.now() < deadlineMs, `gave up waiting until ${what}`);
-    await sleep(50);
+    await sleep(200);
   }
 }
 
@@ -183,7 +185,7 @@ export class Load implements AsyncDisposable {
     try {
       for (let first = 0; !this.#isStopped; first = (first + 50) % KEYS) {
         await this.#increment(first, 50);
-        await sleep(10);
+        if (this.#counts[KEYS - 1] > 0) await sleep(PAUSE_MS);
       }
     } catch (error) {
       this.#failure ??= error;
