@@ -79,7 +79,7 @@ async function write(
         await client.pipeline(commands.map(({ command }) => command));
         count += commands.length;
       }
-      await sleep(1);
+      await sleep(count < COMMANDS_MIN ? 10 : 50);
     }
   } finally {
     for (const client of clients) client.close();

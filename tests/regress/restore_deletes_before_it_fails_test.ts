@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
 import { until } from "../_support/contents.ts";
 import { startServer } from "../_support/mod.ts";
+import { shared } from "../_support/shared.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 import { TestArchive, urlOf } from "../e2e/_backup.ts";
 import { follow } from "../e2e/_moving.ts";
@@ -24,11 +25,15 @@ async function run(server, ...commands) {
   return reply;
 }
 
+const sourceOf = (engine) =>
+  shared(() =>
+    startServer({ options: [...options, "--storage-engine", engine] })
+  );
+const SOURCES = { memory: sourceOf("memory"), lsm: sourceOf("lsm") };
+
 async function backUp(commands, engine = "memory") {
-  await using source = await startServer({
-    options: [...options, "--storage-engine", engine],
-  });
-  const digest = await run(source, ...commands, "DEBUG DIGEST");
+  const source = await SOURCES[engine]();
+  const digest = await run(source, "FLUSHALL", ...commands, "DEBUG DIGEST");
   const archive = new TestArchive(await temporaryDirectory());
   await archive.expect(0, "snapshot", "--from", urlOf(source));
   return { archive, digest };
@@ -246,16 +251,11 @@ Deno.test("large values pass limits that the user cannot see, and maxmemory-clie
 });
 
 Deno.test("the lsm-max-disk that a refusal names is enough, also for a target that is full", async () => {
-  const fill = (
-    keys,
-  ) => [
-    "EVAL",
-    `for i = 1, ${keys} do redis.call('HSET', i, 't', redis.sha1hex(i)) end`,
-    "0",
-  ];
+  const fill =
+    "for i = 1, 3e4 do redis.call('HSET', i, 't', redis.sha1hex(i)) end";
   const { archive, digest } = await backUp([
     "FT.CREATE i SCHEMA t TEXT",
-    fill(30_000),
+    ["EVAL", fill, "0"],
   ]);
   await using target = await startServer({
     options: [...options, "--storage-engine", "lsm", "--lsm-max-disk", "1mb"],
@@ -264,7 +264,18 @@ Deno.test("the lsm-max-disk that a refusal names is enough, also for a target th
   const [, size] = /lsm-max-disk of about (\d+mb)/.exec(
     await archive.expect(3, "restore", ...to),
   );
-  await run(target, `CONFIG SET lsm-max-disk ${size}`, fill(250_000));
+  // Twice the limit, in bytes that do not compress.
+  const ballast = Array.from(
+    { length: 32 * parseInt(size) },
+    (
+      _,
+      index,
+    ) => [`ballast${index}`, crypto.getRandomValues(new Uint8Array(65_536))],
+  );
+  await run(target, `CONFIG SET lsm-max-disk ${size}`, [
+    "MSET",
+    ...ballast.flat(),
+  ]);
   await until(
     "the disk is full",
     async () => /disk_limit_reached:1/.test(await run(target, "INFO")),
