@@ -87,12 +87,15 @@ export class Copier {
       1,
       Math.min(this.#keysMax, ROUND_BYTES / this.#keyBytes),
     );
+    const unreachable: DoubtfulKey[] = [];
     while (keys.length < keysMax) {
       const key = doubts.take(nowMs);
       if (key === undefined) break;
-      if (writes.nodeOf(key.slot) === undefined) writes.postpone(key);
+      if (writes.nodeOf(key.slot) === undefined) unreachable.push(key);
       else keys.push(key);
     }
+    // During a cutover every key is due, so the loop would take a postponed one again.
+    for (const key of unreachable) writes.postpone(key);
     if (keys.length === 0) return wereListed;
     const before = source.receivedBytes;
     const series = await Promise.all(
