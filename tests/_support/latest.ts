@@ -64,15 +64,15 @@ export function latestBinary(server: LatestServer): string {
 export function latestTest(
   server: LatestServer,
   name: string,
-  run: () => Promise<void>,
+  run: (context: Deno.TestContext) => Promise<void>,
 ): void {
   const reason = latestIgnore(server);
   Deno.test({
     name: reason === undefined ? name : `${name} (ignored: ${reason})`,
     ignore: reason !== undefined,
-    async fn() {
+    async fn(context) {
       using _ = besideReference(pathOf(PROGRAMS[server]));
-      await run();
+      await run(context);
     },
   });
 }

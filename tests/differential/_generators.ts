@@ -176,7 +176,8 @@ export class Sample {
       [1, () =>
         this.random.pick([
           ...["9223372036854775", "9223372036854776", "-9223372036854776"],
-          ...["9223370000000000", "9223372036854775807"],
+          `922337${this.#freshSeconds().padStart(10, "0")}`,
+          "9223372036854775807",
           "-9223372036854775808",
         ])],
     ])();
@@ -292,7 +293,7 @@ function isSteps(made: Step[] | Argument[]): made is Step[] {
   return typeof made[0] === "object" && "command" in made[0];
 }
 
-const EXPIRING = /^(set|getex|p?setex|h?p?expire)$/i;
+const EXPIRING = /^(set|h?getex|[hmp]?setex|increx|h?p?expire)$/i;
 
 /**
  * Any value, but no number that a key could be given as its time to live: whether

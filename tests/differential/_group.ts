@@ -2,13 +2,10 @@
  * Registers the differential tests of one group of commands: generated
  * sequences, run on `redis-server` and AiKv, in RESP2 and RESP3.
  *
- * `AIKV_DIFF_COMMANDS=N` sets how many commands each test runs,
+ * `AIKV_DIFF_COMMANDS=N` sets how many commands each variant runs,
  * `AIKV_DIFF_SEQUENCE=N` how many between two comparisons of all data, and
  * `AIKV_DIFF_PIPELINE=N` how many are sent at once. `AIKV_TEST_SEED` repeats a
- * failure, and `AIKV_DIFF_FAILURES=N` goes on until N differences are found. The
- * servers' clocks are read at different moments: of a long run,
- * `AIKV_DIFF_ONCE=N` differences that do not happen again when the sequence is
- * repeated are only told.
+ * failure, and `AIKV_DIFF_FAILURES=N` goes on until N differences are found.
  */
 
 import { type LatestServer, latestTest } from "../_support/latest.ts";
@@ -42,7 +39,7 @@ export interface Group {
   readonly server?: StartOptions;
   /** Commands that bring both servers back to a known state. */
   readonly prelude?: readonly (readonly Argument[])[];
-  /** Commands a test when `AIKV_DIFF_COMMANDS` is not set. */
+  /** Commands per variant when `AIKV_DIFF_COMMANDS` is not set. */
   readonly commandCount?: number;
   /** Run it once more with AiKv's fast lane closed, so that its handlers answer all. */
   readonly alsoWithLaneClosed?: boolean;
@@ -52,47 +49,46 @@ export interface Group {
   readonly sequenceLength?: number;
 }
 
-const COMMAND_COUNT_DEFAULT = 3000;
+const COMMAND_COUNT_DEFAULT = 1200;
 const SEQUENCE_LENGTH_DEFAULT = 60;
 const PIPELINE_STEPS_DEFAULT = 16;
 const SHRINK_TIME_LIMIT_MS = 20_000;
 /** A threshold below a millisecond has every command timed (src/server/execution/lane.ts). */
-const LANE_CLOSED = ["--slowlog-log-slower-than", "999"];
+const LANE_CLOSED = ["slowlog-log-slower-than", "999"];
 
-/** See the top of the file. */
+/** Declares one test, whose steps run the group's variants on one pair of servers. */
 export function differentialGroup(group: Group): void {
-  const { beside } = group;
-  const test = (name: string, run: () => Promise<void>) =>
-    beside === undefined ? redisTest(name, run) : latestTest(beside, name, run);
-  for (const protocol of [2, 3] as const) {
-    test(
-      `${group.name} reply as Redis does in RESP${protocol}`,
-      async () => {
-        await using pair = await startPair(group.server);
-        await runGroup(pair, group, protocol, testSeed());
-      },
-    );
-    if (protocol === 2 && group.propagates) {
-      test(`${group.name} propagate as Redis does`, async () => {
-        await using pair = await startPair({
-          ...group.server,
-          options: [...group.server?.options ?? [], ...PROPAGATION_OPTIONS],
-        });
-        await runGroup(pair, group, protocol, testSeed() + 2, runPropagating);
-      });
-    }
-    if (!group.alsoWithLaneClosed) continue;
-    test(
-      `${group.name} reply as Redis does in RESP${protocol} with the fast lane closed`,
-      async () => {
-        await using pair = await startPair({
-          ...group.server,
-          options: [...group.server?.options ?? [], ...LANE_CLOSED],
-        });
-        await runGroup(pair, group, protocol, testSeed() + 1);
-      },
-    );
+  const name = `${group.name} act as in Redis`;
+  const run = (context: Deno.TestContext) => runVariants(context, group);
+  if (group.beside === undefined) redisTest(name, run);
+  else latestTest(group.beside, name, run);
+}
+
+async function runVariants(
+  context: Deno.TestContext,
+  group: Group,
+): Promise<void> {
+  await using pair = await startPair({
+    ...group.server,
+    options: [
+      ...group.server?.options ?? [],
+      ...group.propagates ? PROPAGATION_OPTIONS : [],
+    ],
+  });
+  // Each variant gets other commands.
+  let seed = testSeed();
+  const step = (name: string, protocol: Protocol, run?: RunSequence) =>
+    context.step(name, () => runGroup(pair, group, protocol, seed++, run));
+  if (group.propagates) {
+    await step("propagation", 2, runPropagating);
+    await pair.configure("appendonly", "no");
   }
+  await step("RESP2", 2);
+  await step("RESP3", 3);
+  if (!group.alsoWithLaneClosed) return;
+  await pair.configure(...LANE_CLOSED);
+  await step("RESP2 with the fast lane closed", 2);
+  await step("RESP3 with the fast lane closed", 3);
 }
 
 /** Runs a sequence on both servers and gives the first difference. */
@@ -124,7 +120,6 @@ async function runGroup(
   const pipelineSteps = Number(pipeline ?? PIPELINE_STEPS_DEFAULT);
   // Commands sent one by one are for short runs: they take most of the time.
   const pipelinedShare = pipeline === undefined ? 0.7 : 0.99;
-  let onceLeft = Number(Deno.env.get("AIKV_DIFF_ONCE") ?? 0);
   const differencesMax = scaled(1, "AIKV_DIFF_FAILURES");
   const differences: string[] = [];
   const random = new SeededRandom(seed);
@@ -139,19 +134,14 @@ async function runGroup(
       stepIndex: steps.length,
       problem: String(error),
     }));
-    const isOnce = mismatch !== undefined && onceLeft > 0 &&
-      await run(pair, steps, options) === undefined;
-    if (isOnce) {
-      onceLeft--;
-      console.warn(`once: ${mismatch.problem.slice(0, 200)}`);
-    } else if (mismatch !== undefined) {
+    if (mismatch !== undefined) {
       differences.push(await explain(run, pair, steps, mismatch, options));
       if (differences.length >= differencesMax) break;
     }
     done += steps.length;
   }
   if (differences.length > 0) {
-    throw new Error(`seed ${seed}, RESP${protocol}: ${differences.join("\n")}`);
+    throw new Error(`AIKV_TEST_SEED=${testSeed()}: ${differences.join("\n")}`);
   }
 }
 

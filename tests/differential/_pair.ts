@@ -70,6 +70,14 @@ export class Pair {
     await Promise.all([this.reference.stop(), this.subject.stop()]);
   }
 
+  /** Runs `CONFIG SET` on both servers. */
+  async configure(...settings: readonly string[]): Promise<void> {
+    for (const server of [this.reference, this.subject]) {
+      using client = await server.connect();
+      await client.call("CONFIG", "SET", ...settings);
+    }
+  }
+
   /**
    * Empties both servers, runs the steps on both, and compares every reply and
    * the data left behind. Gives the first difference.

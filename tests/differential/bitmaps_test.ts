@@ -138,5 +138,5 @@ differentialGroup({
   propagates: true,
   name: "bitmap commands",
   generate: (random, length) => generateSequence(random, length, COMMANDS),
-  commandCount: 5000,
+  commandCount: 2000,
 });

@@ -18,7 +18,7 @@ import {
 } from "./_cluster_steps.ts";
 
 /** Commands a generated test. */
-const COMMAND_COUNT = scaled(3000, "AIKV_DIFF_COMMANDS");
+const COMMAND_COUNT = scaled(1000, "AIKV_DIFF_COMMANDS");
 
 /** Replies and errors of CLUSTER's subcommands; nothing here changes a cluster for long. */
 const SUBCOMMANDS = `

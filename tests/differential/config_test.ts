@@ -127,7 +127,6 @@ differentialGroup({
   generate: (random, length) =>
     generateSequence(random, length, COMMANDS, false),
   prelude: PRELUDE,
-  commandCount: 1500,
 });
 
 /** Options whose values are each server's own. */

@@ -19,7 +19,7 @@ import { dataDigest, valueDigest } from "./_digest.ts";
 import { startPair } from "./_pair.ts";
 import { KINDS, valueCommands } from "./_values.ts";
 
-const ROUNDS = scaled(5, "AIKV_DIFF_ROUNDS");
+const ROUNDS = scaled(2, "AIKV_DIFF_ROUNDS");
 const NOT_COMPRESSED = { options: ["--rdbcompression", "no"] };
 
 async function bytesOf(

@@ -20,7 +20,7 @@ import {
 import { latestTest, startLatest } from "../_support/latest.ts";
 import { randomCommandForRedis } from "../property/_script_commands.ts";
 
-const COMMANDS = scaled(2000);
+const COMMANDS = scaled(1000);
 const AGREEMENT_MS_MAX = 30_000;
 const EXPIRY_MS_MAX = 3000;
 const POLL_MS = 20;

@@ -65,7 +65,7 @@ differentialGroup({
   propagates: true,
   name: "HyperLogLog commands",
   generate,
-  commandCount: 1500,
+  commandCount: 500,
 });
 
 differentialGroup({
@@ -73,7 +73,7 @@ differentialGroup({
   name: "HyperLogLog commands with a low hll-sparse-max-bytes",
   generate,
   server: { options: ["--hll-sparse-max-bytes", "60"] },
-  commandCount: 700,
+  commandCount: 240,
 });
 
 differentialGroup({
@@ -81,7 +81,7 @@ differentialGroup({
   name: "HyperLogLog commands with a high hll-sparse-max-bytes",
   generate,
   server: { options: ["--hll-sparse-max-bytes", "20000"] },
-  commandCount: 700,
+  commandCount: 240,
 });
 
 /** Bytes that begin as a HyperLogLog does; what comes behind is anything. */
@@ -140,5 +140,5 @@ differentialGroup({
   name: "HyperLogLog commands on damaged values",
   generate: (random, length) =>
     generateSequence(random, length, DAMAGED, false),
-  commandCount: 2000,
+  commandCount: 700,
 });

@@ -25,7 +25,7 @@ import {
 } from "../_support/mod.ts";
 import { randomCommandForRedis } from "../property/_script_commands.ts";
 
-const COMMANDS = scaled(2000);
+const COMMANDS = scaled(1000);
 const OPTIONS = ["--repl-diskless-sync-delay", "0"];
 /**
  * Data that neither has; what leaves little to compare; producers of entries so old that

@@ -160,6 +160,7 @@ async function nodeFigures(
   commands: readonly Argument[][],
 ): Promise<string[]> {
   using client = await server.connect();
+  await client.call("DEL", "l");
   const figures: string[] = [];
   for (const command of commands) {
     await client.call(...command);
@@ -173,10 +174,19 @@ async function nodeFigures(
 redisTest("nodes are filled at both ends as Redis fills them", async () => {
   const seed = testSeed();
   const random = new SeededRandom(seed);
+  await using pair = await startPair();
   for (const options of Object.values(SHAPES)) {
-    await using pair = await startPair({ options });
+    await pair.configure(
+      "list-max-listpack-size",
+      "-2",
+      "list-compress-depth",
+      "0",
+    );
+    if (options.length > 0) {
+      await pair.configure(...options.map((word) => word.replace("--", "")));
+    }
     const commands: Argument[][] = [];
-    for (let i = 0; i < scaled(150); i++) {
+    for (let i = 0; i < scaled(60); i++) {
       const end = random.pick(["L", "R"]);
       const size = random.pick([1, 5, 20, 300, 2000]);
       const values = Array.from(

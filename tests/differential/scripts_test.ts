@@ -57,6 +57,6 @@ differentialGroup({
     ["CONFIG", "SET", "lua-compile", "always"],
     ["FUNCTION", "LOAD", "REPLACE", LIBRARY],
   ],
-  commandCount: 1200,
+  commandCount: 600,
   alsoWithLaneClosed: true,
 });

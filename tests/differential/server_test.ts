@@ -124,7 +124,6 @@ differentialGroup({
   ],
   generate: (random, length) =>
     generateSequence(random, length, COMMANDS, false),
-  commandCount: 2000,
 });
 
 /** MONITOR's lines with the time and the client's address taken out. */

@@ -87,17 +87,16 @@ function watchedRace(sample: Sample): Step[] {
 }
 
 /**
- * A watched key that expires before EXEC. A transaction already begun is given
- * up first: SET queued in it would start its time to live at some later EXEC,
- * and whether the key is still there at the end would be a matter of luck. The
- * time to live leaves a busy machine enough for the step from SET to WATCH.
+ * A key that has expired when it is watched. One that expires after WATCH needs a clock
+ * that the test drives (tests/unit/commands/multi_test.ts). An open transaction is
+ * discarded first, or the SET would start its time to live at some later EXEC.
  */
 function watchedExpiry(sample: Sample): Step[] {
   const key = sample.key();
   return [
     { command: ["DISCARD"] },
-    { command: ["SET", key, "x", "PX", "200"] },
-    { command: ["WATCH", key], sleepMs: 250 },
+    { command: ["SET", key, "x", "PX", "1"], sleepMs: 15 },
+    { command: ["WATCH", key] },
     { command: ["MULTI"] },
     { command: ["GET", key] },
     { command: ["EXEC"] },
@@ -109,7 +108,7 @@ function generate(random: SeededRandom, length: number): Step[] {
   const steps: Step[] = [];
   while (steps.length < length) {
     if (random.chance(0.12)) steps.push(...watchedRace(sample));
-    else if (random.chance(0.004)) steps.push(...watchedExpiry(sample));
+    else if (random.chance(0.01)) steps.push(...watchedExpiry(sample));
     else {
       const choices = random.chance(0.35) ? CONTROL_COMMANDS : DATA_COMMANDS;
       const command = random.pickWeighted(choices)(sample) as Argument[];

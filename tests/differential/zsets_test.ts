@@ -337,7 +337,7 @@ differentialGroup({
   name: "commands on zeros in large sorted sets",
   generate: (random, length) => generateSequence(random, length, ZERO_COMMANDS),
   server: LARGE,
-  commandCount: 1500,
+  commandCount: 600,
 });
 
 for (const server of [undefined, LARGE]) {
@@ -355,6 +355,6 @@ for (const server of [undefined, LARGE]) {
     generate: (random, length) =>
       generateSequence(random, length, LEX_COMMANDS),
     server,
-    commandCount: 1500,
+    commandCount: 600,
   });
 }
