@@ -98,15 +98,12 @@ export function encodeCommands(
       }
     }
   }
-  parts.push(encoder.encode(text));
-  return concatBytes(parts);
+  const last = encoder.encode(text);
+  return parts.length === 0 ? last : concatBytes([...parts, last]);
 }
 
 function utf8Length(text: string): number {
-  for (let index = 0; index < text.length; index++) {
-    if (text.charCodeAt(index) > 127) return encoder.encode(text).length;
-  }
-  return text.length;
+  return /[\x80-\uffff]/.test(text) ? encoder.encode(text).length : text.length;
 }
 
 /** The parts joined into one array. */
@@ -297,7 +294,9 @@ export class RespClient {
   }
 
   async #readMessage(deadlineMs: number): Promise<Reply> {
-    this.#cutConsumed();
+    // Cutting after every reply of a pipeline would take quadratic time.
+    if (2 * this.#decoder.position >= this.#length) this.#cutConsumed();
+    const start = this.#decoder.position;
     const attributes: RespValue[] = [];
     while (true) {
       const value = this.#decoder.next(this.#buffer.subarray(0, this.#length));
@@ -306,7 +305,7 @@ export class RespClient {
       } else if (value.kind === "attribute") {
         attributes.push(value);
       } else {
-        const raw = this.#buffer.slice(0, this.#decoder.position);
+        const raw = this.#buffer.slice(start, this.#decoder.position);
         return { value, raw, attributes };
       }
     }

@@ -27,7 +27,7 @@ export async function checkpoint(world: World, server: SimulatedServer) {
     "the checkpoint has ended",
     () => !server.server!.appendOnly.isRewriting,
   );
-  assert.equal(await server.info("lsm_last_checkpoint_status"), "ok");
+  assert.equal(await server.info("lsm_last_checkpoint_status", "lsm"), "ok");
 }
 
 /** Paths of the tables, the oldest first. */

@@ -1,7 +1,6 @@
 /** Commands given to a server in this process without a socket between: fast, and at once. */
 
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import type { Connection } from "../../src/server/clients/connection.ts";
 import type { Server } from "../../src/server/server.ts";
 import {
@@ -68,11 +67,11 @@ export class DirectClient<Host extends { server: Server } = TestServer> {
       this.#arguments = x.resize(this.#arguments, this.#argumentBytes);
       assert(this.#arguments !== 0, "no memory for the arguments");
     }
-    const start = this.#arguments >>> 0;
-    Buffer.from(core.u8.buffer, start, bytes).write(args.join(""), "latin1");
-    let at = start;
+    let at = this.#arguments >>> 0;
     x.frameClear();
     for (const arg of args) {
+      const { u8 } = core;
+      for (let i = 0; i < arg.length; i++) u8[at + i] = arg.charCodeAt(i);
       x.frameAppend(at, arg.length);
       at += arg.length;
     }

@@ -1,14 +1,14 @@
 /** Helpers for servers with the LSM engine in a simulated world. */
 
 import { strict as assert } from "node:assert";
-import { ReplyError } from "../_support/mod.ts";
+import { encodeCommands, ReplyError } from "../_support/mod.ts";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 
 export type Command = Parameters<SimulatedServer["call"]>;
 
 /** Bytes that do not compress. */
 export function noise(world: World, length: number): Uint8Array {
-  return new Uint8Array(world.random.bytes(length));
+  return world.random.bytes(length);
 }
 
 /** Sends `count` commands in one pipeline, and returns their replies. */
@@ -18,7 +18,9 @@ export async function replies(
   command: (index: number) => Command,
 ): Promise<unknown[]> {
   const client = await server.connect();
-  for (let i = 0; i < count; i++) client.post(...command(i));
+  client.postBytes(
+    encodeCommands(Array.from({ length: count }, (_, i) => command(i))),
+  );
   const all: unknown[] = [];
   for (let i = 0; i < count; i++) all.push(await client.reply());
   client.close();
@@ -41,7 +43,7 @@ export async function metric(
   server: SimulatedServer,
   name: string,
 ): Promise<number> {
-  return Number(await server.info(`lsm_${name}`));
+  return Number(await server.info(`lsm_${name}`, "lsm"));
 }
 
 /** Runs `LSM` subcommands, and lets each end. */

@@ -56,6 +56,26 @@ function textEncoding(value: string): string {
   return value.length <= 44 ? "embstr" : "raw";
 }
 
+/** `assert.deepEqual`, but many times faster when it passes. */
+export function assertSameDatabase(
+  contents: Database,
+  model: Database,
+  message?: string,
+): void {
+  if (!isSame(contents, model)) assert.deepEqual(contents, model, message);
+}
+
+function isSame(contents: Database, model: Database): boolean {
+  for (const [key, { value, encoding, whenMs }] of model) {
+    const held = contents.get(key);
+    if (
+      held?.value !== value || held.encoding !== encoding ||
+      held.whenMs !== whenMs
+    ) return false;
+  }
+  return contents.size === model.size;
+}
+
 /** A key space and its model. */
 export class Workload {
   readonly space: KeySpace;
@@ -170,7 +190,7 @@ export class Workload {
     const { call } = this.space;
     const model = this.#databases[db];
     const contents = this.space.contents(db);
-    assert.deepEqual(contents, model, `database ${db}`);
+    assertSameDatabase(contents, model, `database ${db}`);
     assert.equal(call.databaseKeys(db), model.size);
     let withExpiry = 0;
     let next = Infinity;

@@ -24,6 +24,7 @@ export class SimulatedClient {
   readonly #stream: Stream;
   readonly #decoder = new RespDecoder();
   #bytes = new Uint8Array(0);
+  #length = 0;
   #sent: Promise<void> = Promise.resolve();
   /** Replies that came, and how many of them somebody waits for. */
   readonly #replies: RespValue[] = [];
@@ -67,12 +68,17 @@ export class SimulatedClient {
   }
 
   #take(piece: Uint8Array): void {
-    const { position } = this.#decoder;
-    const bytes = new Uint8Array(this.#bytes.length - position + piece.length);
-    bytes.set(this.#bytes.subarray(position));
-    bytes.set(piece, this.#bytes.length - position);
-    this.#decoder.discard(position);
-    this.#bytes = bytes;
+    if (this.#length + piece.length > this.#bytes.length) {
+      const { position } = this.#decoder;
+      const unread = this.#bytes.subarray(position, this.#length);
+      this.#bytes = new Uint8Array(2 * (unread.length + piece.length) + 1024);
+      this.#bytes.set(unread);
+      this.#length = unread.length;
+      this.#decoder.discard(position);
+    }
+    this.#bytes.set(piece, this.#length);
+    this.#length += piece.length;
+    const bytes = this.#bytes.subarray(0, this.#length);
     for (;;) {
       const value = this.#decoder.next(bytes);
       if (value === undefined) return;

@@ -5,6 +5,7 @@
  * each side learns of it when it does.
  */
 
+import { Buffer } from "node:buffer";
 import type { Stream } from "../../../src/base/interfaces.ts";
 import type { SeededRandom } from "../random.ts";
 import type { Actor, VirtualTime } from "./time.ts";
@@ -249,7 +250,7 @@ export class SimulatedStream implements Stream {
 /** False if the memory has moved, as that of the core may: then it cannot be told. */
 function isChanged(bytes: Uint8Array, taken: Uint8Array): boolean {
   return bytes.length >= taken.length &&
-    taken.some((byte, index) => byte !== bytes[index]);
+    Buffer.compare(taken, bytes.subarray(0, taken.length)) !== 0;
 }
 
 const NO_BYTES = new Uint8Array(0);

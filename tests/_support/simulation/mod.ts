@@ -14,6 +14,7 @@
  *     });
  */
 
+import { crc32 } from "node:zlib";
 import type { Server } from "../../../src/server/server.ts";
 import { SeededRandom, testSeed } from "../random.ts";
 import { type Machine, SimulatedNetwork } from "./network.ts";
@@ -69,8 +70,7 @@ export class World {
     for (let index = 0; index < text.length; index++) {
       hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
     }
-    for (const byte of bytes ?? []) hash = Math.imul(hash ^ byte, 0x01000193);
-    this.#history = hash;
+    this.#history = bytes?.length ? crc32(bytes, hash >>> 0) : hash;
     if (bytes !== undefined) return;
     this.#lastEvents.push(text);
     if (this.#lastEvents.length > LINES_SHOWN) this.#lastEvents.shift();

@@ -447,8 +447,11 @@ export class SimulatedServer implements Clock {
   }
 
   /** A field of INFO, or undefined. */
-  async info(field: string): Promise<string | undefined> {
-    const text = String(await this.call("INFO", "everything"));
+  async info(
+    field: string,
+    section = "everything",
+  ): Promise<string | undefined> {
+    const text = String(await this.call("INFO", section));
     return new RegExp(`^${field}:(.*)\r$`, "m").exec(text)?.[1];
   }
 }

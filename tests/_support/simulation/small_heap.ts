@@ -61,7 +61,7 @@ export async function saveInBackground(
   await node.call(command);
   await world.until(
     `${command} has ended`,
-    async () => await node.info(busy) === "0",
+    async () => await node.info(busy, "persistence") === "0",
   );
   return await node.info(status);
 }

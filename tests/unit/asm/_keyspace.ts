@@ -80,10 +80,6 @@ export class KeySpace extends Kernels {
   #write(at: number, limit: number, text: string): number {
     assert.ok(text.length <= limit, "text fits the scratch area");
     const bytes = this.bytes;
-    if (text.length > SHORT_TEXT) {
-      this.#native(at, text.length).write(text, "latin1");
-      return at;
-    }
     for (let i = 0; i < text.length; i++) bytes[at + i] = text.charCodeAt(i);
     return at;
   }

@@ -46,6 +46,11 @@ export function nodeOf({ server }: SimulatedServer): Node {
   return nodes.get(server)!;
 }
 
+/** A byte string as an argument. ASCII needs no conversion. */
+function argumentOf(word: string): string | Uint8Array {
+  return /[\x80-\uffff]/.test(word) ? toBytes(word) : word;
+}
+
 /** Sends commands in one pipeline, so the fast lane runs those that it can. */
 export async function pipeline(
   server: SimulatedServer,
@@ -53,7 +58,7 @@ export async function pipeline(
 ): Promise<unknown[]> {
   const client = await server.connect();
   const all = commands.flatMap(withoutBlocking);
-  for (const command of all) client.post(...command.map(toBytes));
+  for (const command of all) client.post(...command.map(argumentOf));
   const replies: unknown[] = [];
   while (replies.length < all.length) replies.push(await client.reply());
   client.close();
