@@ -29,24 +29,41 @@ export interface Subject {
   readonly repeatedMax: number;
 }
 
-export function suite(
-  name: string,
-  run: (subject: Subject) => Promise<void>,
-): void {
+type Case = (subject: Subject) => Promise<void>;
+
+/**
+ * Declares a test for each engine, and returns the function that adds a step to all of
+ * them. The steps share a server, which is emptied before each.
+ */
+export function engineSuite(title: string): (name: string, run: Case) => void {
+  const cases = new Map<string, Case>();
   for (const [engine, options] of Object.entries(ENGINES)) {
-    Deno.test(`${name} (${engine})`, async () => {
-      await using server = await startServer({
-        options: [...options, "--enable-debug-command", "yes", "--save", ""],
-      });
-      using client = await server.connect({ timeoutMs: 60_000 });
-      const isLsm = engine.startsWith("lsm");
-      const repeatedMax = engine === "lsm" ? 1 : isLsm ? 1000 : 0;
-      await run({ server, client, isLsm, repeatedMax });
-      const isTiered = options.includes("--first-tier-size");
-      if (!isTiered || await client.call("DBSIZE") === 0) return;
-      assert(Number(await infoField(client, "aikv_tier_demotions")) > 0);
+    Deno.test(`${title} (${engine})`, async (context) => {
+      await using server = await startServer({ options });
+      for (const [name, run] of cases) {
+        await context.step(name, () => runCase(server, engine, run));
+      }
     });
   }
+  return (name, run) => void cases.set(name, run);
+}
+
+async function runCase(
+  server: TestServer,
+  engine: string,
+  run: Case,
+): Promise<void> {
+  using client = await server.connect({ timeoutMs: 60_000 });
+  await client.call("FLUSHALL");
+  const demotions = async () =>
+    Number(await infoField(client, "aikv_tier_demotions"));
+  const before = await demotions();
+  const isLsm = engine.startsWith("lsm");
+  const repeatedMax = engine === "lsm" ? 1 : isLsm ? 1000 : 0;
+  await run({ server, client, isLsm, repeatedMax });
+  const isTiered = ENGINES[engine].includes("--first-tier-size");
+  if (!isTiered || await client.call("DBSIZE") === 0) return;
+  assert(await demotions() > before);
 }
 
 export async function infoField(
@@ -95,9 +112,9 @@ export function* sets(prefix: string, count: number): Generator<Argument[]> {
 
 /** Values of every type in two databases; leaves the client in the first. */
 export async function fillAllTypes(client: RespClient): Promise<void> {
-  await fill(client, sets("s", 3000));
+  const commands = [...sets("s", 3000)];
   for (let i = 0; i < 200; i++) {
-    await fill(client, [
+    commands.push(
       ["RPUSH", `list${i}`, "a", "b", i],
       ["SADD", `set${i}`, "a", "b", i],
       ["SADD", `intset${i}`, 1, 2, i],
@@ -109,8 +126,9 @@ export async function fillAllTypes(client: RespClient): Promise<void> {
       ["JSON.SET", `json${i}`, "$", `{"a":[${i},"text"]}`],
       ["SET", `number${i}`, i * 1e9],
       ["SET", `expiring${i}`, "x", "EX", 5000],
-    ]);
+    );
   }
+  await fill(client, commands);
   await client.call("SELECT", 2);
   await fill(client, sets("t", 300));
   await client.call("SELECT", 0);

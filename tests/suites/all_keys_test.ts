@@ -4,20 +4,10 @@
  */
 
 import { strict as assert } from "node:assert";
-import {
-  type Argument,
-  type PlainValue,
-  type RespClient,
-  startServer,
-} from "../_support/mod.ts";
-import {
-  ENGINES,
-  fill,
-  fillAllTypes,
-  goCold,
-  sets,
-  suite,
-} from "./_engines.ts";
+import type { Argument, PlainValue, RespClient } from "../_support/mod.ts";
+import { engineSuite, fill, fillAllTypes, goCold, sets } from "./_engines.ts";
+
+const suite = engineSuite("commands see all keys");
 
 async function scan(
   client: RespClient,
@@ -198,18 +188,14 @@ suite(
   },
 );
 
-Deno.test("DEBUG DIGEST is the same with every storage engine", async () => {
-  const digests: PlainValue[] = [];
-  for (const options of Object.values(ENGINES)) {
-    await using server = await startServer({
-      options: [...options, "--enable-debug-command", "yes", "--save", ""],
-    });
-    using client = await server.connect({ timeoutMs: 60_000 });
-    await fillAllTypes(client);
-    await goCold({ client, isLsm: digests.length > 0 });
-    digests.push(await client.call("DEBUG", "DIGEST"));
-  }
-  assert.deepEqual(digests, digests.map(() => digests[0]));
+let firstDigest: PlainValue | undefined;
+
+suite("DEBUG DIGEST is the same with every storage engine", async (subject) => {
+  await fillAllTypes(subject.client);
+  await goCold(subject);
+  const digest = await subject.client.call("DEBUG", "DIGEST");
+  firstDigest ??= digest;
+  assert.equal(digest, firstDigest);
 });
 
 suite("DEBUG RELOAD leaves all data as they are", async (subject) => {

@@ -1,8 +1,9 @@
 /** Blessed keys (BLESS) stay so wherever the data go. */
 
 import { strict as assert } from "node:assert";
-import { type RespClient, sleep, startServer } from "../_support/mod.ts";
-import { ENGINES, goCold, infoField } from "./_engines.ts";
+import { simulate, type SimulatedServer } from "../_support/simulation/mod.ts";
+import { saveInBackground } from "../_support/simulation/small_heap.ts";
+import { ENGINES } from "./_engines.ts";
 
 const PERSISTENCE: Readonly<Record<string, readonly string[]>> = {
   "RDB file": [],
@@ -16,96 +17,85 @@ const PERSISTENCE: Readonly<Record<string, readonly string[]>> = {
   "LSM store": ENGINES.lsm,
 };
 
-async function blessed(client: RespClient): Promise<string[]> {
+/** Command-line options as lines of a configuration file. */
+function settingsOf(options: readonly string[]): string {
+  return `save ""${options.join(" ").replaceAll("--", "\n")}`;
+}
+
+async function blessed(server: SimulatedServer): Promise<string[]> {
   const names: string[] = [];
   for (const db of [0, 2]) {
-    await client.call("SELECT", db);
-    const reply = await client.call("BLESS", "SCAN", 0, "NO-EVICT");
+    await server.call("SELECT", db);
+    const reply = await server.call("BLESS", "SCAN", 0, "NO-EVICT");
     const [, keys] = reply as [string, string[]];
     names.push(...keys.map((key) => `${db} ${key}`));
   }
-  await client.call("SELECT", 0);
+  await server.call("SELECT", 0);
   return names.sort();
 }
 
 /** Keys `a` and `12` in database 0 and `a` in database 2 are blessed, others not. */
-async function fill(client: RespClient): Promise<void> {
-  await client.call("SELECT", 2);
-  await client.call("SET", "a", "v");
-  await client.call("BLESS", "SET", "a", "NO-EVICT");
-  await client.call("SELECT", 0);
+async function fill(server: SimulatedServer): Promise<void> {
+  await server.call("SELECT", 2);
+  await server.call("SET", "a", "v");
+  await server.call("BLESS", "SET", "a", "NO-EVICT");
+  await server.call("SELECT", 0);
   for (const key of ["a", "b", "c", "12"]) {
-    await client.call("RPUSH", key, "v");
-    if (key !== "c") await client.call("BLESS", "SET", key, "NO-EVICT");
+    await server.call("RPUSH", key, "v");
+    if (key !== "c") await server.call("BLESS", "SET", key, "NO-EVICT");
   }
-  await client.call("BLESS", "CLEAR", "b", "NO-EVICT");
+  await server.call("BLESS", "CLEAR", "b", "NO-EVICT");
 }
 
 const FILLED = ["0 12", "0 a", "2 a"];
 
 for (const [name, options] of Object.entries(PERSISTENCE)) {
-  Deno.test(`blessed keys are so after a restart (${name})`, async () => {
-    const directory = await Deno.makeTempDir({ prefix: "aikv-blessed-" });
-    const all = { options: [...options, "--dir", directory] };
-    try {
-      {
-        await using server = await startServer(all);
-        using client = await server.connect();
-        await fill(client);
-        if (options.length === 0) {
-          await client.call("SAVE");
-          // The file is of that moment.
-          await client.call("BLESS", "SET", "c", "NO-EVICT");
-        } else {
-          await goCold({ client, isLsm: true });
-          await client.call("BLESS", "CLEAR", "12", "NO-EVICT");
-          await client.call("DEL", "a");
-          await client.call("BLESS", "SET", "c", "NO-EVICT");
-        }
-        await client.call("SHUTDOWN", "NOSAVE").catch(() => {});
-        await server.waitForExit();
+  Deno.test(`blessed keys are so after a restart (${name})`, () =>
+    simulate(async (world) => {
+      const server = await world.start("server", settingsOf(options));
+      await fill(server);
+      if (options.length === 0) await server.call("SAVE");
+      else {
+        assert.equal(
+          await saveInBackground(world, server, "BGREWRITEAOF"),
+          "ok",
+        );
+        await server.call("BLESS", "CLEAR", "12", "NO-EVICT");
+        await server.call("DEL", "a");
       }
-      await using server = await startServer(all);
-      using client = await server.connect();
-      while (await infoField(client, "loading") !== "0") await sleep(20);
+      await server.call("BLESS", "SET", "c", "NO-EVICT");
+      await assert.rejects(server.call("SHUTDOWN", "NOSAVE"), /closed/);
+      await server.start();
       const expected = options.length === 0 ? FILLED : ["0 c", "2 a"];
-      assert.deepEqual(await blessed(client), expected);
-    } finally {
-      await Deno.remove(directory, { recursive: true });
-    }
-  });
+      assert.deepEqual(await blessed(server), expected);
+    }));
 }
 
 for (const [name, options] of Object.entries(ENGINES)) {
-  Deno.test(`a replica has its master's blessed keys (${name})`, async () => {
-    await using master = await startServer({ options: [...options] });
-    using client = await master.connect();
-    await fill(client);
-    await goCold({ client, isLsm: name !== "memory" });
-    await using replica = await startServer({ options: [...options] });
-    using reader = await replica.connect();
-    await reader.call("SET", "own", "v");
-    await reader.call("BLESS", "SET", "own", "NO-EVICT");
-    await reader.call("REPLICAOF", "127.0.0.1", master.port);
-    while (await infoField(reader, "master_link_status") !== "up") {
-      await sleep(20);
-    }
-    assert.deepEqual(await blessed(reader), FILLED);
-    await client.call("BLESS", "SET", "c", "NO-EVICT");
-    await client.call("RENAME", "a", "z");
-    await client.call("WAIT", 1, 10_000);
-    assert.deepEqual(await blessed(reader), ["0 12", "0 c", "0 z", "2 a"]);
-  });
-}
+  Deno.test(`a replica has its master's blessed keys (${name})`, () =>
+    simulate(async (world) => {
+      const master = await world.start("master", settingsOf(options));
+      await fill(master);
+      if (name !== "memory") {
+        await saveInBackground(world, master, "BGREWRITEAOF");
+      }
+      const replica = await world.start("replica", settingsOf(options));
+      await replica.call("SET", "own", "v");
+      await replica.call("BLESS", "SET", "own", "NO-EVICT");
+      await replica.call("REPLICAOF", master.host, master.port);
+      assert.equal(await master.call("WAIT", 1, 20_000), 1);
+      assert.deepEqual(await blessed(replica), FILLED);
+      await master.call("BLESS", "SET", "c", "NO-EVICT");
+      await master.call("RENAME", "a", "z");
+      assert.equal(await master.call("WAIT", 1, 20_000), 1);
+      assert.deepEqual(await blessed(replica), ["0 12", "0 c", "0 z", "2 a"]);
+    }));
 
-Deno.test("DEBUG RELOAD leaves keys blessed", async () => {
-  for (const options of Object.values(ENGINES)) {
-    await using server = await startServer({
-      options: [...options, "--enable-debug-command", "yes"],
-    });
-    using client = await server.connect();
-    await fill(client);
-    assert.equal(await client.call("DEBUG", "RELOAD"), "OK");
-    assert.deepEqual(await blessed(client), FILLED);
-  }
-});
+  Deno.test(`DEBUG RELOAD leaves keys blessed (${name})`, () =>
+    simulate(async (world) => {
+      const server = await world.start("server", settingsOf(options));
+      await fill(server);
+      assert.equal(await server.call("DEBUG", "RELOAD"), "OK");
+      assert.deepEqual(await blessed(server), FILLED);
+    }));
+}

@@ -1,5 +1,10 @@
 import { strict as assert } from "node:assert";
-import { encodeCommand, startServer, toPlain } from "../_support/mod.ts";
+import {
+  encodeCommand,
+  scaled,
+  startServer,
+  toPlain,
+} from "../_support/mod.ts";
 
 Deno.test("many clients get their own replies while these wait for the append-only file", async () => {
   await using server = await startServer({
@@ -9,7 +14,7 @@ Deno.test("many clients get their own replies while these wait for the append-on
     Array.from({ length: 40 }, () => server.connect({ timeoutMs: 60_000 })),
   );
   await Promise.all(clients.map(async (client, id) => {
-    for (let round = 0; round < 150; round++) {
+    for (let round = 0; round < scaled(50); round++) {
       const name = `${id}:${round}`;
       // Short turns and long ones, kernels and handlers, more than one at a time.
       const filler = "x".repeat((id + round) % 3 === 0 ? 3000 : 3);

@@ -1,7 +1,7 @@
 /** Clients whose command waits: what it may do when it is served, and who knows of it. */
 import assert from "node:assert/strict";
 import { type TestClient, TestServer } from "./server_harness.ts";
-import { infoField, suite } from "../../suites/_engines.ts";
+import { engineSuite, infoField } from "../../suites/_engines.ts";
 import { encodeCommand, sleep, toPlain } from "../../_support/mod.ts";
 
 const SHOWN = /\+\S+ \[\S+ \S+\] (.*)\r\n/g;
@@ -18,6 +18,8 @@ async function waiter(
 }
 
 // ------------------------------------------------------------------- its time
+
+const suite = engineSuite("blocked clients are not served expired keys");
 
 for (
   const [command, push, key, reply] of [
