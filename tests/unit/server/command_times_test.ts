@@ -7,20 +7,21 @@ import { type TestClient, TestServer } from "../commands/server_harness.ts";
 const TURNS = 300;
 /** One in eight is timed: others are among so many. */
 const TRIES = 12;
+/** Steps of the clock, below and above the threshold of the slow log. */
+const FAST_MS = 0.001;
+const SLOW_MS = 20;
 
-/** Loops of a script that takes more than ten milliseconds. */
-const LONG = "30000000";
+/** Loops of a script that is not short. */
+const LONG = "1000000";
 
-/** A server whose clock is the machine's. */
+/** A server whose clock moves by `clock.stepMs` each time that it is read. */
 async function start() {
-  // On a busy machine a script would be suspended, and its reply would come late.
   const server = await TestServer.start({ "busy-reply-threshold": "0" });
+  const clock = { nowMs: server.nowMs, stepMs: FAST_MS };
   Object.defineProperty(server, "nowMs", {
-    get: () => performance.timeOrigin + performance.now(),
+    get: () => clock.nowMs += clock.stepMs,
   });
-  const client = server.connect();
-  await client.send("CONFIG SET slowlog-log-slower-than 10000");
-  return client;
+  return { server, clock, client: server.connect() };
 }
 
 /** Loads a script; its digest. */
@@ -34,6 +35,7 @@ async function load(client: TestClient, source: string): Promise<string> {
 /** The slow log after many short commands, and one now and then that takes long. */
 async function logOf(
   client: TestClient,
+  clock: { stepMs: number },
   short: string,
   long: string,
 ): Promise<string> {
@@ -41,17 +43,26 @@ async function logOf(
   await client.send("SLOWLOG RESET");
   for (let i = 0; i < TRIES; i++) {
     for (let i = 0; i < TRIES; i++) await client.send(short);
+    clock.stepMs = SLOW_MS;
     await client.send(long);
+    clock.stepMs = FAST_MS;
   }
-  // Others are there if the machine was busy.
   return await client.send("SLOWLOG GET -1");
 }
 
+Deno.test("a short script is not timed each time", async () => {
+  const { client, clock } = await start();
+  const call = `EVALSHA ${await load(client, "return 1")} 0`;
+  const log = await logOf(client, clock, `${call} usual`, `${call} late`);
+  assert(log.split("late").length - 1 < TRIES, log);
+});
+
 Deno.test("a script that has been short is in the slow log when it takes long for once", async () => {
-  const client = await start();
+  const { client, clock } = await start();
   const digest = await load(client, "for i=1,ARGV[1] do end return ARGV[2]");
   const log = await logOf(
     client,
+    clock,
     `EVALSHA ${digest} 0 1 1`,
     `EVALSHA ${digest} 0 ${LONG} 1`,
   );
@@ -59,12 +70,11 @@ Deno.test("a script that has been short is in the slow log when it takes long fo
 });
 
 Deno.test("a short script that calls a slow command for once is in the slow log", async () => {
-  const client = await start();
-  await client.send("EVAL for~i=1,300000~do~redis.call('SET',i,i)end 0"
-    .replaceAll("~", "\t"));
+  const { client, clock } = await start();
   const digest = await load(client, "return redis.call(ARGV[1],ARGV[2])");
   const log = await logOf(
     client,
+    clock,
     `EVALSHA ${digest} 0 STRLEN 1`,
     `EVALSHA ${digest} 0 KEYS nosuch`,
   );
@@ -73,16 +83,15 @@ Deno.test("a short script that calls a slow command for once is in the slow log"
 });
 
 Deno.test("a fast command that is told to do much is in the slow log", async () => {
-  const client = await start();
-  await client.send("CONFIG SET slowlog-log-slower-than 1000");
+  const { client, clock } = await start();
   await client.send(
-    "EVAL for~i=1,60000~do~redis.call('XADD','s','*','a','b')end 0"
+    "EVAL for~i=1,1000~do~redis.call('XADD','s','*','a','b')end 0"
       .replaceAll("~", "\t"),
   );
   await client.send("XGROUP CREATE s g 0");
-  await client.send("XREADGROUP GROUP g c COUNT 60000 STREAMS s >");
+  await client.send("XREADGROUP GROUP g c COUNT 1000 STREAMS s >");
   const claim = "XAUTOCLAIM s g c 99999999 0 JUSTID COUNT";
-  const log = await logOf(client, `${claim} 1`, `${claim} 60001`);
+  const log = await logOf(client, clock, `${claim} 1`, `${claim} 60001`);
   assert.equal(log.split("60001").length - 1, TRIES);
 });
 
@@ -91,20 +100,13 @@ async function logAfterSlowdown(
   prepare: (server: TestServer) => Promise<void>,
   requests: readonly string[],
 ): Promise<string> {
-  const server = await TestServer.start();
-  const client = server.connect();
-  const { nowMs } = server;
-  let aheadMs = 0;
-  let stepMs = 0.01;
-  Object.defineProperty(server, "nowMs", {
-    get: () => nowMs + (aheadMs += stepMs),
-  });
+  const { server, client, clock } = await start();
   for (let i = 0; i < TURNS; i++) {
     for (const request of requests) await client.send(request);
   }
   await prepare(server);
   await client.send("SLOWLOG RESET");
-  stepMs = 20;
+  clock.stepMs = SLOW_MS;
   for (let i = 0; i < TRIES; i++) {
     for (const request of requests) await client.send(request);
   }
