@@ -332,10 +332,12 @@ Deno.test("whatever commands meet corrupt keys, a replica has what its master ca
     });
     const replies = await pipeline(master, commands(1500));
     assert.ok(replies.some(isUnreadable));
+    // A key with a time to live of 1 ms must not expire between the two digests.
+    await world.run(1000);
     assert.equal(await master.call("WAIT", 1, 30_000), 1);
     const digests = names.map((name) => ["DEBUG", "DIGEST-VALUE", name]);
     const copies = await pipeline(replica, digests);
     for (const [i, digest] of (await pipeline(master, digests)).entries()) {
       if (!isUnreadable(digest)) assert.deepEqual(digest, copies[i], names[i]);
     }
-  }, 2));
+  }));

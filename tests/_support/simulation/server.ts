@@ -217,6 +217,9 @@ export class SimulatedServer implements Clock {
       exit: (code) => this.#exit(actor, code),
     });
     const server = new Server(this.#parts(config, core, actor, lifecycle));
+    // All servers of this process share the compiled JSON paths. Reading the clock
+    // only on a miss would make a world depend on the worlds before it.
+    server.json.work.timed = (action) => action();
     this.#world.onCreated(server);
     const problems = server.access.loadAtStart(this.#users);
     if (problems !== undefined) throw new Error(problems.join("\n"));

@@ -141,6 +141,8 @@ async function someHistory(seed: number): Promise<[number, string, string]> {
       const key = `key${world.random.integer(0, 20)}`;
       world.random.pick(clients).post("APPEND", key, count);
     }
+    await server.call("JSON.SET", "json", "$", "{}");
+    await server.call("JSON.GET", "json", "$.compiledOnce");
     await clients[0].call("PEXPIRE", "key1", 50);
     await world.run(100);
     await clients[1].call("BGSAVE");
