@@ -7,7 +7,6 @@
 import assert from "node:assert/strict";
 import { test } from "../_support/long_test.ts";
 import {
-  aikvBinary,
   type Argument,
   isErrorValue,
   printableBytes,
@@ -75,12 +74,12 @@ async function subscribe(
 
 for (const [what, fill] of Object.entries(FILLS)) {
   test(`${what} are refused before V8's heap is full`, async () => {
-    Deno.env.set(
-      "AIKV_V8_FLAGS",
-      `--min-semi-space-size=16,--max-old-space-size=${HEAP_MEBIBYTES}`,
-    );
-    await using server = await startServer({ binary: aikvBinary() });
-    Deno.env.delete("AIKV_V8_FLAGS");
+    await using server = await startServer({
+      environment: {
+        AIKV_V8_FLAGS:
+          `--min-semi-space-size=16,--max-old-space-size=${HEAP_MEBIBYTES}`,
+      },
+    });
     let refusal: string | undefined;
     {
       using client = await server.connect({ timeoutMs: 60_000 });

@@ -4,7 +4,7 @@
  */
 
 import { searchModule } from "../../_support/search_core.ts";
-import { fromBytes } from "../../../src/base/byte_string.ts";
+import { fromBytes, toBytes } from "../../../src/base/byte_string.ts";
 import type { Files } from "../../../src/base/interfaces.ts";
 import { Config } from "../../../src/config/mod.ts";
 import { Core } from "../../../src/core/mod.ts";
@@ -123,7 +123,7 @@ export class TestClient {
   }
 
   async sendRaw(text: string): Promise<string> {
-    this.stream.push(Uint8Array.from(text, (char) => char.charCodeAt(0)));
+    this.stream.push(toBytes(text));
     return await this.receive();
   }
 

@@ -1,46 +1,21 @@
 /** Few bytes of a request that would take hours or more memory than there is: an error, and the document stays as it was. */
 
 import assert from "node:assert/strict";
-import type { PlainValue } from "../../../_support/mod.ts";
 import { TypeServer } from "../_type_server.ts";
+import { list, NO_MEMORY, testBudgets } from "./_budgets.ts";
 import { testEachCache } from "./_cache_sizes.ts";
-
-const TOO_LONG = "(error) ERR path is too expensive to evaluate";
-const NO_MEMORY =
-  "(error) OOM command not allowed when used memory > 'maxmemory'.";
 
 /** Bytes that all trees take. */
 const bytesOf = ({ server }: TypeServer) => server.core.x.jsonTreeBytes();
-const nested = (levels: number) => "[".repeat(levels) + "]".repeat(levels);
-const list = (element: string, count: number) =>
-  `[${new Array(count).fill(element).join(",")}]`;
 
-testEachCache(
-  "a path whose unions or descents multiply ends in an error",
-  async (cache) => {
-    const server = await TypeServer.start(cache);
-    await server.call("JSON.SET", "j", "$", nested(100));
-    for (
-      const path of [
-        `$${"[0,0]".repeat(25)}`,
-        `$${"..*".repeat(60)}`,
-        `$[?count(@${"[0,0]".repeat(40)})==1]`,
-        `$[?value(@${"..*".repeat(60)}.a)==1]`,
-      ]
-    ) {
-      assert.equal(await server.call("JSON.GET", "j", path), TOO_LONG, path);
-    }
-    const doubled = `$${"[0,0]".repeat(25)}`;
-    assert.equal(await server.call("JSON.DEL", "j", doubled), TOO_LONG);
-    assert.equal(await server.call("JSON.GET", "j"), nested(100));
-    // One place is enough to know that there are any.
-    const many = `$[?@${"[0,0]".repeat(60)}]`;
-    assert.equal(
-      await server.call("JSON.GET", "j", many),
-      nested(100),
-    );
-  },
-);
+// json_real_budgets_test.ts runs these with the real limits.
+testBudgets(async (cache) => {
+  const test = await TypeServer.start(cache);
+  const { work } = test.server.json;
+  const begin = work.begin.bind(work);
+  work.begin = (isReplay, bytesMax) => begin(isReplay, bytesMax, 2 ** 16);
+  return test;
+}, 4000);
 
 testEachCache(
   "a regular expression takes time that is linear in the text",
@@ -113,36 +88,6 @@ testEachCache(
       ["JSON.ARRINSERT", "j", "$[*]", "0", big],
     );
     assert.equal(await server.call("JSON.SET", "j", "$[:100]", "[1]"), "OK");
-  },
-);
-
-testEachCache(
-  "a large value that a path names thousands of times is not replied as often",
-  async (cache) => {
-    const server = await TypeServer.start(cache);
-    await server.call("JSON.SET", "n", "$", `[${list("1", 1_000_000)}]`);
-    await server.call("JSON.SET", "s", "$", `["${"x".repeat(10_000_000)}"]`);
-    const path = `$[${new Array(5000).fill(0).join(",")}]`;
-    const isRefused = (said: PlainValue, command: string) =>
-      assert.ok(said === TOO_LONG || said === NO_MEMORY, `${command}: ${said}`);
-    for (const key of ["n", "s"]) {
-      for (
-        const command of ["GET", "RESP", "DEBUG MEMORY", "STRLEN", "ARRINDEX"]
-      ) {
-        if (key === "n" && command === "STRLEN") continue;
-        if (key === "s" && command === "ARRINDEX") continue;
-        const words = `JSON.${command} ${key} ${path}`.split(" ");
-        if (command === "ARRINDEX") words.push("7");
-        isRefused(await server.call(...words), `${command} ${key}`);
-      }
-    }
-    const keys = new Array(5000).fill("n");
-    isRefused(await server.call("JSON.MGET", ...keys, "$"), "MGET");
-    isRefused(await server.call("JSON.ARRPOP", "n", path, "0"), "ARRPOP");
-    assert.deepEqual(await server.call("JSON.ARRLEN", "n", "$[0]"), [
-      1_000_000,
-    ]);
-    assert.equal(await server.call("PING"), "PONG");
   },
 );
 
