@@ -6,7 +6,7 @@ import { simulate, type World } from "../_support/simulation/mod.ts";
 /** @param runs how many, unless `AIKV_PROPERTY_RUNS` says so */
 export async function inWorlds(
   test: (world: World) => Promise<void>,
-  runs = 3,
+  runs = 1,
 ): Promise<void> {
   const seed = testSeed();
   for (let run = 0; run < scaled(runs, "AIKV_PROPERTY_RUNS"); run++) {

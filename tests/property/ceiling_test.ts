@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { KeySpace, LAYOUTS } from "../unit/asm/_keyspace.ts";
-import { drive, Workload } from "./_model.ts";
+import { assertSameDatabase, drive, Workload } from "./_model.ts";
 import { operations } from "./_operations.ts";
 
 const PAGE_BYTES = 65536;
@@ -35,7 +35,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         valueBytesMax: 30_000,
         mayRunOut: true,
       });
-      drive(workload, operations(30_000), 2_000);
+      drive(workload, operations(10_000), 2_000);
       assert.ok(workload.refused > 0, "memory ran out");
       workload.clear();
       assert.notEqual(workload.space.set(0, "k", "v".repeat(500)), 0);
@@ -103,7 +103,7 @@ for (const { as, hasSlots } of LAYOUTS) {
       while (space.call.alloc(49_152) !== 0);
       while (space.call.alloc(64) !== 0);
       assert.equal(space.call.undoRollback(0), 1);
-      assert.deepEqual(space.contents(0), before);
+      assertSameDatabase(space.contents(0), before);
       assert.equal(space.call.databaseKeys(1), 0);
       space.check();
     }

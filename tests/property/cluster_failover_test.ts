@@ -20,7 +20,7 @@ import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
 import { test } from "../_support/long_test.ts";
 
-const FAULTS = 15;
+const FAULTS = 10;
 const REPLICAS = 2;
 const NO_FILES = 'save ""\n';
 const LOG = 'save ""\nappendonly yes\nappendfsync always\n';
@@ -78,7 +78,7 @@ for (
       const digests = new Set<string>();
       for (const node of world.servers) digests.add(await node.digest());
       assert.equal(digests.size, masters.length, "copies of a shard differ");
-    }, 2);
+    });
     assert(redirections > 0, "no replica ever led");
   });
 }

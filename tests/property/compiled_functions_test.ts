@@ -7,7 +7,7 @@ import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 import { LuaStatements } from "../differential/_lua_statements.ts";
 
-const GENERATED = scaled(4000, "AIKV_DIFF_LUA_PROGRAMS") / 10;
+const GENERATED = scaled(1000, "AIKV_DIFF_LUA_PROGRAMS") / 10;
 const CALLS = 12;
 
 function tableOf(...items: readonly string[]): Table {

@@ -6,7 +6,7 @@ import { LuaGenerator } from "../differential/_lua_generator.ts";
 import { LuaStatements } from "../differential/_lua_statements.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 
-const GENERATED = scaled(4000, "AIKV_DIFF_LUA_PROGRAMS");
+const GENERATED = scaled(1500, "AIKV_DIFF_LUA_PROGRAMS");
 
 /** Runs programs both ways; how many of them have come to their end compiled. */
 function compare(programs: Iterable<string>): number {

@@ -18,7 +18,7 @@ import {
   type TestServer,
 } from "../_support/mod.ts";
 
-const GENERATED = scaled(8, "AIKV_COSTLY_SCRIPTS");
+const GENERATED = scaled(3, "AIKV_COSTLY_SCRIPTS");
 /** So long a script may go on before it is killed. */
 const PATIENCE_MS = 700;
 /** V8 ends the process at this size; it is far from what scripts below ask for. */

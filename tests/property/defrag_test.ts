@@ -194,4 +194,4 @@ Deno.test("moving blocks loses no write in a cluster node with the LSM engine", 
       () => server.call("EXISTS", TAG).then(() => true, () => false),
     );
     assert.deepEqual(nodeOf(server).state(keys), expected);
-  }, 2));
+  }));

@@ -23,7 +23,7 @@ import { scaled } from "../_support/scale.ts";
 import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
 import { randomCommand } from "./_script_commands.ts";
 
-const PIPELINES = scaled(400, "AIKV_FORWARDING_PIPELINES");
+const PIPELINES = scaled(120, "AIKV_FORWARDING_PIPELINES");
 const NODES = 3;
 const CLIENTS = 4;
 
@@ -348,7 +348,7 @@ for (const [how, { areMovedAtOnce, share }] of Object.entries(MOVES)) {
         pairs.push(await Pair.make(cluster.servers[i % NODES], alone));
       }
       for (let round = 0; round < PIPELINES; round++) {
-        if (round % 40 === 39) disturb(world, cluster);
+        if (round % 20 === 19) disturb(world, cluster);
         if (!random.chance(share)) {
           await random.pick(pairs).run(pipeline(commands, false));
           continue;

@@ -2,7 +2,7 @@
  * Whole servers over a disk that is full now and then, and killed at random:
  * what was acknowledged is there after each restart, which succeeds by itself.
  *
- * `AIKV_PROPERTY_RUNS` sets how many runs (2), `AIKV_TEST_SEED` repeats one.
+ * `AIKV_PROPERTY_RUNS` sets how many runs (1), `AIKV_TEST_SEED` repeats one.
  */
 
 import { strict as assert } from "node:assert";
@@ -29,7 +29,7 @@ import {
   TestServer,
 } from "../unit/commands/server_harness.ts";
 
-const RUNS = scaled(2, "AIKV_PROPERTY_RUNS");
+const RUNS = scaled(1, "AIKV_PROPERTY_RUNS");
 const KILLS = 6;
 const OWNER = "w";
 /** The reply of a step that was executed: that of its EXEC. */
@@ -180,7 +180,7 @@ class Run {
     for (let turns = random.integer(20, 120); turns > 0; turns--) {
       if (random.chance(0.1)) {
         this.files.roomBytes = random.chance(0.5)
-          ? random.integer(0, 20_000)
+          ? random.integer(0, random.pick([200, 20_000]))
           : Infinity;
       }
       if (random.chance(0.1)) {

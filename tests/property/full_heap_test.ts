@@ -21,8 +21,10 @@ const HEAP_MIB = 16;
 const LOGGING = "appendonly yes\nauto-aof-rewrite-percentage 0\nsave ''\n";
 /** Of the hash tag that all keys have. */
 const SLOT = 3300;
-/** The character that a reply has for each byte. */
-const CHARACTERS = bytesToLatin1(Uint8Array.from({ length: 256 }, (_, i) => i));
+/** The byte that each character of a reply stands for. */
+const BYTES = new Map(
+  Array.from({ length: 256 }, (_, i) => [bytesToLatin1(Uint8Array.of(i)), i]),
+);
 const CALL = "return redis.call(unpack(ARGV))";
 
 /** A deterministic write of some type that adds up to about 100 kB. */
@@ -83,7 +85,7 @@ async function writeSomehow(random, client, oracle, serial: number) {
   } else if (way === "restore") {
     const payload = await oracle.call("DUMP", `{b}z${random.integer(0, 20)}`);
     if (payload === null) return { written: [], refused: 0 };
-    const bytes = Uint8Array.from(payload, (one) => CHARACTERS.indexOf(one));
+    const bytes = Uint8Array.from(payload, (one) => BYTES.get(one));
     writes[0] = ["RESTORE", `{b}d${serial}`, 0, bytes];
     replies = [await send(...writes[0])];
   } else {

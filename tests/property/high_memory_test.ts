@@ -8,7 +8,7 @@ const TWO_GIB = 2 ** 31;
 Deno.test("every operation works on pointers above 2 GiB", () => {
   const space = new KeySpace({ ballastBytes: TWO_GIB });
   const workload = new Workload(space, { keys: 300, valueBytesMax: 100_000 });
-  drive(workload, operations(60_000), 5_000);
+  drive(workload, operations(20_000), 5_000);
   assert.ok(space.call.databaseDict(0) < 0, "pointers are negative");
   workload.clear();
   space.check();

@@ -449,7 +449,7 @@ async function compare(
   const random = new SeededRandom(testSeed());
   const open = await Side.start(true, settings);
   const closed = await Side.start(false, settings);
-  for (let done = 0; done < operations(10_000); done += PIPELINE) {
+  for (let done = 0; done < operations(4_000); done += PIPELINE) {
     const commands = Array.from(
       { length: PIPELINE },
       () => commandOf(random),

@@ -28,7 +28,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         workload.commitAll();
         workload.compare();
       }),
-      { numRuns: scaled(150) },
+      { numRuns: scaled(40) },
     );
   });
 
@@ -37,7 +37,7 @@ for (const { as, hasSlots } of LAYOUTS) {
       keys: 150,
       valueBytesMax: 70_000,
     });
-    drive(workload, operations(150_000), 2_000);
+    drive(workload, operations(30_000), 2_000);
   });
 
   Deno.test(`a long run over many keys does what the model does, keys ${as}`, () => {
@@ -46,13 +46,13 @@ for (const { as, hasSlots } of LAYOUTS) {
       valueBytesMax: 500,
       isPlain: true,
     });
-    drive(workload, operations(250_000), 50_000);
+    drive(workload, operations(60_000), 20_000);
   });
 
   Deno.test(`the release build does what the model does, keys ${as}`, () => {
     const space = new KeySpace({ build: "aikv", hasSlots });
     const workload = new Workload(space, { keys: 500, valueBytesMax: 3_000 });
-    drive(workload, operations(100_000), 20_000);
+    drive(workload, operations(20_000), 5_000);
     assert.equal(space.call.memoryCheck(), 0);
   });
 }

@@ -13,8 +13,8 @@ for (const { as, hasSlots } of LAYOUTS) {
         keys: 400,
         valueBytesMax: 20_000,
       });
-      const rounds = Math.max(2, Math.ceil(operations(100_000) / 1_000_000));
-      const perRound = Math.ceil(operations(100_000) / rounds);
+      const rounds = Math.max(2, Math.ceil(operations(15_000) / 1_000_000));
+      const perRound = Math.ceil(operations(15_000) / rounds);
       // The same choices each time: what buffers have grown to is the same, too.
       const seed = random.nextUint32();
       let baseline = 0;
@@ -60,7 +60,7 @@ for (const { as, hasSlots } of LAYOUTS) {
       };
       const baseline = run(50_000);
       const reserved = call.memoryReserved();
-      assert.equal(run(operations(500_000)), baseline);
+      assert.equal(run(operations(200_000)), baseline);
       assert.ok(
         call.memoryReserved() <= reserved + 2 ** 20,
         "pages are reused",

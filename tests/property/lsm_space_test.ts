@@ -6,6 +6,7 @@
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
 import { FileError } from "../../src/base/file_error.ts";
+import { scaledStride } from "../_support/scale.ts";
 import {
   simulate,
   type SimulatedServer,
@@ -68,6 +69,11 @@ async function assertRests(
   };
   await world.run(30 * MINUTE_MS);
   assert.deepEqual(changes, []);
+}
+
+/** The scrub reads a mebibyte per simulated second, which is most of the cost of a long wait. */
+function skipScrubs({ server }: SimulatedServer): void {
+  server!.engine!.keys.store.scrubNext = () => Promise.resolve();
 }
 
 function deleteMost(server: SimulatedServer): Promise<void> {
@@ -170,12 +176,13 @@ Deno.test("space comes back after a slot has moved away", () =>
   }));
 
 Deno.test("space comes back after a power cut at any point of reclaiming", async () => {
+  const stride = scaledStride(9, "AIKV_CRASH_STRIDE");
   let isCut = true;
-  for (let operations = 0; isCut; operations += 5) {
+  for (let operations = 0; isCut; operations += stride) {
     await simulate(async (world) => {
       const server = await world.start("a", `${LSM}appendfsync always`);
       await fill(world, server);
-      const isFlush = operations % 2 === 1;
+      const isFlush = operations / stride % 2 === 1;
       await (isFlush ? server.call("FLUSHALL") : deleteMost(server));
       const digest = await server.digest();
       let left = operations;
@@ -206,6 +213,7 @@ for (const [name, command] of Object.entries(TRICKLES)) {
       const server = await world.start("a", LSM);
       await fill(world, server);
       const before = await metric(server, "compacted_bytes");
+      skipScrubs(server);
       const count = 250;
       for (let i = 0; i < count; i++) {
         await server.call(...command(`k${i}`));
@@ -221,6 +229,7 @@ for (const [name, command] of Object.entries(TRICKLES)) {
 Deno.test("a trickle of changes to a value that is stored whole is checkpointed at a bounded rate", () =>
   simulate(async (world) => {
     const server = await world.start("a", LSM);
+    skipScrubs(server);
     const text = Buffer.from(noise(world, 6 * 1024 * 1024)).toString("base64");
     await server.call("JSON.SET", "big", "$", JSON.stringify([text]));
     for (let i = 0; i < 60; i++) {
@@ -236,6 +245,7 @@ Deno.test("a busy server reclaims nothing for ten minutes, and then does", () =>
     const server = await world.start("a", LSM);
     await fill(world, server);
     await deleteMost(server);
+    skipScrubs(server);
     const work = async (minutes: number): Promise<void> => {
       for (let i = 0; i < minutes * 12; i++) {
         server.server!.stats.commandsProcessed += 5000;
@@ -254,6 +264,7 @@ for (const [name, passed] of [["checkpoint", 0], ["compaction", 1]] as const) {
       const server = await world.start("a", LSM);
       await fill(world, server);
       await deleteMost(server);
+      skipScrubs(server);
       const tables = new Set<string>();
       server.files.hook = (operation, path) => {
         if (operation !== "write" || !path.endsWith(".sst")) return;

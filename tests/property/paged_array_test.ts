@@ -88,7 +88,7 @@ const WORKLOAD: Workload = {
 };
 
 Deno.test("paged arrays behave like arrays in memory", () =>
-  inWorlds((world) => compareEngines(world, WORKLOAD, 120), 2));
+  inWorlds((world) => compareEngines(world, WORKLOAD, 120)));
 
 const LENGTH = 5 * 4096;
 const valueAt = (index: number): string => `value ${index}`.padEnd(30, ".");

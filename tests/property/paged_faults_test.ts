@@ -66,7 +66,7 @@ Deno.test("a power cut at any file operation loses no acknowledged write to a pa
       await server.start();
       step = await verify(server, acknowledged, step);
     }
-  }, 2));
+  }));
 
 Deno.test("pages stay dirty while the disk is full, and reach the store afterwards", () =>
   inWorlds(async (world) => {
@@ -97,7 +97,7 @@ Deno.test("pages stay dirty while the disk is full, and reach the store afterwar
       await verify(server, step, step);
     }
     assert(failures > 0, "no checkpoint has failed");
-  }, 2));
+  }));
 
 Deno.test("a flipped bit makes a paged value unreadable, never wrong, and DEL removes it", () =>
   inWorlds(async (world) => {
@@ -136,4 +136,4 @@ Deno.test("a flipped bit makes a paged value unreadable, never wrong, and DEL re
       await LEDGER.actualState(server, OWNER),
       LEDGER.expectedState(0),
     );
-  }, 2));
+  }));

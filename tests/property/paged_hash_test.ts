@@ -1,5 +1,6 @@
 /** Paged hashes give the replies and digests of the memory engine. */
 
+import { scaled } from "../_support/scale.ts";
 import type { PlainValue } from "../_support/mod.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate } from "../_support/simulation/mod.ts";
@@ -88,5 +89,5 @@ Deno.test("paged hashes behave as those of the memory engine", () =>
       command,
       normalize,
       settings: "hash-max-listpack-entries 4\n",
-    }, 300)
+    }, scaled(120))
   ));

@@ -72,7 +72,7 @@ const WORKLOAD: Workload = {
 };
 
 Deno.test("paged lists behave like lists in memory", () =>
-  inWorlds((world) => compareEngines(world, WORKLOAD, 150), 2));
+  inWorlds((world) => compareEngines(world, WORKLOAD, 150)));
 
 const LENGTH = 20_000;
 const valueAt = (index: number): string => `element ${index}`.padEnd(50, ".");

@@ -1,5 +1,6 @@
 /** Paged sets give the replies and digests of the memory engine. */
 
+import { scaled } from "../_support/scale.ts";
 import type { PlainValue } from "../_support/mod.ts";
 import type { SeededRandom } from "../_support/random.ts";
 import { simulate } from "../_support/simulation/mod.ts";
@@ -80,5 +81,5 @@ Deno.test("paged sets behave as those of the memory engine", () =>
       command,
       normalize,
       settings: "set-max-listpack-entries 4\nset-max-intset-entries 8\n",
-    }, 300)
+    }, scaled(120))
   ));

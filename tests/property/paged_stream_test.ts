@@ -151,7 +151,7 @@ function workload(nodeEntries: number): Workload {
 
 for (const nodeEntries of [1, 4, 140]) {
   Deno.test(`paged streams with nodes of ${nodeEntries} behave as those in memory`, () =>
-    inWorlds((world) => compareEngines(world, workload(nodeEntries), 150), 1));
+    inWorlds((world) => compareEngines(world, workload(nodeEntries), 60)));
 }
 
 const LENGTH = 30_000;

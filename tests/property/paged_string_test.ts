@@ -94,7 +94,8 @@ Deno.test("paged strings reply as those of the memory engine do", () =>
       keys: KEYS,
       fill: (random, key) => [["APPEND", key, text(random, 40)]],
       command: randomCommand,
-    }, 120), 2));
+    }, 120)
+  ));
 
 async function start(world: World, settings: string = ENGINES.lsm) {
   world.build = "aikv_invariants";

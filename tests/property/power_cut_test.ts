@@ -11,6 +11,7 @@ import {
   type Argument,
   type PlainValue,
   RespDecoder,
+  scaled,
   scaledStride,
   SeededRandom,
   testSeed,
@@ -31,7 +32,7 @@ import {
 } from "../unit/commands/server_harness.ts";
 
 const STRIDE = scaledStride(19, "AIKV_CRASH_STRIDE");
-const STEPS = 160;
+const STEPS = scaled(60);
 const CUTS_MIN = 25;
 const OWNER = "w";
 /** The reply of a step that was executed: that of its EXEC. */

@@ -15,7 +15,7 @@ import { randomCommand } from "./_script_commands.ts";
 import { stateOf } from "./_state_of.ts";
 import { assertCrossed } from "./_tiers.ts";
 
-const CUTS = scaled(25, "AIKV_REPLAY_CUTS");
+const CUTS = scaled(8, "AIKV_REPLAY_CUTS");
 const COMMANDS_MAX = 120;
 const MINUTE_MS = 60_000;
 

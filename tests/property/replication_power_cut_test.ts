@@ -53,7 +53,7 @@ for (const [way, settings] of Object.entries(WAYS_TO_KEEP)) {
         await group.assertAgreement(master);
       }
       resumed += group.resumedFromDisk;
-    });
+    }, 3);
     assert.ok(resumed > 0, "nobody has ever gone on from its disk");
   });
 }

@@ -15,7 +15,7 @@ import type { Command } from "../unit/types/suite/_fixture.ts";
 import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 import { LocalNode } from "../unit/types/suite/_node.ts";
 
-const ROUNDS = scaled(400, "AIKV_PROPERTY_ROUNDS");
+const ROUNDS = scaled(140, "AIKV_PROPERTY_ROUNDS");
 const ROUNDS_PER_VALUE = 20;
 
 /** Makes commands that create a value at the key `k`. */

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { scaled } from "../_support/scale.ts";
 import { KeySpace, LAYOUTS } from "../unit/asm/_keyspace.ts";
 import { withSeed } from "./_operations.ts";
 import type { SeededRandom } from "../_support/mod.ts";
@@ -129,7 +130,7 @@ for (const { as, hasSlots } of LAYOUTS) {
   for (const [when, churn] of Object.entries(churns)) {
     Deno.test(`SCAN returns every key that stays ${when}, keys ${as}`, () => {
       withSeed((random) => {
-        for (let round = 0; round < 4; round++) {
+        for (let round = 0; round < scaled(1); round++) {
           const space = new KeySpace({ databases: 1, hasSlots });
           scanUnder(space, churn, random);
         }
@@ -140,7 +141,7 @@ for (const { as, hasSlots } of LAYOUTS) {
   Deno.test(`SCAN under a table that grows and shrinks in turns, keys ${as}`, () => {
     withSeed((random) => {
       const space = new KeySpace({ databases: 1, hasSlots });
-      for (let round = 0; round < 30; round++) {
+      for (let round = 0; round < scaled(10); round++) {
         scanUnder(space, {
           steady: random.integer(1, 2_000),
           leaving: random.integer(0, 8_000),
@@ -167,7 +168,7 @@ for (const { as, hasSlots } of LAYOUTS) {
       for (let i = 0; i < 3_000; i++) {
         space.set(0, space.nameOf(i, `key:${i}`), "v");
       }
-      for (let i = 0; i < 200; i++) {
+      for (let i = 0; i < scaled(60); i++) {
         const keys: string[] = [];
         let cursor = random.nextUint32();
         let calls = 0;

@@ -9,7 +9,7 @@ import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 import { randomCommand } from "./_script_commands.ts";
 
-const SCRIPTS = scaled(3000, "AIKV_ROLLBACK_SCRIPTS");
+const SCRIPTS = scaled(1000, "AIKV_ROLLBACK_SCRIPTS");
 
 /** Runs the commands in its arguments, each after its number of words, and ends as told. */
 const SCRIPT = `

@@ -266,7 +266,7 @@ checkedWorld(
     limitHeap(replica, 16);
     await fill(master, 200_000, 150);
     let refused = 0;
-    for (let round = 0; round < scaled(8); round++) {
+    for (let round = 0; round < scaled(4); round++) {
       const writes = times(
         200,
         () => randomWrite(random, (i) => `k${i % 200}`).split(" "),

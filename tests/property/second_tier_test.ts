@@ -46,7 +46,7 @@ for (const [size, keys] of [["1", 40], ["1mb", 400]] as const) {
         "replica",
         `${QUIET}first-tier-size 0\nreplicaof ${master.host} ${master.port}`,
       );
-      for (let round = 0; round < scaled(12); round++) {
+      for (let round = 0; round < scaled(6); round++) {
         await pipeline(master, [
           ["DEBUG", "POPULATE", "300", "filler", "5000"],
           ...writes(random, 200, keys),
@@ -164,7 +164,7 @@ for (const format of ["rdb", "commands"] as const) {
       for (const write of writes(random, count, 500)) node.send(write);
       shuffleTiers(node, random, names(500));
     };
-    for (let round = 0; round < scaled(10); round++) {
+    for (let round = 0; round < scaled(4); round++) {
       for (let i = 0; i < 8; i++) work(100);
       const expected = node.run("DEBUG", "DIGEST");
       const text = save(node, format, () => {

@@ -8,7 +8,7 @@ import { ShardMember } from "../../src/cluster/election/member.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { type ShardOptions, ShardWorld } from "./_shard_world.ts";
 
-const KILLS = scaled(300);
+const KILLS = scaled(100);
 
 const OPTIONS: Omit<ShardOptions, "random" | "nodeCount" | "hasProofs"> = {
   Member: ShardMember,

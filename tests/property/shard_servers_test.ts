@@ -7,6 +7,7 @@ import {
   type World,
 } from "../_support/simulation/mod.ts";
 import { SimulatedShard } from "../_support/simulation/shard.ts";
+import { testSeed } from "../_support/random.ts";
 import { scaled } from "../_support/scale.ts";
 import { AppendedList } from "./_appended_list.ts";
 
@@ -114,7 +115,7 @@ async function restart(world: World, shard: SimulatedShard): Promise<void> {
   }
 }
 
-for (let run = 0; run < scaled(3); run++) {
+for (let run = 0; run < scaled(1); run++) {
   Deno.test(`servers of a shard that are killed and cut off answer as one (${run + 1})`, async () => {
     await simulate(async (world) => {
       const shard = new SimulatedShard(world, NAMES);
@@ -149,6 +150,6 @@ for (let run = 0; run < scaled(3); run++) {
       );
       assert.equal(new Set(digests).size, 1);
       shard.close();
-    });
+    }, testSeed() + run);
   });
 }

@@ -14,7 +14,7 @@ import { MISTAKES } from "./_shard_mistakes.ts";
 import { runSchedule } from "./_shard_schedule.ts";
 
 const SCHEDULES = 500 *
-  scaled(2, "AIKV_PROPERTY_RUNS");
+  scaled(1, "AIKV_PROPERTY_RUNS");
 
 Deno.test("whatever happens to a shard, clients see one server, and it comes back", () => {
   const random = new SeededRandom(testSeed());

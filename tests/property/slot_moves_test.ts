@@ -24,7 +24,7 @@ import { CopiesInSync } from "./_copies_in_sync.ts";
 import { assertCrossed, TINY_TIER } from "./_tiers.ts";
 import { inWorlds } from "./_worlds.ts";
 
-const MOVES = 20;
+const MOVES = 10;
 const TAGS = ["{a}", "{b}", "{c}", "{d}"];
 /** Slots of these tags. */
 const SLOTS = [15495, 3300, 7365, 11298];

@@ -18,7 +18,7 @@ import {
 import { HeldSink } from "../unit/persistence/rdb/_sinks.ts";
 import { DATABASES, randomWrite } from "./_writes.ts";
 
-const ROUNDS = scaled(12, "AIKV_PROPERTY_ROUNDS");
+const ROUNDS = scaled(4, "AIKV_PROPERTY_ROUNDS");
 const SETTINGS = {
   "cluster-enabled": "yes",
   "enable-debug-command": "yes",

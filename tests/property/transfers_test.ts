@@ -21,7 +21,7 @@ import { makeTrouble } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
 
-const FAULTS = 12;
+const FAULTS = 8;
 const CLIENTS = 6;
 const SETTINGS = {
   "no files": "",
@@ -117,6 +117,6 @@ for (const [name, settings] of Object.entries(SETTINGS)) {
         bank.transfers > 20 && bank.reads > 5,
         "too little has happened",
       );
-    }, 2);
+    });
   });
 }

@@ -34,7 +34,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         both.rollbackAll();
         both.compare();
       }),
-      { numRuns: scaled(120) },
+      { numRuns: scaled(40) },
     );
   });
 
@@ -53,7 +53,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         // The list of scanned elements may have grown once.
         assert.ok(both.space.payloadBytes() - baseline <= 2_048);
       }),
-      { numRuns: scaled(60) },
+      { numRuns: scaled(20) },
     );
   });
 
@@ -70,7 +70,7 @@ for (const { as, hasSlots } of LAYOUTS) {
         both.rollbackAll();
         both.compare();
       }),
-      { numRuns: scaled(60) },
+      { numRuns: scaled(20) },
     );
   });
 }

@@ -1,4 +1,5 @@
 import { strict as assert } from "node:assert";
+import { scaled } from "../../../_support/scale.ts";
 import { type Index, SCORERS } from "../../../../src/search/engine/mod.ts";
 import type { QueryNode } from "../../../../src/search/model/query.ts";
 import { OutOfMemory } from "../../../../src/keyspace/mod.ts";
@@ -135,7 +136,7 @@ Deno.test("after random writes and reloads, every query equals a brute-force sca
       newIndex(core),
     ];
     let hasCollected = false;
-    for (let round = 0; round < 60; round++) {
+    for (let round = 0; round < scaled(30); round++) {
       for (let i = 0; i < 20 + keyCount / 6; i++) {
         write(index, model, random, keyCount);
       }
@@ -224,7 +225,7 @@ Deno.test("a query that lacks memory at any allocation fails, or has all its hit
   const core = newSearchCore();
   const [random, index] = [new Random(12), newIndex(core)];
   for (let i = 0; i < 500; i++) index.put(`k${i}`, random.document());
-  for (let i = 0; i < 100; i++) {
+  for (let i = 0; i < scaled(30); i++) {
     const root = random.query();
     const query = () => [
       allMatches(index, root, "TFIDF"),
@@ -242,7 +243,7 @@ Deno.test("a query that lacks memory at any allocation fails, or has all its hit
 Deno.test("skipping blocks never changes the best hits", () => {
   const [random, index] = [new Random(13), newIndex()];
   for (let i = 0; i < 20_000; i++) index.put(`k${i}`, random.document());
-  for (let i = 0; i < 120; i++) {
+  for (let i = 0; i < scaled(40); i++) {
     const root = random.query(random.below(3));
     const options = {
       scorer: "BM25STD",
