@@ -1,6 +1,7 @@
 /** Requests that use up the budget of a command, in steps or in memory. */
 
 import assert from "node:assert/strict";
+import { JSON_REPLY_BYTES_MAX } from "../../../../src/base/limits.ts";
 import type { PlainValue } from "../../../_support/mod.ts";
 import type { TypeServer } from "../_type_server.ts";
 import { testEachCache } from "./_cache_sizes.ts";
@@ -73,8 +74,11 @@ export function testBudgets(
           isRefused(await server.call(...words), `${command} ${key}`);
         }
       }
+      // Only the fixed limit of a reply stops JSON.MGET.
       const keys = new Array(5000).fill("n");
-      isRefused(await server.call("JSON.MGET", ...keys, "$"), "MGET");
+      if (keys.length * elements > JSON_REPLY_BYTES_MAX) {
+        isRefused(await server.call("JSON.MGET", ...keys, "$"), "MGET");
+      }
       isRefused(await server.call("JSON.ARRPOP", "n", path, "0"), "ARRPOP");
       assert.deepEqual(await server.call("JSON.ARRLEN", "n", "$[0]"), [
         elements,
