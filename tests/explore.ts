@@ -19,8 +19,6 @@ const LONGER: Readonly<Record<string, string>> = {
   AIKV_DIFF_LUA_PROGRAMS: "20000",
   AIKV_DIFF_SEQUENCES: "200",
   AIKV_DIFF_ROUNDS: "30",
-  // Clocks are read twice, and now and then a second lies between.
-  AIKV_DIFF_ONCE: "3",
   AIKV_PROPERTY_RUNS: "30",
   AIKV_ROLLBACK_SCRIPTS: "20000",
   AIKV_CRASH_ROUNDS: "10",

@@ -13,8 +13,6 @@ function soakEnvironment(): Record<string, string> {
   const defaults = {
     AIKV_TEST_SEED: String(crypto.getRandomValues(new Uint32Array(1))[0]),
     AIKV_TEST_SCALE: SOAK_SCALE,
-    // The two servers read their clocks in turn, and now and then a second ends between.
-    AIKV_DIFF_ONCE: "3",
   };
   return Object.fromEntries(
     Object.entries(defaults).map((

@@ -126,13 +126,20 @@ export const NOT_QUICK: readonly string[] = [
 ];
 
 /** The files that CI leaves to the soak tier, with the reason. */
-export const SOAK: Readonly<Record<string, string>> = {};
+export const SOAK: Readonly<Record<string, string>> = {
+  "e2e/full_heap": "fills real heaps of 4 GiB",
+  "e2e/json_memory": "fills V8's heap with documents of a million elements",
+  "property/small_heap": "fills a real heap of V8 eight times",
+  "unit/types/json/json_real_budgets":
+    "uses up the real step budget, and builds a reply of 1 GiB",
+};
 
 /** Files that run in groups, each in one process. */
 export const SHARED: readonly string[] = [
   "unit/",
   "property/",
   "regress/",
+  "differential/",
   "_support/",
 ];
 
