@@ -1,7 +1,6 @@
 /** Real processes at the real limit of the heap, without a second tier. Each takes up to 4 GiB of memory. */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import { sleep, spawnServer, startServer } from "../_support/server.ts";
 import { bytesToLatin1 } from "../_support/resp_value.ts";
 import { encodeCommands } from "../_support/resp_client.ts";
@@ -11,7 +10,9 @@ const ONE_TIER = ["--second-tier-size", "0"];
 const BYTES_NEEDED = 6 * 1024 ** 3;
 
 function largeTest(name: string, run: () => Promise<void>) {
-  if (Deno.systemMemoryInfo().available >= BYTES_NEEDED) return test(name, run);
+  if (Deno.systemMemoryInfo().available >= BYTES_NEEDED) {
+    return Deno.test(name, run);
+  }
   Deno.test.ignore(`${name} (ignored: needs more free memory)`, run);
 }
 

@@ -1,7 +1,6 @@
 /** A server with a small heap outlives whatever is asked of its documents. */
 
 import assert from "node:assert/strict";
-import { test } from "../_support/long_test.ts";
 import {
   bytesToLatin1,
   concatBytes,
@@ -93,7 +92,7 @@ async function ask(
   return first;
 }
 
-test("no command on documents ends a server whose heap is small", async () => {
+Deno.test("no command on documents ends a server whose heap is small", async () => {
   await using server = await startServer({
     environment: {
       AIKV_V8_FLAGS: `--max-old-space-size=${HEAP_MEGABYTES}`,

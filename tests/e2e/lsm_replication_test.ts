@@ -6,7 +6,6 @@
 import { strict as assert } from "node:assert";
 import { infoField, settled } from "../crash/_pairs.ts";
 import { Victim } from "../crash/_victim.ts";
-import { test } from "../_support/long_test.ts";
 import {
   type RespClient,
   scaled,
@@ -147,7 +146,7 @@ for (
     ["data in memory follow an LSM store", LSM, MEMORY],
   ] as const
 ) {
-  test(`${name}: all data at first, then what is missing, also after restarts`, async () => {
+  Deno.test(`${name}: all data at first, then what is missing, also after restarts`, async () => {
     await withPair([master, replica], async (pair) => {
       await pair.master.start();
       using client = await pair.master.connect();
@@ -179,7 +178,7 @@ for (
 }
 
 for (const way of ["disabled", "swapdb"]) {
-  test(`an LSM store that is killed while it takes all data from its master begins anew (repl-diskless-load ${way})`, async () => {
+  Deno.test(`an LSM store that is killed while it takes all data from its master begins anew (repl-diskless-load ${way})`, async () => {
     const more = ["--repl-diskless-load", way];
     await withPair([MEMORY, LSM, more], async (pair) => {
       await pair.master.start();

@@ -1,7 +1,6 @@
 /** "From one machine to many" of docs/operating/cluster.md, with its own commands, on network namespaces. */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import { aikvBinary, repositoryRoot, sleep } from "../_support/mod.ts";
 import { Namespaces, type NetworkMachine } from "../_support/namespaces.ts";
 import { hasProgram } from "../_support/redis_tools.ts";
@@ -118,7 +117,7 @@ const problem = Namespaces.problem() ??
 if (problem !== undefined) {
   Deno.test.ignore(`${NAME} (ignored: ${problem})`, () => {});
 } else {
-  test(NAME, async () => {
+  Deno.test(NAME, async () => {
     const directory = await Deno.makeTempDir({ prefix: "aikv-many-" });
     using network = new Namespaces(2);
     try {

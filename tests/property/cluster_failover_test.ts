@@ -18,7 +18,6 @@ import { ClusterCounter } from "./_cluster_counter.ts";
 import { loseStore, makeTrouble, stallInScript } from "./_cluster_trouble.ts";
 import { CopiesInSync } from "./_copies_in_sync.ts";
 import { inWorlds } from "./_worlds.ts";
-import { test } from "../_support/long_test.ts";
 
 const FAULTS = 10;
 const REPLICAS = 2;
@@ -32,7 +31,7 @@ for (
     LSM,
   ]] as const
 ) {
-  test(`clients lose nothing while replicas take the places of masters (${name})`, async () => {
+  Deno.test(`clients lose nothing while replicas take the places of masters (${name})`, async () => {
     let redirections = 0;
     await inWorlds(async (world) => {
       const random = world.random.fork();

@@ -2,7 +2,6 @@
 
 import { strict as assert } from "node:assert";
 import { bytesFromLatin1, Table } from "../../src/scripting/lua/mod.ts";
-import { test } from "../_support/long_test.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { CompiledPrograms } from "../differential/_compiled_programs.ts";
 import { LuaStatements } from "../differential/_lua_statements.ts";
@@ -17,7 +16,7 @@ function tableOf(...items: readonly string[]): Table {
 }
 
 for (const seed of [1, testSeed()]) {
-  test(`functions of generated libraries give the same compiled (AIKV_TEST_SEED=${seed})`, () => {
+  Deno.test(`functions of generated libraries give the same compiled (AIKV_TEST_SEED=${seed})`, () => {
     const random = new SeededRandom(seed);
     const generator = new LuaStatements(random);
     const both = new CompiledPrograms();

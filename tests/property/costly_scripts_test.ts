@@ -6,7 +6,6 @@
  */
 
 import assert from "node:assert/strict";
-import { test } from "../_support/long_test.ts";
 import {
   aikvBinary,
   type RespClient,
@@ -128,7 +127,7 @@ async function survive(
   await other.call("FLUSHALL");
 }
 
-test("no script ends a server whose heap is small, or goes on after SCRIPT KILL", async () => {
+Deno.test("no script ends a server whose heap is small, or goes on after SCRIPT KILL", async () => {
   const seed = testSeed();
   const random = new SeededRandom(seed);
   const directory = await Deno.makeTempDir();

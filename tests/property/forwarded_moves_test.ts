@@ -9,7 +9,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import { Buffer } from "node:buffer";
 import { encodeCommand, type SeededRandom } from "../_support/mod.ts";
 import type { SimulatedClient, World } from "../_support/simulation/mod.ts";
@@ -201,7 +200,7 @@ const WAYS = {
 } as const;
 
 for (const [name, [way, stillKeys]] of Object.entries(WAYS)) {
-  test(`clients of nodes that forward notice nothing while slots move ${name}`, async () => {
+  Deno.test(`clients of nodes that forward notice nothing while slots move ${name}`, async () => {
     await inWorlds(async (world) => {
       const random = world.random.fork();
       const cluster = await ForwardingCluster.start(world, NODES);

@@ -6,7 +6,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import {
   type PlainValue,
   RespDecoder,
@@ -225,7 +224,7 @@ async function allowingEnds(run: () => Promise<void>): Promise<void> {
 }
 
 for (const scenario of SCENARIOS) {
-  test(`a disk that is full now and then loses nothing (${scenario.name})`, async () => {
+  Deno.test(`a disk that is full now and then loses nothing (${scenario.name})`, async () => {
     const first = testSeed();
     let refused = 0;
     for (let seed = first; seed < first + RUNS; seed++) {

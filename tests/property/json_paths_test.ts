@@ -15,7 +15,6 @@ import {
 } from "../../src/types/json/documents/mod.ts";
 import { parseJson } from "../../src/types/json/documents/parse.ts";
 import { utf8 } from "../unit/types/json/documents/_space.ts";
-import { test } from "../_support/long_test.ts";
 import { scaled } from "../_support/scale.ts";
 
 const { plain } = fc.letrec((tie) => ({
@@ -94,7 +93,7 @@ function placesOf(text: string, document: unknown, stepsMax: number) {
   }
 }
 
-test("a path finds what json-p3 finds, or ends at its limit", () => {
+Deno.test("a path finds what json-p3 finds, or ends at its limit", () => {
   let found = 0;
   fc.assert(
     fc.property(path, plain, (each, document) => {
@@ -112,7 +111,7 @@ test("a path finds what json-p3 finds, or ends at its limit", () => {
   assert.ok(found > 1000, `only ${found} paths ended`);
 });
 
-test("a path that is repeated until it multiplies ends all the same", () => {
+Deno.test("a path that is repeated until it multiplies ends all the same", () => {
   fc.assert(
     fc.property(
       path,

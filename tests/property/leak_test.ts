@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { test } from "../_support/long_test.ts";
 import { SeededRandom } from "../_support/mod.ts";
 import { KeySpace, LAYOUTS } from "../unit/asm/_keyspace.ts";
 import { driveWith, Workload } from "./_model.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 for (const { as, hasSlots } of LAYOUTS) {
-  test(`after everything is deleted, memory in use is what it was, keys ${as}`, () => {
+  Deno.test(`after everything is deleted, memory in use is what it was, keys ${as}`, () => {
     withSeed((random) => {
       const space = new KeySpace({ hasSlots });
       const workload = new Workload(space, {
@@ -28,7 +27,7 @@ for (const { as, hasSlots } of LAYOUTS) {
     });
   });
 
-  test(`mixed operations on few keys neither leak nor fragment, keys ${as}`, () => {
+  Deno.test(`mixed operations on few keys neither leak nor fragment, keys ${as}`, () => {
     withSeed((random) => {
       const space = new KeySpace({ databases: 1, build: "aikv", hasSlots });
       const { call } = space;

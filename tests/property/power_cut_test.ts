@@ -6,7 +6,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import {
   type Argument,
   type PlainValue,
@@ -173,7 +172,7 @@ const SCENARIOS: readonly Scenario[] = [
 ];
 
 for (const scenario of SCENARIOS) {
-  test(`when the power fails, what was acknowledged is there, and nothing half (${scenario.name})`, async () => {
+  Deno.test(`when the power fails, what was acknowledged is there, and nothing half (${scenario.name})`, async () => {
     const seed = testSeed();
     const cuts = await cutsOf(scenario, new SeededRandom(seed));
     assert.ok(cuts.length >= CUTS_MIN, `${cuts.length} cuts`);
@@ -197,7 +196,7 @@ const FAULTS = [
   ["syncDirectory", "EIO"],
 ] as const;
 
-test("whatever fails on the disk, what was acknowledged is there once the disk is well again", async () => {
+Deno.test("whatever fails on the disk, what was acknowledged is there once the disk is well again", async () => {
   const seed = testSeed();
   const random = new SeededRandom(seed);
   const settings = { ...APPEND_ONLY, appendfsync: "everysec" };

@@ -6,7 +6,6 @@
 
 import { strict as assert } from "node:assert";
 import { fromBytes } from "../../src/base/byte_string.ts";
-import { test } from "../_support/long_test.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { KINDS, valueCommands } from "../differential/_values.ts";
 import { randomWrites } from "../unit/types/suite/_commands.ts";
@@ -54,7 +53,7 @@ function payloadOf(
 }
 
 for (const [name, source] of SOURCES) {
-  test(`corrupt payloads (${name}) are refused, or hold a valid value`, async () => {
+  Deno.test(`corrupt payloads (${name}) are refused, or hold a valid value`, async () => {
     const node = await LocalNode.start();
     node.assertNoLeak(`seed ${testSeed()}`, () => {
       const random = new SeededRandom(testSeed());

@@ -9,7 +9,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import type { SeededRandom } from "../_support/mod.ts";
 import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 import {
@@ -169,7 +168,7 @@ function isInPlace(nodes: readonly SimulatedServer[], keys: number): boolean {
 for (
   const [name, [masters, replicas, more, end]] of Object.entries(CLUSTERS)
 ) {
-  test(`clients lose nothing while slots move in one step, whatever fails (${name})`, async () => {
+  Deno.test(`clients lose nothing while slots move in one step, whatever fails (${name})`, async () => {
     const settings = COMMON + more;
     let moved = 0;
     await inWorlds(async (world) => {

@@ -4,7 +4,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import {
   addReplicas,
   startCluster,
@@ -68,7 +67,7 @@ const CLUSTERS = {
 };
 
 for (const [name, [masters, replicas, move]] of Object.entries(CLUSTERS)) {
-  test(`clients lose nothing while slots move and the store loses changes (${name})`, async () => {
+  Deno.test(`clients lose nothing while slots move and the store loses changes (${name})`, async () => {
     let redirections = 0;
     await inWorlds(async (world) => {
       for (const master of await startCluster(world, masters, SETTINGS)) {

@@ -6,7 +6,6 @@
 
 import { strict as assert } from "node:assert";
 import type { LsmEngine } from "../../src/persistence/node/lsm_engine.ts";
-import { test } from "../_support/long_test.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
@@ -175,7 +174,7 @@ class Cluster {
 for (const engine of ["memory", "LSM"]) {
   const isLsm = engine === "LSM";
 
-  test(`keys of slots are counted and listed as they are: ${engine} engine`, async () => {
+  Deno.test(`keys of slots are counted and listed as they are: ${engine} engine`, async () => {
     const cluster = await Cluster.start(new MemoryFiles(), isLsm);
     for (let round = 0; round < ROUNDS; round++) {
       await cluster.change(cluster.random.integer(1, 400));
@@ -183,7 +182,7 @@ for (const engine of ["memory", "LSM"]) {
     }
   });
 
-  test(`removing slots leaves all others, and tells replicas: ${engine} engine`, async () => {
+  Deno.test(`removing slots leaves all others, and tells replicas: ${engine} engine`, async () => {
     const cluster = await Cluster.start(new MemoryFiles(), isLsm);
     const { random, slots, test } = cluster;
     for (let round = 0; round < ROUNDS; round++) {
@@ -217,7 +216,7 @@ for (const engine of ["memory", "LSM"]) {
     }
   });
 
-  test(`other keys may change while slots are removed: ${engine} engine`, async () => {
+  Deno.test(`other keys may change while slots are removed: ${engine} engine`, async () => {
     const cluster = await Cluster.start(new MemoryFiles(), isLsm);
     for (let round = 0; round < ROUNDS; round++) {
       await cluster.change(500);
@@ -263,7 +262,7 @@ async function streamOf(
 }
 
 for (const engine of ["memory", "LSM"]) {
-  test(`a stream of some slots has what their keys were when it began: ${engine} engine`, async () => {
+  Deno.test(`a stream of some slots has what their keys were when it began: ${engine} engine`, async () => {
     const cluster = await Cluster.start(new MemoryFiles(), engine === "LSM");
     const { random, test: { server } } = cluster;
     // Keys go one after the other, with commands in between; what is on disk does not
@@ -291,7 +290,7 @@ for (const engine of ["memory", "LSM"]) {
   });
 }
 
-test("a store knows the keys of slots after a restart, also if it was no cluster's before", async () => {
+Deno.test("a store knows the keys of slots after a restart, also if it was no cluster's before", async () => {
   const random = new SeededRandom(testSeed());
   let files = new MemoryFiles();
   let counted = 0;

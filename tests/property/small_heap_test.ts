@@ -5,7 +5,6 @@
  */
 
 import assert from "node:assert/strict";
-import { test } from "../_support/long_test.ts";
 import {
   type Argument,
   isErrorValue,
@@ -73,7 +72,7 @@ async function subscribe(
 }
 
 for (const [what, fill] of Object.entries(FILLS)) {
-  test(`${what} are refused before V8's heap is full`, async () => {
+  Deno.test(`${what} are refused before V8's heap is full`, async () => {
     await using server = await startServer({
       environment: {
         AIKV_V8_FLAGS:

@@ -7,7 +7,6 @@
  */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import type { SimulatedClient } from "../_support/simulation/mod.ts";
 import { slotOfKey } from "../_support/slots.ts";
 import {
@@ -37,7 +36,7 @@ const connectionOf = (client: SimulatedClient) => async (commands) => {
 };
 
 for (const [name, settings] of Object.entries(SETTINGS)) {
-  test(`transfers between shards are strictly serializable through faults and migrations (${name})`, async () => {
+  Deno.test(`transfers between shards are strictly serializable through faults and migrations (${name})`, async () => {
     await inWorlds(async (world) => {
       const random = world.random.fork();
       const common =

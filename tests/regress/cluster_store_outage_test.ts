@@ -1,7 +1,6 @@
 /** A shard that can neither reach a replica nor remove it hung, and reported nothing. */
 
 import { strict as assert } from "node:assert";
-import { test } from "../_support/long_test.ts";
 import { ConnectionClosedError } from "../_support/mod.ts";
 import {
   simulate,
@@ -131,7 +130,7 @@ Deno.test("without the store a complete shard serves, and a replica without its 
   });
 });
 
-test("writes that no longer fit the uncommitted stream are refused in the end, while reads go on", async () => {
+Deno.test("writes that no longer fit the uncommitted stream are refused in the end, while reads go on", async () => {
   await simulate(async (world) => {
     const { master, replica } = await startShard(
       world,

@@ -93,13 +93,6 @@ Deno.test("every rule of the tiers applies to a file", () => {
   assert.deepEqual(unused, []);
 });
 
-Deno.test("no long test is in the quick tier", () => {
-  const long = quick.filter((path) =>
-    /^import \{ test\b.*\/long_test\.ts"/m.test(read(path))
-  );
-  assert.deepEqual(long, []);
-});
-
 /** Subsystems that tests reach through a server instead of importing them. */
 const THROUGH_A_SERVER = {
   "src/pubsub/": "unit/commands/pubsub",

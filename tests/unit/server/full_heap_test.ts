@@ -1,7 +1,6 @@
 /** A server at the limit of its heap: saving, deleting, evicting, and what it reports. */
 
 import { strict as assert } from "node:assert";
-import { test as longTest } from "../../_support/long_test.ts";
 import { simulate } from "../../_support/simulation/mod.ts";
 import {
   fill,
@@ -89,7 +88,7 @@ const GROWING = {
 };
 
 for (const [type, make] of Object.entries(GROWING)) {
-  longTest(
+  Deno.test(
     `one ${type} that fills the heap is saved, loaded and replicated`,
     async () => {
       await simulate(async (world) => {
