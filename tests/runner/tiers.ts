@@ -146,6 +146,8 @@ export const SHARED: readonly string[] = [
 /** Exceptions to {@linkcode SHARED}: files that measure or change their process. */
 export const NOT_SHARED: readonly string[] = [
   "unit/deploy/",
+  // Its threads revoke the FFI permission, without which Deno also denies `/proc`.
+  "unit/io_threads/io_threads",
   "unit/server/full_heap",
   "unit/server/retained_memory",
   "property/ceiling",
