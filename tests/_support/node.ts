@@ -1,5 +1,7 @@
 /** Node.js, for tests of what runs on it. */
 
+import { repositoryRoot } from "./server.ts";
+
 /** Node.js on PATH; the reason for its absence is for the names of tests. */
 export async function findNode(): Promise<
   { readonly path: string | undefined; readonly reason: string }
@@ -21,6 +23,8 @@ export async function findNode(): Promise<
 export async function bundleForNode(from: string, to: string): Promise<void> {
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["bundle", "--quiet", "--platform=deno", "--output", to, from],
+    // The import map is found from there.
+    cwd: repositoryRoot,
   }).output();
   if (!success) throw new Error(new TextDecoder().decode(stderr));
 }
