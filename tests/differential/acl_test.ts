@@ -25,9 +25,12 @@ const USERS = ["u1", "u2", "u3"];
 const PASSWORDS = ["p", "q", "", "p\xff\0"];
 const PATTERNS = ["*", "a", "b", "key:*", "?", "[ab]*", "{t}1", "\\*", "text*"];
 
-/** Options of Redis 7.2 and Valkey 9 have changed how many arguments the others take. */
+/**
+ * Options of Redis 7.2 and Valkey 9 have changed how many arguments the others take. Redis
+ * 7.0 also overlooks the key of a PFMERGE without sources, which 8.8 checks.
+ */
 const UNCHANGED_COMMANDS = COMMON_COMMANDS.filter((name) =>
-  !/^(zrank|zrevrank|cluster\|replicate|command\|getkeys.*)$/.test(name)
+  !/^(zrank|zrevrank|cluster\|replicate|command\|getkeys.*|pfmerge)$/.test(name)
 );
 
 /**

@@ -282,6 +282,8 @@ redisTest(
           if (name === "notify-keyspace-events" && /[aoc]/.test(value)) {
             continue;
           }
+          // Redis 7.0 takes white space there, and 8.8 does not.
+          if (name === "cluster-announce-ip" && /\s/.test(value)) continue;
           await trySet(client, config, [[name, value]]);
           tried++;
         }
