@@ -2,9 +2,10 @@
 
 import { strict as assert } from "node:assert";
 import { pathMistake } from "../../src/base/typed_path.ts";
+import { KEYS, MockS3 } from "../_support/mock_s3.ts";
 import { repositoryRoot, startServer } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
-import { urlOf } from "../e2e/_backup.ts";
+import { TestArchive, urlOf } from "../e2e/_backup.ts";
 
 Deno.test("mistyped URLs and unexpanded paths are recognized, and ordinary paths are not", () => {
   for (
@@ -83,4 +84,22 @@ Deno.test("the tools refuse such a path, unless it is meant or exists", async ()
     "backup snapshot --from URL --archive s3:/other",
     /looks like a URL/,
   );
+});
+
+Deno.test("such a prefix in a bucket is refused, unless it holds an archive", async () => {
+  await using server = await startServer();
+  await using s3 = await MockS3.start();
+  const snapshot = (code, prefix) =>
+    new TestArchive(`s3://bucket/${prefix}`, { ...s3.environment, ...KEYS })
+      .expect(code, "snapshot", "--from", urlOf(server));
+  assert.match(await snapshot(2, "$ENV"), /variable that was not expanded/);
+  assert.equal(s3.objects.size, 0);
+  await snapshot(0, "staging");
+  s3.objects = new Map(
+    [...s3.objects].map(([name, bytes]) => [
+      name.replace("staging", () => "$ENV"),
+      bytes,
+    ]),
+  );
+  assert.match(await snapshot(0, "$ENV"), /Warning: .* not expanded/);
 });

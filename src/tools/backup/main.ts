@@ -73,17 +73,28 @@ function checkPaths(parts: BackupParts, request: Request): void {
     if (problem !== undefined) warn(parts, problem.text);
   };
   const { place } = request;
-  if (place?.s3 !== undefined) {
-    // Whatever its prefix, the archive is in the bucket that was meant.
-    const mistake = pathMistake(`/${place.s3.prefix.slice(0, -1)}`);
-    if (mistake) warn(parts, `Warning: ${place.location} ${mistake.reason}.`);
-  } else if (place !== undefined) check("--archive", place.location);
+  if (place !== undefined && place.s3 === undefined) {
+    check("--archive", place.location);
+  }
   if (request.command === "verify" && request.drill !== undefined) {
     check("--work-dir", request.drill.workDirectory);
   }
   if (request.command !== "restore") return;
   check("--work-dir", request.options.workDirectory);
   for (const path of request.options.rdbFiles) check("--rdb", path);
+}
+
+/** Refuses a prefix in a bucket that looks like a mistake, unless it has an archive. */
+async function checkPrefix(
+  parts: BackupParts,
+  archive: Archive,
+  prefix: string,
+): Promise<void> {
+  const mistake = pathMistake(`/${prefix.slice(0, -1)}`);
+  if (mistake === undefined) return;
+  const text = `--archive ${archive.storage.location} ${mistake.reason}.`;
+  if (await archive.readId() === undefined) throw new UsageError(text);
+  warn(parts, `Warning: ${text}`);
 }
 
 async function execute(
@@ -99,7 +110,9 @@ async function execute(
     const storage = bucket === undefined
       ? new DirectoryStorage(files, location)
       : new BucketStorage(parts, bucket, location, retryMs);
-    return new Archive(storage, isCompressed);
+    const archive = new Archive(storage, isCompressed);
+    if (s3 !== undefined) await checkPrefix(parts, archive, s3.prefix);
+    return archive;
   };
   if (request.command === "restore") {
     const archive = request.place && await open(request.place);
