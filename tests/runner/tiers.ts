@@ -148,6 +148,8 @@ export const NOT_SHARED: readonly string[] = [
   "unit/deploy/",
   // Its threads revoke the FFI permission, without which Deno also denies `/proc`.
   "unit/io_threads/io_threads",
+  // It uses up the process's allowance of compiled scripts.
+  "unit/scripting/compiled/failures",
   "unit/server/full_heap",
   "unit/server/retained_memory",
   "property/ceiling",
