@@ -7,6 +7,7 @@ import {
   type Core,
   SCAN_SLOT,
   SLOT_COUNT,
+  SLOT_HIDDEN,
   SLOT_OPEN,
   SLOT_STILL,
 } from "../core/mod.ts";
@@ -151,7 +152,8 @@ export class SlotKeys {
     ) {
       table[slot] ||= SLOT_STILL;
     }
-    this.#isAnyStill = table.some((state) => state !== SLOT_OPEN);
+    this.#isAnyStill = table.includes(SLOT_STILL) ||
+      table.includes(SLOT_HIDDEN);
     core.x.slotStatesChanged();
   }
 

@@ -63,8 +63,10 @@ export class ClusterMap implements Division, NodeMap, Places {
       return slot < 0 ? [] : [{ id, slot }];
     });
     this.shardCount = this.#places.length;
-    let slotCount = owners.length;
-    for (let at = -1; (at = owners.indexOf(NOBODY, at + 1)) >= 0;) slotCount--;
+    let slotCount = 0;
+    for (let slot = 0; slot < owners.length; slot++) {
+      if (owners[slot] !== NOBODY) slotCount++;
+    }
     this.slotCount = slotCount;
     this.spansShards = sources.hasTransactions === true && this.shardCount > 1;
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));

@@ -123,8 +123,12 @@ export class StrayKeys {
   }
 
   #slotsWithKeys(): number[] {
-    return [...this.#parts.keys.countAll()]
-      .flatMap((count, slot) => count > 0 ? [slot] : []);
+    const counts = this.#parts.keys.countAll();
+    const slots: number[] = [];
+    for (let slot = 0; slot < counts.length; slot++) {
+      if (counts[slot] > 0) slots.push(slot);
+    }
+    return slots;
   }
 
   /** Removes the keys of slots that are other shards'; resolves when there are none. */
