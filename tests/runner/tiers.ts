@@ -37,6 +37,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/asm/types/bitmap",
   "unit/asm/types/table",
   "unit/asm/undo",
+  "unit/base/long_double",
   "unit/cluster/bus/broadcasts",
   "unit/cluster/bus/flow",
   "unit/cluster/events/node/",
@@ -104,6 +105,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/types/bloom/bloom_load",
   "unit/types/cuckoo/cuckoo",
   "unit/types/fields",
+  "unit/types/hash/hash_effects",
   "unit/types/hash/import",
   "unit/types/json/json_facts",
   "unit/types/json/json_full_memory",
@@ -112,6 +114,7 @@ export const NOT_QUICK: readonly string[] = [
   "unit/types/set/set_card",
   "unit/types/string/bitmap",
   "unit/types/suite/",
+  "unit/types/time_series/multi/cluster",
   "unit/types/time_series/time_series",
   "unit/types/zset/zset_move",
   // These need other programs.
@@ -127,9 +130,15 @@ export const NOT_QUICK: readonly string[] = [
 
 /** The files that CI leaves to the soak tier, with the reason. */
 export const SOAK: Readonly<Record<string, string>> = {
+  "e2e/deploy/chart_shards":
+    "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
+  "e2e/deploy/compose":
+    "upgrades and grows a cluster of nine containers; compose_by_hand forms it in CI",
   "e2e/full_heap": "fills real heaps of 4 GiB",
   "e2e/json_memory": "fills V8's heap with documents of a million elements",
   "property/small_heap": "fills a real heap of V8 eight times",
+  "suites/tiny_tier_types":
+    "repeats the suite over the data types with another setting",
   "unit/types/json/json_real_budgets":
     "uses up the real step budget, and builds a reply of 1 GiB",
 };
