@@ -89,6 +89,8 @@ proc ::redis::__dispatch__raw__ {id method argv} {
     if {$name ni {config debug} || [info exists ::redis::in_multi($id)]} {
         return [::redis::__dispatch__one__ $id $method $argv]
     }
+    # The suite restores all options of the first node, but each has its own directory.
+    if {[lrange $argv 0 1] eq "set dir"} {return [::redis::__dispatch__one__ $id $method $argv]}
     switch -- "$name [string tolower [lindex $argv 0]]" {
         "debug object" - "debug digest-value" - "debug htstats-key" - "debug sdslen" {
             return [::redis::on_node [::redis::owner_of [lindex $argv 1]] debug {*}$argv]
