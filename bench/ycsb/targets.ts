@@ -212,7 +212,7 @@ function clusterSuite({ baseline, waiting }: Conformance): Target {
     method:
       `This task does not run the suite of Redis ${SUITE_VERSION}. It counts
       the tests that \`deno task conformance cluster\` must pass, the setup steps
-      included and units without a count left out, in \`tests/conformance/baseline.json\`, and the
+      included, in \`tests/conformance/baseline.json\`, and the
       exceptions in \`tests/conformance/waiting.json\`. Each has
       [its reason](../../tests/conformance/README.md#cluster-tests).`,
   };

@@ -17,6 +17,8 @@ export interface Job {
 }
 
 const UNIT_PREFIX = "conformance/";
+/** A unit with twenty servers takes more than the usual ten minutes beside others. */
+const SOAK_UNIT_FLAGS = ["--soak", "--unit-timeout", "1800"];
 /** Short jobs keep all cores busy until the end of a run. */
 const UNIT_FILES_MAX = 40;
 const OTHER_FILES_MAX = 10;
@@ -44,7 +46,7 @@ function unitJob(path: string, tier: Tier): Job {
       "run",
       "-A",
       "tests/conformance/run.ts",
-      ...tier === "soak" ? ["--soak"] : [],
+      ...tier === "soak" ? SOAK_UNIT_FLAGS : [],
       path.slice(UNIT_PREFIX.length),
     ],
     needs: ["tclsh", "redis-cli"],
