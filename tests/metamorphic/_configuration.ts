@@ -6,7 +6,7 @@ import { FIXTURES } from "../unit/types/suite/_fixtures.ts";
 /** The values of each choice. The first is the plainest, and repeats make a value likelier. */
 export const CHOICES = {
   shards: [0, 0, 2, 3],
-  hasReplicas: [false, true],
+  hasReplicas: [false, true, true],
   engine: ["memory", "lsm"],
   /** `churn` moves all keys and tiny pages out before each command; `tight` has more data than room. */
   memory: ["ample", "churn", "churn", "tight"],
@@ -19,7 +19,7 @@ export const CHOICES = {
   syncsThroughDisk: [false, true],
   user: ["default", "default", "all-keys", "some-keys"],
   protocol: [2, 3],
-  tracking: ["off", "off", "off", "keys", "broadcast"],
+  tracking: ["off", "off", "keys", "keys", "broadcast"],
   notifies: [false, true],
 } as const;
 

@@ -41,6 +41,8 @@ const STEPS = { cluster: 150, single: 250 };
 /** A maker whose call is left out draws again, up to so many times. */
 const DRAWS_MAX = 8;
 const BURST_ROUNDS = 3;
+/** The data is compared after so many writes of a burst, before later ones hide a difference. */
+const WRITES_PER_COMPARISON = 10;
 /** These leave the commands after them without data, so most are dropped. */
 const EMPTYING = /^(FLUSH|SWAPDB|SELECT)/;
 
@@ -69,6 +71,7 @@ class Planner {
   readonly events: readonly string[];
   /** Makers are dealt like cards, so that each gets its turn. */
   #deck: (() => Command)[] = [];
+  #eventCount = 0;
 
   constructor(seed: number) {
     const random = this.random = new SeededRandom(seed).fork();
@@ -77,9 +80,11 @@ class Planner {
       index === seed % TOPICS.length || random.chance(0.2)
     );
     this.folders = [...new Set(this.topics.flatMap(({ folders }) => folders))];
-    this.events = Object.keys(EVENTS).filter((name) =>
-      EVENTS[name].suits?.(this.configuration) !== false && random.chance(0.5)
-    );
+    // An event that needs a certain configuration has fewer seeds, so it gets more of them.
+    this.events = random.shuffle(Object.keys(EVENTS)).filter((name) => {
+      const suits = EVENTS[name].suits?.(this.configuration);
+      return suits !== false && random.chance(suits ? 0.7 : 0.4);
+    });
   }
 
   #draw(topic: Topic) {
@@ -150,11 +155,18 @@ class Planner {
       times(BURST_ROUNDS, () => topic.writes ?? []).flat(),
     )
       .flatMap((make) => this.#comparable(() => make(draw), false));
-    return [
-      { name: "populate", commands: topic.populate(draw) },
-      { name: "pipeline", commands: [["SELECT", "0"], ...writes] },
-      { name: "compare", keys: topic.folders.flatMap(keysFor) },
-    ];
+    const steps: Step[] = [{
+      name: "populate",
+      commands: topic.populate(draw),
+    }];
+    do {
+      const some = writes.splice(0, WRITES_PER_COMPARISON);
+      steps.push(
+        { name: "pipeline", commands: [["SELECT", "0"], ...some] },
+        { name: "compare", keys: topic.folders.flatMap(keysFor) },
+      );
+    } while (writes.length > 0);
+    return steps;
   }
 
   /** Now and then, a step finds some of its keys expired but not yet removed. */
@@ -185,8 +197,8 @@ class Planner {
       [4, () => ({ name: "elapse", number: random.pick([3, 5000, 400_000]) })],
       [1, () => ({ name: "check", number: random.integer(0, 5) })],
       [this.configuration.memory === "tight" ? 1 : 0, () => BALLAST],
-      [Math.min(2, this.events.length), () => ({
-        name: random.pick(this.events),
+      [Math.min(3, this.events.length), () => ({
+        name: this.events[this.#eventCount++ % this.events.length],
         number: random.integer(0, 999),
       })],
     ])();

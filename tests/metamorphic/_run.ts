@@ -125,12 +125,22 @@ class Run {
     }
   }
 
-  async #disconnect(): Promise<void> {
+  async #checkMessages(): Promise<void> {
     await this.#expire();
     await this.subject.finish();
     await this.world.run(QUIET_MS);
     await checkMessages(this.#clients, this.#spanningKeys);
     this.#spanningKeys.clear();
+  }
+
+  /** The worker reads every key, so that the next write to each is due an invalidation. */
+  async #fillCache(): Promise<void> {
+    await this.#checkMessages();
+    await this.#pipeline("worker", this.plan.keys.map((key) => ["TYPE", key]));
+  }
+
+  async #disconnect(): Promise<void> {
+    await this.#checkMessages();
     for (const client of this.#clients.flatMap(Object.values)) client.close();
   }
 
@@ -138,7 +148,10 @@ class Run {
     const event = EVENTS[name];
     if (event.suits?.(this.plan.configuration) === false) return;
     const run = () => event.run(this.subject, new SeededRandom(number));
-    if (!event.disconnects) return await run();
+    if (!event.disconnects) {
+      if (this.plan.configuration.tracking === "keys") await this.#fillCache();
+      return await run();
+    }
     await this.#disconnect();
     await this.subject.settle();
     // No command runs meanwhile, so the wall clock may move.
