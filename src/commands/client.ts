@@ -8,6 +8,7 @@ import type { Reply } from "../core/mod.ts";
 import type { Subscriber, Subscriptions } from "../pubsub/mod.ts";
 import type { Fieldsets } from "../types/hash/fieldsets.ts";
 import type { CommandEntry } from "./entries.ts";
+import { Parkable, type WaitReason } from "./wait.ts";
 
 /** CLIENT REPLY. `skip-next` becomes `skip` when the next command starts. */
 export type ReplyMode = "on" | "off" | "skip-next" | "skip";
@@ -80,24 +81,9 @@ export interface BlockOptions {
   readonly isReady?: (entry: number) => boolean;
   /** The command is run again after so many milliseconds even if no key has changed. */
   readonly againMs?: number;
-  /** A master goes on with it as a replica: it has nothing to do with data. */
-  readonly outlastsDemotion?: boolean;
+  /** What it waits for, if not for keys. */
+  readonly reason?: WaitReason;
 }
-
-/** A command that waits for something to happen. */
-export interface BlockedCommand {
-  /**
-   * Ends the wait as its timeout would, or with an UNBLOCKED error: somebody has
-   * asked for it, or the server has another role now. `text` is an error in place of
-   * the usual one.
-   */
-  unblock(reason: "timeout" | "error" | "demotion", text?: string): void;
-  /** It waits for the server's own work, and not for what other clients do. */
-  readonly isAtWork?: true;
-}
-
-/** A command that the server is at work on: nobody can end it before it is done. */
-export const AT_WORK: BlockedCommand = { unblock() {}, isAtWork: true };
 
 /** Commands of a client that other nodes of the cluster run. */
 export interface ForwardedCommands {
@@ -185,7 +171,7 @@ export interface ClientPort {
 }
 
 /** State of a client. */
-export class Client implements Subscriber {
+export class Client extends Parkable implements Subscriber {
   readonly id: number;
   /** `ip:port`, `[ip6]:port` or `path:0`. */
   readonly address: string;
@@ -290,10 +276,6 @@ export class Client implements Subscriber {
   isClosing = false;
   /** Removed from the registry. */
   isClosed = false;
-  /** Its command waits for CLIENT PAUSE to end. */
-  isPaused = false;
-  /** Present while the client's command waits. */
-  blocked: BlockedCommand | undefined = undefined;
   /**
    * Unix time in milliseconds until which the command that comes next may wait for keys,
    * whatever it says: it has waited before, and they have moved. Infinity: for ever.
@@ -308,6 +290,7 @@ export class Client implements Subscriber {
     nowMs: number,
     port: ClientPort,
   ) {
+    super();
     this.id = id;
     this.address = address;
     this.localAddress = localAddress;
@@ -338,10 +321,6 @@ export class Client implements Subscriber {
   /** It is to be told where the master is, instead of data that a replica has. */
   get followsRedirects(): boolean {
     return this.capabilities !== "";
-  }
-
-  get isBlocked(): boolean {
-    return this.blocked !== undefined;
   }
 
   /** Whole seconds of the clock since it connected, as Redis counts them. */

@@ -392,7 +392,7 @@ function isIdle(
   timeoutSeconds: number,
 ): boolean {
   return !client.isMonitor && !client.isReplica && !client.isMaster &&
-    !client.isBlocked && !client.isPaused &&
+    client.wait === undefined &&
     !client.isSubscriber && client.origin === undefined &&
     nowMs - client.lastInteractionMs > timeoutSeconds * 1000;
 }

@@ -329,13 +329,8 @@ export class Server implements Services, ServerFigures {
     });
     clients.onClose((client) => this.monitors.remove(client));
     clients.onClose((client) => client.fieldsets?.discardAll());
-    clients.onClose((client) => this.pause.remove(client));
-    clients.onClose((client) => this.migration.inTransit.remove(client));
+    clients.onClose((client) => client.cancelWait());
     clients.onClose((client) => this.forwarding?.remove(client));
-    clients.onClose((client) => this.engine?.forget(client));
-    clients.onClose((client) => this.cluster?.routing.holds.remove(client));
-    clients.onClose((client) => this.cluster?.routing.guard.remove(client));
-    clients.onClose((client) => this.blocking.remove(client));
     clients.onClose((client) => this.tracking.remove(client));
     clients.onClose((client) => this.pubsub.unsubscribeAll(client));
     clients.onClose((client) => this.clientEviction.remove(client));

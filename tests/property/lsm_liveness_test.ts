@@ -35,7 +35,9 @@ async function whileLive<T>(
   const { clients, appendOnly } = server!;
   const isStuck = () =>
     !appendOnly.isRewriting &&
-    [...clients.connections.values()].some(({ client }) => client.isPaused);
+    [...clients.connections.values()].some(({ client }) =>
+      client.wait?.state === "postponed"
+    );
   let isDone = false;
   const done = work.finally(() => isDone = true);
   done.catch(() => {});

@@ -14,7 +14,7 @@ export function flagsOf(client: Client): string {
   if (client.isMaster) flags += "M";
   if (client.isSubscriber) flags += "P";
   if (client.inMulti) flags += "x";
-  if (client.isBlocked || client.isPaused) flags += "b";
+  if (client.wait !== undefined) flags += "b";
   if (tracking !== undefined) flags += "t";
   if (tracking?.isBroken) flags += "R";
   if (tracking?.isBroadcast) flags += "B";
@@ -28,7 +28,7 @@ export function flagsOf(client: Client): string {
 }
 
 /**
- * The fields of Redis 8, in its order, and Valkey's `capa` behind them.
+ * The fields of Redis 8, in its order, then Valkey's `capa`, and `wait` if it is parked.
  *
  * @param argumentBytes of the command being executed or held up
  * @param streamBytes of the replication stream that wait for it
@@ -92,6 +92,7 @@ export function clientInfoLine(
     `avg-pipeline-len-sum=${commands}`,
     `avg-pipeline-len-cnt=${client.pipelines + (isCounted ? 0 : 1)}`,
     `capa=${client.capabilities}`,
+    ...client.wait === undefined ? [] : [`wait=${client.wait.reason}`],
   ].join(" ");
 }
 

@@ -145,9 +145,7 @@ function clientUnblockHandler(call: Call): void {
   const id = call.needInteger(2);
   if (id === undefined) return;
   const target = call.services.clients.get(Number(id));
-  // A client that waits for a pause to end is not blocked in this sense.
-  const { blocked } = target ?? {};
-  blocked?.unblock(reason);
-  // Some wait for what cannot be called off.
-  call.reply.flag(blocked !== undefined && target!.blocked !== blocked);
+  const wait = target?.wait;
+  if (wait?.state === "blocked") wait.unblock(reason);
+  call.reply.flag(target?.wait !== wait);
 }

@@ -68,6 +68,7 @@ function waitHandler(call: Call): void {
   }
   blocking.block(call, {
     keys: [],
+    reason: "replicas",
     timeoutMs,
     onTimeout: (late) => late.integer(count()),
   });
@@ -158,6 +159,11 @@ function waitaofHandler(call: Call): void {
     write(reply);
     return;
   }
-  blocking.block(call, { keys: [], timeoutMs, onTimeout: write });
+  blocking.block(call, {
+    keys: [],
+    reason: "replicas",
+    timeoutMs,
+    onTimeout: write,
+  });
   replication.awaitCopies(client, isDone);
 }

@@ -83,7 +83,7 @@ export function clientLines(services: Services): string[] {
   let active = 0;
   for (const client of clients.all()) {
     // A client held up by CLIENT PAUSE counts as well, as in Redis.
-    if (client.isBlocked || client.isPaused) blocked++;
+    if (client.wait !== undefined) blocked++;
     if (client.watched.length > 0) watching++;
     if (nowMs - client.lastInteractionMs < ACTIVE_MS) active++;
     figures.bufferPeaks.note(

@@ -96,11 +96,12 @@ function awaitEnd(call: Call): void {
     keys: [],
     timeoutMs: 0,
     onTimeout: (reply) => reply.error(FAILED),
-    // A node of a cluster hands over to a replica before it ends.
-    outlastsDemotion: true,
+    reason: "shutdown",
   });
-  const { blocked } = client;
+  const { wait } = client;
   lifecycle.awaitEnd(() => {
-    if (client.blocked === blocked) blocked?.unblock("timeout");
+    if (client.wait === wait && wait?.state === "blocked") {
+      wait.unblock("timeout");
+    }
   });
 }

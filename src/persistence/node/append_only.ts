@@ -4,7 +4,7 @@
  */
 
 import type { Clock, Files } from "../../base/interfaces.ts";
-import { AT_WORK, type Client } from "../../commands/client.ts";
+import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import type { AofControl, Lifecycle } from "../../commands/services.ts";
 import type { Config, ConfigValues } from "../../config/mod.ts";
@@ -315,12 +315,12 @@ export class AppendOnly implements AofControl {
 
   reload(client: Client, entry: CommandEntry): void {
     const parts = this.#parts;
-    client.blocked = AT_WORK;
+    const wait = client.park({ state: "working", reason: "work" });
     // Not within this client's turn: loading takes turns with others.
     parts.afterWaitingEvents(async () => {
       await this.#reload();
       parts.log.storage.warning("Append Only File loaded by DEBUG LOADAOF");
-      client.blocked = undefined;
+      client.unpark(wait);
       if (client.isClosed) return;
       client.port.selectOutput();
       parts.executor.replyUnserved(client, entry, (reply) => reply.ok());

@@ -38,7 +38,6 @@ import {
   SwapFile,
   type TransactionLedger,
 } from "../mod.ts";
-import { HeldClients } from "../../server/clients/held_clients.ts";
 import type { ListingParts } from "./background_keys.ts";
 import type { CheckpointLog } from "./checkpoint_log.ts";
 import { DiskLimit, type DiskLimitServer } from "./disk_limit.ts";
@@ -53,6 +52,7 @@ import {
 } from "./memory_budget.ts";
 import { Prefetch, type PrefetchParts } from "./prefetch.ts";
 import { WriteThrottle } from "./write_throttle.ts";
+import { WaitQueue } from "../../commands/wait.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;
@@ -139,7 +139,7 @@ export class LsmEngine implements StorageEngine {
   readonly #parts: LsmEngineParts;
   readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
-  readonly #stalled = new HeldClients();
+  readonly #stalled = new WaitQueue("memory");
   memoryMax = 0;
   #evicted = 0;
   #stalls = 0;
@@ -446,10 +446,5 @@ export class LsmEngine implements StorageEngine {
     // From its end, so that a checkpoint that fails slowly is followed by errors, too.
     this.#retryMs = this.#parts.clock.monotonicMs() + CHECKPOINT_RETRY_MS;
     this.#stalled.resumeAll();
-  }
-
-  /** The client is gone. */
-  forget(client: Client): void {
-    this.#stalled.delete(client);
   }
 }

@@ -1,10 +1,11 @@
 /** Clients that wait until others have what they wrote: WAIT and WAITAOF. */
 
-import type { BlockedCommand, Client } from "../../commands/client.ts";
+import type { Client } from "../../commands/client.ts";
+import type { Blocked } from "../../commands/wait.ts";
 
 /** A command that waits, and when that is over. */
 interface Wait {
-  readonly blocked: BlockedCommand;
+  readonly blocked: Blocked;
   readonly isDone: () => boolean;
 }
 
@@ -14,8 +15,10 @@ export class AwaitedCopies {
 
   /** The client's command, which waits, ends as after its timeout when `isDone` holds. */
   add(client: Client, isDone: () => boolean): void {
-    const { blocked } = client;
-    if (blocked !== undefined) this.#waits.set(client, { blocked, isDone });
+    const { wait } = client;
+    if (wait?.state === "blocked") {
+      this.#waits.set(client, { blocked: wait, isDone });
+    }
   }
 
   remove(client: Client): void {
@@ -30,10 +33,10 @@ export class AwaitedCopies {
   /** To be called when replicas or the disk may have got further. */
   check(): void {
     for (const [client, { blocked, isDone }] of [...this.#waits]) {
-      if (client.blocked === blocked && !isDone()) continue;
+      if (client.wait === blocked && !isDone()) continue;
       this.#waits.delete(client);
       // Its time may have been up before.
-      if (client.blocked === blocked) blocked.unblock("timeout");
+      if (client.wait === blocked) blocked.unblock("timeout");
     }
   }
 }

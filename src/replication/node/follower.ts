@@ -33,9 +33,9 @@ import {
 } from "../protocol/mod.ts";
 import type { ReplicationPosition } from "../../persistence/mod.ts";
 import { TlsFileError, tlsTarget } from "../../server/clients/tls_files.ts";
-import { silentPort } from "../../server/execution/apply.ts";
 import { MasterStream, type MasterStreamParts } from "./master_stream.ts";
 import { SnapshotIntake, type SnapshotIntakeParts } from "./snapshot_intake.ts";
+import { silentPort } from "../../server/execution/silent_port.ts";
 
 /** Parts of the server that following a master uses. */
 export interface FollowerParts extends MasterStreamParts, SnapshotIntakeParts {
@@ -293,14 +293,14 @@ export class Follower implements Copy {
   #disconnectBlocked({ host, port }: MasterAddress): void {
     const { clusterEnabled } = this.#parts.config.values;
     for (const client of this.#parts.clients.all()) {
-      const { blocked } = client;
-      if (blocked === undefined) continue;
+      const { wait } = client;
+      if (wait?.state !== "blocked") continue;
       const isRedirected = client.followsRedirects && !clusterEnabled;
-      blocked.unblock(
+      wait.unblock(
         "demotion",
         isRedirected ? errors.redirect(host, port) : undefined,
       );
-      if (client.blocked !== blocked && !isRedirected) {
+      if (client.wait !== wait && !isRedirected) {
         client.port.closeAfterReply();
       }
     }

@@ -18,6 +18,7 @@ import type { Core } from "../../core/mod.ts";
 import type { ReplicationStream } from "../protocol/mod.ts";
 import { QueryBuffer } from "../../server/clients/query_buffer.ts";
 import { Apply, type ApplyParts } from "../../server/execution/apply.ts";
+import type { Obstacle } from "../../commands/wait.ts";
 
 /** Bytes before a failed command that the log shows. */
 const LATEST_BYTES = 256;
@@ -27,10 +28,7 @@ const DISK_LOG_MS = 10_000;
 export interface MasterStreamParts extends ApplyParts {
   readonly core: Core;
   readonly clock: Clock;
-  readonly pause: {
-    readonly holdsStream: boolean;
-    add(client: Client): void;
-  };
+  readonly pause: Obstacle & { readonly holdsStream: boolean };
   /** Why nothing can be kept on the disk, if so. */
   readonly refusals: { readonly diskText: string | undefined };
   readonly memoryCheck: {
@@ -38,7 +36,7 @@ export interface MasterStreamParts extends ApplyParts {
     readonly isStalled: boolean;
   };
   /** Storage engine that data leave memory for. */
-  readonly engine: { add(client: Client): void } | undefined;
+  readonly engine: Obstacle | undefined;
   /** No commands are run. */
   readonly isEnding: boolean;
   /** Calls back when no script or transaction is under way. */
@@ -157,8 +155,7 @@ export class MasterStream {
   /** Whether nothing may be executed now. */
   get #isHeldUp(): boolean {
     const { pause, core, isEnding } = this.#parts;
-    return pause.holdsStream || core.x.undoIsOpen() !== 0 || isEnding ||
-      this.#apply.isWaiting;
+    return pause.holdsStream || core.x.undoIsOpen() !== 0 || isEnding;
   }
 
   /** Executes what is there, as far as that may be now. */
@@ -166,6 +163,7 @@ export class MasterStream {
     if (this.#client === undefined || this.#isExecuting || this.#isScheduled) {
       return;
     }
+    if (this.#client.wait !== undefined) return;
     if (this.#isHeldUp) {
       this.#waitForOthers(this.#client);
       return;
@@ -190,10 +188,8 @@ export class MasterStream {
   /** The part that holds up the stream says when it goes on. */
   #waitForOthers(client: Client): void {
     const { pause, isEnding, whenSettled } = this.#parts;
-    if (pause.holdsStream) {
-      client.isPaused = true;
-      pause.add(client);
-    } else if (!isEnding && !this.#apply.isWaiting) this.#schedule(whenSettled);
+    if (pause.holdsStream) pause.add(client);
+    else if (!isEnding) this.#schedule(whenSettled);
   }
 
   /**
@@ -206,7 +202,6 @@ export class MasterStream {
     if (!memoryCheck.isStalled || engine === undefined) return true;
     // Nor is more taken in meanwhile.
     this.#isBehind = true;
-    client.isPaused = true;
     engine.add(client);
     return false;
   }

@@ -6,15 +6,16 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { RETAINED_NAME_BYTES, TIMER_MS_MAX } from "../../base/limits.ts";
+import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
 import type { Call } from "../../commands/call.ts";
-import type { BlockedCommand, Client } from "../../commands/client.ts";
+import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Blocking, BlockOptions } from "../../commands/services.ts";
 import type { Core, Reply } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { TouchedKeys, TouchedListener } from "./touched.ts";
+import type { Blocked, Deadline, WaitReason } from "../../commands/wait.ts";
 
 const UNBLOCKED = {
   error: "UNBLOCKED client unblocked via CLIENT UNBLOCK",
@@ -71,7 +72,8 @@ export interface KeyWatcher {
 }
 
 /** A client that waits. */
-class Waiting implements BlockedCommand {
+class Waiting implements Blocked, Deadline {
+  readonly state = "blocked";
   readonly client: Client;
   readonly entry: CommandEntry;
   /** Its arguments, saved. */
@@ -80,7 +82,6 @@ class Waiting implements BlockedCommand {
   readonly names: readonly string[];
   readonly options: BlockOptions;
   readonly #keys: BlockedKeys;
-  timer: ReturnType<typeof setTimeout> | undefined = undefined;
   readonly untilMs: number;
   /** Time at which its command is run again, whatever changes. */
   againAtMs = Infinity;
@@ -104,11 +105,33 @@ class Waiting implements BlockedCommand {
     this.untilMs = untilMs;
   }
 
-  /** One that waits for keys may find them at the next master: `endWhere` sends it there. */
+  get reason(): WaitReason {
+    return this.options.reason ?? "keys";
+  }
+
+  get deadline(): Deadline {
+    return this;
+  }
+
+  leftMs(): number {
+    return this.#keys.msUntil(Math.min(this.untilMs, this.againAtMs));
+  }
+
+  expire(): void {
+    this.#keys.expire(this);
+  }
+
+  cancel(): void {
+    this.#keys.forget(this);
+  }
+
+  /**
+   * A node of a cluster hands over to a replica before it shuts down. A client that waits
+   * for keys may find them at the next master: `endWhere` sends it there.
+   */
   get #outlastsDemotion(): boolean {
-    const { names, options } = this;
-    return options.outlastsDemotion === true ||
-      (names.length > 0 && this.#keys.findsWay(this.client));
+    return this.reason === "shutdown" ||
+      (this.names.length > 0 && this.#keys.findsWay(this.client));
   }
 
   unblock(reason: "timeout" | "error" | "demotion", text?: string): void {
@@ -137,8 +160,6 @@ export class BlockedKeys implements Blocking, TouchedListener {
   readonly #paused = new Set<string>();
   /** Those of `#ready` that have changed since they were last served. */
   readonly #changed = new Set<string>();
-  /** Those that wait until a time. */
-  readonly #timed = new Set<Waiting>();
   /** The client whose command is being run again. */
   #woken: Waiting | undefined = undefined;
 
@@ -182,9 +203,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
     }
     const woken = this.#woken;
     if (woken !== undefined && woken.client === call.client) {
-      call.client.blocked = woken;
-      this.#armAgain(woken, options);
-      return;
+      return this.#park(woken, options);
     }
     const frame = call.x.frameSave();
     if (frame === 0) {
@@ -199,12 +218,11 @@ export class BlockedKeys implements Blocking, TouchedListener {
         ? Infinity
         : this.#parts.clock.nowMs() + options.timeoutMs);
     const waiting = new Waiting(this, call, frame, names, options, untilMs);
-    call.client.blocked = waiting;
     call.client.argumentBytes = call.x.frameSavedBytes(frame) >>> 0;
     this.#count(waiting, 1);
     // Other waits, such as WAIT's, have nothing to do with keys.
     for (const name of names) this.#add(name, waiting);
-    this.#armAgain(waiting, options);
+    this.#park(waiting, options);
   }
 
   watch(watcher: KeyWatcher, db: number, key: string): void {
@@ -233,39 +251,20 @@ export class BlockedKeys implements Blocking, TouchedListener {
     this.#parts.outcomes.run(() => this.touched(db, key));
   }
 
-  /** The clock was set: whoever waits until a time does so by the new one. */
-  noteTime(): void {
-    for (const waiting of this.#timed) {
-      clearTimeout(waiting.timer);
-      this.#arm(waiting);
-    }
-  }
-
-  /** Sets the timer for the end of the wait, and for when its command is to be run again. */
-  #armAgain(waiting: Waiting, { againMs = Infinity }: BlockOptions): void {
+  #park(waiting: Waiting, { againMs = Infinity }: BlockOptions): void {
     waiting.againAtMs = this.#parts.clock.nowMs() + againMs;
-    clearTimeout(waiting.timer);
-    this.#arm(waiting);
+    waiting.client.park(waiting);
   }
 
-  #arm(waiting: Waiting): void {
-    const dueMs = Math.min(waiting.untilMs, waiting.againAtMs);
-    if (dueMs === Infinity) return;
-    this.#timed.add(waiting);
-    const leftMs = Math.max(0, dueMs - this.#parts.clock.nowMs());
-    waiting.timer = setTimeout(
-      () => {
-        this.#parts.turns.tick();
-        const nowMs = this.#parts.clock.nowMs();
-        if (nowMs >= waiting.untilMs) {
-          waiting.unblock("timeout");
-          return;
-        }
-        if (nowMs >= waiting.againAtMs) this.#runAgain(waiting);
-        this.#arm(waiting);
-      },
-      Math.min(leftMs, TIMER_MS_MAX),
-    );
+  msUntil(unixMs: number): number {
+    return unixMs - this.#parts.clock.nowMs();
+  }
+
+  /** The timeout has passed, or the time at which the command is to run again. */
+  expire(waiting: Waiting): void {
+    this.#parts.turns.tick();
+    if (this.msUntil(waiting.untilMs) <= 0) waiting.unblock("timeout");
+    else this.#runAgain(waiting);
   }
 
   /** Has a command run again soon, as if one of its keys had changed. */
@@ -326,7 +325,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
     let isReserved = false;
     for (const one of [...waiting]) {
       if (one instanceof Waiting) {
-        if (one.client.blocked !== one) continue;
+        if (one.client.wait !== one) continue;
         if (!one.isDue && !this.#mayServe(name, one)) continue;
         this.#wake(one, name);
         touched.drain();
@@ -387,7 +386,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
         return;
       }
       this.#woken = waiting;
-      client.blocked = undefined;
+      client.unpark(waiting);
       client.port.selectOutput();
       client.waitsUntilMs = waiting.untilMs;
       const isRun = dispatcher.executeWoken(client, entry);
@@ -395,7 +394,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
       this.#woken = undefined;
     }
     x.framePop();
-    if (client.blocked === undefined) this.#finish(waiting);
+    if (client.wait !== waiting) this.#finish(waiting);
   }
 
   /**
@@ -424,7 +423,7 @@ export class BlockedKeys implements Blocking, TouchedListener {
     const selected = core.x.outputSelected();
     const { call } = executor;
     const { client: current, entry: currentEntry } = call;
-    client.blocked = undefined;
+    client.unpark(waiting);
     client.port.selectOutput();
     executor.replyUnserved(client, entry, write);
     // The command that ended the wait goes on, and may end others.
@@ -438,17 +437,9 @@ export class BlockedKeys implements Blocking, TouchedListener {
   /** The client has its reply: it is sent, and what follows is executed. */
   #finish(waiting: Waiting): void {
     const { client } = waiting;
-    this.#forget(waiting);
+    this.forget(waiting);
     client.port.flush();
     queueMicrotask(() => client.port.resume());
-  }
-
-  /** Forgets a client that goes. */
-  remove(client: Client): void {
-    const { blocked } = client;
-    if (!(blocked instanceof Waiting)) return;
-    client.blocked = undefined;
-    this.#forget(blocked);
   }
 
   /** Counts the memory of the keys that a client waits for as retained, or as released. */
@@ -459,9 +450,8 @@ export class BlockedKeys implements Blocking, TouchedListener {
     this.#parts.retained.add(sign * bytes);
   }
 
-  #forget(waiting: Waiting): void {
-    clearTimeout(waiting.timer);
-    this.#timed.delete(waiting);
+  /** Releases what a wait that has ended holds. */
+  forget(waiting: Waiting): void {
     waiting.client.argumentBytes = 0;
     this.#parts.core.x.free(waiting.frame);
     this.#count(waiting, -1);

@@ -265,7 +265,8 @@ export class Tracking implements TrackingControl, TouchedListener {
   /** CLIENT CACHING counts for one command or transaction, those of CLIENT aside. */
   endCaching(client: Client, entry: CommandEntry | undefined): void {
     const { tracking } = client;
-    if (tracking === undefined || client.inMulti || client.isPaused) return;
+    if (tracking === undefined || client.inMulti) return;
+    if (client.wait?.state === "postponed") return;
     const container = entry?.parent ?? entry;
     if (container?.fullName !== "client") tracking.isCachingGiven = false;
   }

@@ -51,7 +51,7 @@ export class CommandLoop implements InputTaker {
   #turnBytes = 0;
   /** It has not logged in, and must. */
   #isStranger = false;
-  /** A command that waits for a pause to end, its arguments saved. */
+  /** A postponed command, its arguments saved. */
   #postponed: QueuedCommand | undefined = undefined;
 
   constructor(
@@ -119,8 +119,9 @@ export class CommandLoop implements InputTaker {
   #isOwed(): boolean {
     const client = this.#client;
     // As in Redis, nothing is popped for who is gone, nor run for it after a pause.
-    if (client.blocked !== undefined) return client.blocked.isAtWork === true;
-    if (client.isPaused) return this.#parts.pause.mode === undefined;
+    const state = client.wait?.state;
+    if (state === "postponed") return this.#parts.pause.mode === undefined;
+    if (state !== undefined) return state === "working";
     return this.#isInTurn || this.#query.isReady ||
       this.#postponed !== undefined || client.forwarded?.isBusy === true ||
       this.#sender.outputBytes() > 0;
@@ -134,7 +135,7 @@ export class CommandLoop implements InputTaker {
   #isHeldUp(): boolean {
     const client = this.#client;
     return client.isClosed || client.isClosing || this.#sender.isStalled ||
-      this.#sender.isHeld || client.isPaused || client.isBlocked ||
+      this.#sender.isHeld || client.wait !== undefined ||
       this.#parts.isEnding;
   }
 
@@ -149,12 +150,12 @@ export class CommandLoop implements InputTaker {
     if (client.isClosed || client.isClosing) return false;
     const { length } = this.#query;
     if (
-      this.#sender.isStalled || (client.isBlocked && !client.blocked!.isAtWork)
+      this.#sender.isStalled || client.wait?.state === "blocked"
     ) {
       const { clientQueryBufferLimit } = this.#parts.config.values;
       return length + READ_BYTES_MAX < clientQueryBufferLimit;
     }
-    return (client.isPaused || client.isBlocked || this.#sender.isHeld) &&
+    return (client.wait !== undefined || this.#sender.isHeld) &&
       length < READ_BYTES_MAX;
   }
 

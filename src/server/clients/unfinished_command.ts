@@ -3,10 +3,13 @@
  */
 
 import type { Call } from "../../commands/call.ts";
-import { AT_WORK, type Client } from "../../commands/client.ts";
+import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Core } from "../../core/mod.ts";
+import type { Working } from "../../commands/wait.ts";
+
+const WORKING: Working = { state: "working", reason: "work" };
 
 /** Parts of the server that such commands use. */
 export interface UnfinishedParts {
@@ -46,7 +49,7 @@ export class UnfinishedCommand {
       call.reply.error(errors.OUT_OF_MEMORY);
       return undefined;
     }
-    client.blocked = AT_WORK;
+    client.park(WORKING);
     client.argumentBytes = x.frameSavedBytes(frame) >>> 0;
     return new UnfinishedCommand(call, frame);
   }
@@ -71,7 +74,7 @@ export class UnfinishedCommand {
     const { client } = this;
     const { x } = parts.core;
     parts.turns.tick();
-    client.blocked = undefined;
+    client.unpark(WORKING);
     client.argumentBytes = 0;
     if (client.isClosed) {
       // It is done all the same, but nobody hears of it.

@@ -6,6 +6,7 @@
 import type { Client } from "../../commands/client.ts";
 import type { CommandEntry } from "../../commands/entries.ts";
 import type { Services } from "../../commands/services.ts";
+import { type Obstacle, until } from "../../commands/wait.ts";
 
 /** A command is abandoned at most this often: enough for the paths through a few trees. */
 const ATTEMPTS_MAX = 16;
@@ -24,11 +25,7 @@ export interface AbandonmentParts {
     }
     | undefined;
   readonly dispatcher: {
-    postponeFor(
-      client: Client,
-      entry: CommandEntry,
-      reads: Promise<unknown>,
-    ): void;
+    postpone(client: Client, entry: CommandEntry, obstacle: Obstacle): void;
   };
 }
 
@@ -97,10 +94,7 @@ export class Abandonment {
       command: client.commandsProcessed,
       count: this.#attemptsOf(client) + 1,
     });
-    dispatcher.postponeFor(
-      client,
-      entry,
-      engine!.prefetch.afterMiss(client, entry),
-    );
+    const reads = engine!.prefetch.afterMiss(client, entry);
+    dispatcher.postpone(client, entry, until("disk", reads));
   }
 }

@@ -16,7 +16,7 @@
 
 import { User } from "../../acl/mod.ts";
 import { untilNul } from "../../base/byte_string.ts";
-import { Client, type ClientPort } from "../../commands/client.ts";
+import { Client } from "../../commands/client.ts";
 import type { CommandTable } from "../../commands/entries.ts";
 import { OUT_OF_MEMORY as NO_MEMORY } from "../../commands/errors.ts";
 import { unwrap } from "../../commands/translation.ts";
@@ -54,45 +54,10 @@ import { malformed } from "./malformed.ts";
 import type { Turns } from "./turns.ts";
 import { noteUnexpectedError } from "./unexpected_error.ts";
 import { unknownCommand } from "./unknown_command.ts";
+import { silentPort } from "./silent_port.ts";
 
 /** Commands of a stream that change no data, so that their errors lose none. */
 const HARMLESS = new Set(["ping", "publish", "replconf", "spublish"]);
-
-/** The port of a client that hears nothing, because nobody is there. */
-export const silentPort = (core: Core): ClientPort => ({
-  closeAfterReply: () => {},
-  hasUnsentReplies: false,
-  direct: {
-    send: (bytes) => Promise.resolve(bytes.length),
-    whenSent: () => Promise.resolve(),
-  },
-  close: () => {},
-  outputBytes: () => 0,
-  replyBuffers: () => ({
-    capacityBytes: 0,
-    peakBytes: 0,
-    bufferedBytes: 0,
-    blocks: 0,
-    blockBytes: 0,
-  }),
-  queryBytes: () => 0,
-  queryRoomBytes: () => 0,
-  inputBytes: () => 0,
-  argumentBytes: () => 0,
-  memoryBytes: () => 0,
-  coreBytes: () => 0,
-  holdReplies: () => {},
-  flush: () => {},
-  beginReply: () => {},
-  endReply: () => {},
-  push: () => {},
-  cutLongReply() {},
-  selectOutput: () => core.x.outputSelect(0),
-  postpone: () => {},
-  resume: () => {},
-  isLoopback: true,
-  descriptor: -1,
-});
 
 /** Somebody who may do everything, under the name that CLIENT LIST has for no user. */
 export function almighty(table: CommandTable, config: Config): User {

@@ -3,6 +3,7 @@
  * queued in a transaction, or passed to the executor.
  */
 
+import { strict as assert } from "node:assert";
 import { blockingTimeoutMs } from "../../base/blocking_timeout.ts";
 import { FrameArguments } from "../../commands/frame_arguments.ts";
 import type { Client } from "../../commands/client.ts";
@@ -22,6 +23,7 @@ import { AFTER_FAILOVER, ELSEWHERE, type Refusals } from "./refusals.ts";
 import { type RejectionParts, Rejections } from "./rejections.ts";
 import { advanceReplyMode } from "./reply_mode.ts";
 import { queueCommand } from "./transaction_queue.ts";
+import { type Obstacle, until } from "../../commands/wait.ts";
 
 const WRITE = FLAG_BITS.write;
 const READONLY = FLAG_BITS.readonly;
@@ -36,10 +38,9 @@ export interface DispatchParts extends RejectionParts {
   readonly pause: Pause;
   /** Keys on their way to another server, for which commands wait. */
   readonly migration: {
-    readonly inTransit: {
+    readonly inTransit: Obstacle & {
       readonly isEmpty: boolean;
       holdsUp(client: Client, entry: CommandEntry): boolean;
-      add(client: Client): void;
     };
   };
   /** Present in a node of a cluster. */
@@ -47,27 +48,24 @@ export interface DispatchParts extends RejectionParts {
     readonly outage: string | undefined;
     /** Slots that are changing hands, for which commands wait. */
     readonly routing: {
-      readonly holds: {
-        readonly isAny: boolean;
-        add(client: Client): void;
-      };
+      readonly holds: Obstacle & { readonly isAny: boolean };
       isHeldUp(client: Client, entry: CommandEntry, flags: number): boolean;
       isWokenHeldUp(entry: CommandEntry): boolean;
       /** Slots that cross-shard transactions have locked. */
-      readonly guard: {
+      readonly guard: Obstacle & {
         readonly isAny: boolean;
-        add(client: Client): void;
         refusal(client: Client): string | undefined;
       };
       isLocked(client: Client, entry: CommandEntry): boolean;
     };
   } | undefined;
   /** Other nodes that run commands for clients of this one. */
-  readonly forwarding: {
-    take(client: Client, entry: CommandEntry): boolean;
-    add(client: Client): void;
-    replyBehind(client: Client, write: () => void): void;
-  } | undefined;
+  readonly forwarding:
+    | Obstacle & {
+      take(client: Client, entry: CommandEntry): boolean;
+      replyBehind(client: Client, write: () => void): void;
+    }
+    | undefined;
   /** The storage engine, if data are elsewhere than in memory. */
   readonly engine: SlowStore | undefined;
   /** `lsm-churn`: makes commands look for keys in the store. */
@@ -75,15 +73,13 @@ export interface DispatchParts extends RejectionParts {
 }
 
 /** A storage engine that commands may have to wait for. */
-interface SlowStore {
+interface SlowStore extends Obstacle {
   readonly prefetch: {
     readonly isOn: boolean;
     readonly isWanted: boolean;
     beforeQueuing(client: Client, entry: CommandEntry): void;
     before(client: Client, entry: CommandEntry): Promise<unknown> | undefined;
   };
-  /** The client's command waits until there is room in memory. */
-  add(client: Client): void;
 }
 
 /** Admission control for the commands that the fast lane does not run. */
@@ -196,7 +192,7 @@ export class Dispatcher {
   #postponeForSlot(
     client: Client,
     entry: CommandEntry,
-    until: { add(client: Client): void },
+    obstacle: Obstacle,
   ): void {
     const { clock, core } = this.#services;
     const args = new FrameArguments(core, 0);
@@ -204,8 +200,8 @@ export class Dispatcher {
       length: args.length,
       at: (index) => args.text(index),
     });
-    this.postpone(client, entry, until);
-    if (timeoutMs > 0 && timeoutMs < Infinity && client.isPaused) {
+    this.postpone(client, entry, obstacle);
+    if (timeoutMs > 0 && timeoutMs < Infinity && client.wait !== undefined) {
       client.waitsUntilMs ??= clock.nowMs() + timeoutMs;
     }
   }
@@ -252,23 +248,8 @@ export class Dispatcher {
   /** Whether the command waits for its keys to be read from a slow disk. */
   #waitForKeys(client: Client, entry: CommandEntry): boolean {
     const reads = this.#parts.engine!.prefetch.before(client, entry);
-    if (reads !== undefined) this.postponeFor(client, entry, reads);
+    if (reads !== undefined) this.postpone(client, entry, until("disk", reads));
     return reads !== undefined;
-  }
-
-  /** Postpones the command in the current frame until reads from the disk have ended. */
-  postponeFor(
-    client: Client,
-    entry: CommandEntry,
-    reads: Promise<unknown>,
-  ): void {
-    this.postpone(client, entry, {
-      add: () =>
-        reads.then(() => {
-          client.isPaused = false;
-          client.port.resume();
-        }),
-    });
   }
 
   /**
@@ -278,18 +259,24 @@ export class Dispatcher {
   postpone(
     client: Client,
     entry: CommandEntry,
-    until: { add(client: Client): void },
+    obstacle: Obstacle,
   ): void {
+    if (!this.#keep(client, entry)) return;
+    obstacle.add(client);
+    assert.equal(client.wait?.state, "postponed");
+  }
+
+  /** Saves the command in the current frame for the client's next turn, or rejects it. */
+  #keep(client: Client, entry: CommandEntry): boolean {
     const frame = this.#services.core.x.frameSave();
     if (frame === 0) {
       this.#rejections.reject(client, entry, errors.OUT_OF_MEMORY);
-      return;
+      return false;
     }
     // It is routed again when it resumes, and ASKING must still apply to it.
     if (client.asking === "now") client.asking = "next";
-    client.isPaused = true;
     client.port.postpone({ entry, frame });
-    until.add(client);
+    return true;
   }
 
   /** Another node runs the command in the current frame; whether its reply is wanted. */
@@ -322,16 +309,7 @@ export class Dispatcher {
     if (asking === "now") client.asking = "next";
     const reason = this.#parts.refusals.forWoken(client, entry);
     client.asking = asking;
-    if (reason === ELSEWHERE) {
-      let isKept = false;
-      const add = () => {
-        // It comes again at once, and goes there.
-        client.isPaused = false;
-        isKept = true;
-      };
-      this.postpone(client, entry, { add });
-      return !isKept;
-    }
+    if (reason === ELSEWHERE) return !this.#keep(client, entry);
     if (reason !== undefined) this.#rejections.reject(client, entry, reason);
     else {this.#executor.executeEnd(
         client,

@@ -136,7 +136,7 @@ export class CommandExecutor implements Executor {
     this.call.client = client;
     this.call.entry = entry;
     // A command that has postponed itself is yet to come.
-    if (!client.isPaused) {
+    if (client.wait?.state !== "postponed") {
       if (!client.isBlocked) {
         this.#accounting.noteWhole(client, entry, microseconds, outputBytes);
         advanceReplyMode(client);

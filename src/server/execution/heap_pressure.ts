@@ -134,14 +134,13 @@ export class HeapPressure {
     this.#retry(stepBytes, result !== "ok", retry);
   }
 
-  /** Evicts in time slices, then resumes the client, whose command is postponed. */
+  /** Parks a client whose command is postponed, evicts in time slices, and resumes it. */
   evictFor(client: Client, stepBytes: number): void {
     const parts = this.#parts;
     const { clock, memoryCheck } = parts;
-    const resume = (isLast: boolean): void => {
-      client.isPaused = false;
-      this.#retry(stepBytes, isLast, () => client.port.resume());
-    };
+    const wait = client.park({ state: "postponed", reason: "memory" });
+    const resume = (isLast: boolean): void =>
+      this.#retry(stepBytes, isLast, () => client.resume(wait));
     let left = stepBytes;
     const slice = (): void => {
       if (client.isClosed) return;

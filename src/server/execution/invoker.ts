@@ -5,7 +5,6 @@
 
 import type { Call } from "../../commands/call.ts";
 import { propagate } from "../../commands/propagation.ts";
-import type { Client } from "../../commands/client.ts";
 import {
   type CommandEntry,
   FLAG_BITS,
@@ -55,14 +54,6 @@ function isRepeatable(entry: CommandEntry): boolean {
 /** Parts of the server that running a handler uses. */
 export interface InvokerParts extends SavepointParts, AbandonmentParts {
   readonly heapPressure: HeapPressure;
-  readonly dispatcher: AbandonmentParts["dispatcher"] & {
-    /** Keeps a client's command until the client is resumed. */
-    postpone(
-      client: Client,
-      entry: CommandEntry,
-      until: { add(client: Client): void },
-    ): void;
-  };
 }
 
 /** Runs handlers for the executor. */
@@ -161,7 +152,8 @@ export class Invoker {
     const hasChanged = x.dirtyCount() !== dirty;
     // A script that failed for a command's lack of memory has been rolled back.
     const isShort = runsScript
-      ? this.#memoryFailures !== memoryFailures && !call.client.isBlocked
+      ? this.#memoryFailures !== memoryFailures &&
+        call.client.wait === undefined
       : failure !== undefined && (isWrite || isTiered && hasKeys(entry)) &&
         failure instanceof OutOfMemory;
     if (isShort && !hasChanged) {
@@ -253,7 +245,7 @@ export class Invoker {
     } else {
       undoReply();
       this.#parts.dispatcher.postpone(call.client, entry, {
-        add: (client) => heapPressure.evictFor(client, stepBytes),
+        add: () => heapPressure.evictFor(call.client, stepBytes),
       });
     }
     return true;

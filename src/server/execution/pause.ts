@@ -12,7 +12,7 @@ import type {
   PauseMode,
   PausePurpose,
 } from "../../commands/services.ts";
-import { HeldClients } from "../clients/held_clients.ts";
+import { WaitQueue } from "../../commands/wait.ts";
 
 /** The stricter ones first. */
 const MODES: readonly PauseMode[] = ["all", "data", "write"];
@@ -24,7 +24,7 @@ interface Hold {
 
 /** The pauses in force. */
 export class Pause implements PauseControl {
-  readonly #waiting = new HeldClients();
+  readonly #waiting = new WaitQueue("pause");
   readonly #holds = new Map<PausePurpose, Hold>();
   readonly #onChange: () => void;
   readonly #nowMs: () => number;
@@ -117,10 +117,6 @@ export class Pause implements PauseControl {
 
   add(client: Client): void {
     this.#waiting.add(client);
-  }
-
-  remove(client: Client): void {
-    this.#waiting.delete(client);
   }
 
   /** Ends the pauses whose time is over. */

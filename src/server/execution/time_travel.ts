@@ -1,6 +1,7 @@
 /** Time that is set forward, for tests of what expires. */
 
 import type { AdjustableClock } from "../../base/interfaces.ts";
+import type { ClientRegistry } from "../../commands/services.ts";
 
 /** Parts of the server that go by the wall clock. */
 export interface TimeTravelParts {
@@ -10,7 +11,7 @@ export interface TimeTravelParts {
     tick(): void;
     freeze(nowMs: number): void;
   };
-  readonly blocking: { noteTime(): void };
+  readonly clients: ClientRegistry;
   readonly keyspace: {
     readonly databases: number;
     readonly isExpiryPaused: boolean;
@@ -24,10 +25,10 @@ export interface TimeTravelParts {
  * keys that have expired are gone when it returns, but on a replica.
  */
 export function advanceTime(parts: TimeTravelParts, durationMs: number): void {
-  const { clock, turns, blocking, keyspace } = parts;
+  const { clock, turns, clients, keyspace } = parts;
   clock.advance(durationMs);
   turns.tick();
-  blocking.noteTime();
+  for (const client of clients.all()) client.armDeadline();
   if (keyspace.isExpiryPaused) return;
   // A key lives through the millisecond of its deadline, and the real clock may not
   // have moved since the key was set: deadlines of this millisecond count as passed.

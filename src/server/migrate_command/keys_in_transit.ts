@@ -14,7 +14,7 @@ import {
 import { FrameArguments } from "../../commands/frame_arguments.ts";
 import { getKeys } from "../../commands/key_positions.ts";
 import type { Core } from "../../core/mod.ts";
-import { HeldClients } from "../clients/held_clients.ts";
+import { WaitQueue } from "../../commands/wait.ts";
 
 const WRITE = FLAG_BITS.write;
 const READS_OR_WRITES = FLAG_BITS.readonly | WRITE;
@@ -47,7 +47,7 @@ export class KeysInTransit {
   readonly #core: Core;
   readonly #onChange: () => void;
   readonly #loads = new Set<Load>();
-  readonly #waiting = new HeldClients();
+  readonly #waiting = new WaitQueue("migrate");
   /** Called once when there are none, before anybody can send more. */
   whenEmpty: (() => void) | undefined = undefined;
 
@@ -86,10 +86,6 @@ export class KeysInTransit {
   /** The client's command is held up until keys have arrived. */
   add(client: Client): void {
     this.#waiting.add(client);
-  }
-
-  remove(client: Client): void {
-    this.#waiting.delete(client);
   }
 
   /** Whether the command in the current frame may concern keys on their way. */

@@ -45,6 +45,7 @@ import {
 import { restoreInChunks, takesChunks } from "./chunked.ts";
 import { KeysInTransit, type Load } from "./keys_in_transit.ts";
 import { type Target, targetName, Targets } from "./targets.ts";
+import type { Obstacle } from "../../commands/wait.ts";
 
 /** Parts of the server that MIGRATE uses. */
 export interface MigrationParts extends UnfinishedParts {
@@ -67,7 +68,7 @@ export interface MigrationParts extends UnfinishedParts {
     postpone(
       client: Client,
       entry: CommandEntry,
-      until: { add(client: Client): void },
+      obstacle: Obstacle,
     ): void;
   };
   readonly blocking: { endPause(): void };
@@ -173,13 +174,14 @@ export class Migrations implements MigrationControl {
       this.#targets.keep(target);
     });
     this.#parts.dispatcher.postpone(client, entry, {
-      add: () =>
+      add: () => {
+        const wait = client.park({ state: "postponed", reason: "migrate" });
         connecting.then((failure) => {
-          client.isPaused = false;
           this.#failure = failure ?? undefined;
-          client.port.resume();
+          client.resume(wait);
           this.#failure = undefined;
-        }),
+        });
+      },
     });
   }
 

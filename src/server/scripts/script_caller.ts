@@ -1,6 +1,6 @@
 /** Commands that scripts call. */
 
-import { Client, type ClientPort } from "../../commands/client.ts";
+import { Client } from "../../commands/client.ts";
 import {
   type CommandEntry,
   type CommandTable,
@@ -24,6 +24,7 @@ import type { Lane } from "../execution/lane.ts";
 import { ScriptTrial } from "./script_trial.ts";
 import { SCRIPT_LOCKED, SCRIPT_SPANS } from "../execution/refusal.ts";
 import type { Refusals, ScriptRights } from "../execution/refusals.ts";
+import { silentPort } from "../execution/silent_port.ts";
 
 const WRITE = FLAG_BITS.write;
 
@@ -101,7 +102,9 @@ export class ScriptCaller implements ScriptHost {
     this.#unsettled = new Float64Array(parts.core.kernelsEnd);
     this.output = parts.core.x.outputNew();
     if (this.output === 0) throw new Error("out of memory for scripts");
-    this.client = new Client(0, "?:0", "?:0", false, 0, NO_PORT);
+    // The caller selects the output for the replies.
+    const port = { ...silentPort(parts.core), selectOutput: () => {} };
+    this.client = new Client(0, "?:0", "?:0", false, 0, port);
     this.client.isScript = true;
     this.state = {
       caller: this.client,
@@ -322,39 +325,3 @@ function writingKernels({ core, lane, table }: ScriptCallerParts): Uint8Array {
     return entry !== undefined && (entry.flagBits & WRITE) !== 0 ? 1 : 0;
   });
 }
-
-/** Scripts have no socket. */
-const NO_PORT: ClientPort = {
-  closeAfterReply() {},
-  close() {},
-  hasUnsentReplies: false,
-  direct: {
-    send: (bytes) => Promise.resolve(bytes.length),
-    whenSent: () => Promise.resolve(),
-  },
-  outputBytes: () => 0,
-  replyBuffers: () => ({
-    capacityBytes: 0,
-    peakBytes: 0,
-    bufferedBytes: 0,
-    blocks: 0,
-    blockBytes: 0,
-  }),
-  queryBytes: () => 0,
-  queryRoomBytes: () => 0,
-  inputBytes: () => 0,
-  argumentBytes: () => 0,
-  memoryBytes: () => 0,
-  coreBytes: () => 0,
-  holdReplies() {},
-  flush() {},
-  beginReply() {},
-  endReply() {},
-  push() {},
-  cutLongReply() {},
-  selectOutput() {},
-  postpone() {},
-  resume() {},
-  isLoopback: true,
-  descriptor: -1,
-};

@@ -615,8 +615,7 @@ export class Scripting implements ScriptControl {
       );
       run.frame = this.#parts.core.x.frameSave();
       this.#caller.state.mayEscape = false;
-      this.#suspension = new Suspension(this.#parts.core, client);
-      client.blocked = this.#suspension;
+      this.#suspension = client.park(new Suspension(this.#parts.core, client));
       this.#parts.updateLane();
     }
     this.#parts.turns.tick();
@@ -657,7 +656,7 @@ export class Scripting implements ScriptControl {
     }
     const suspension = this.#suspension!;
     this.#suspension = undefined;
-    client.blocked = undefined;
+    client.unpark(suspension);
     const output = client.isClosed ? 0 : parts.executor.outputOf(client);
     this.#leave(call, run, outcome, output);
     x.framePop();

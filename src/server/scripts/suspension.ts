@@ -4,8 +4,9 @@
  * runs it, the accounting of the command).
  */
 
-import type { BlockedCommand, Client } from "../../commands/client.ts";
+import type { Client } from "../../commands/client.ts";
 import type { Core } from "../../core/mod.ts";
+import type { Working } from "../../commands/wait.ts";
 
 /** Something to be done with the arguments there were. */
 interface Rest {
@@ -15,8 +16,9 @@ interface Rest {
 }
 
 /** See the top of the file. */
-export class Suspension implements BlockedCommand {
-  readonly isAtWork = true;
+export class Suspension implements Working {
+  readonly state = "working";
+  readonly reason = "script";
   readonly client: Client;
   readonly #core: Core;
   #rest: Rest[] = [];
@@ -25,9 +27,6 @@ export class Suspension implements BlockedCommand {
     this.#core = core;
     this.client = client;
   }
-
-  /** It waits for nothing that could be cut short. */
-  unblock(): void {}
 
   /** Adds what is to be done then, with the current arguments. */
   add(run: () => void): void {

@@ -8,18 +8,17 @@ import type { TransactionPlan } from "../plan.ts";
 import { Scatter, type ScatterOwner } from "../scatter.ts";
 import type { RemoteWatches } from "../watches.ts";
 import type { Running } from "../../transactions/node/client_transactions.ts";
-import {
-  AT_WORK,
-  type BlockedCommand,
-  type Client,
-  type ForwardedCommands,
-} from "../../../commands/client.ts";
+import type { Client, ForwardedCommands } from "../../../commands/client.ts";
 import type { Core } from "../../../core/mod.ts";
+import type { Blocked, Wait } from "../../../commands/wait.ts";
 
 /** More bytes of replies do not wait for others. */
 const GATHERED_BYTES_MAX = 16 * 1024;
 /** Bytes of a reply that go through the core's scratch area at once. */
 const PIECE_BYTES = 64 * 1024;
+
+const HELD: Wait = { state: "postponed", reason: "forwarding" };
+const WORKING: Wait = { state: "working", reason: "forwarding" };
 
 /** Dependencies of {@linkcode ClientCommands}. */
 export interface ClientCommandsParts
@@ -46,6 +45,8 @@ export class ClientCommands implements ForwardedCommands {
   readonly #parts: ClientCommandsParts;
   /** The client's next commands wait until these have their replies. */
   #isHeld = false;
+  /** The wait of a command that is under way elsewhere. */
+  #wait: Wait = WORKING;
   /** Written behind these replies. */
   #reply: (() => void) | undefined = undefined;
   /** A reply has begun. */
@@ -96,7 +97,7 @@ export class ClientCommands implements ForwardedCommands {
 
   /** Holds the client up until all replies are there, and writes one behind them, if given. */
   hold(reply?: () => void): void {
-    this.client.isPaused = true;
+    this.client.park(HELD);
     this.#isHeld = true;
     this.#reply = reply;
   }
@@ -108,7 +109,7 @@ export class ClientCommands implements ForwardedCommands {
     this.#isHeld = false;
     const reply = this.#reply;
     queueMicrotask(() => {
-      client.isPaused = false;
+      client.unpark(HELD);
       if (client.isClosed) return;
       if (reply !== undefined) {
         client.port.selectOutput();
@@ -119,25 +120,27 @@ export class ClientCommands implements ForwardedCommands {
     });
   }
 
-  /** The state of a client whose command may wait for keys elsewhere. */
-  wait(): BlockedCommand {
-    return {
-      unblock: (reason) => {
-        // The role of this node makes no difference to the one that has the keys.
-        if (reason === "demotion") return;
-        this.pipeline.unblock(reason);
-        this.running?.unblock(reason);
-        // CLIENT UNBLOCK sees that this one is over; the reply is on its way.
-        this.client.blocked = AT_WORK;
-      },
-    };
+  /** Parks the client until `endWait`. CLIENT UNBLOCK can end a command that may block. */
+  beginWait(mayBlock: boolean): void {
+    this.#wait = this.client.park(mayBlock ? this.#blocked : WORKING);
   }
 
-  /** Ends a wait that has held the client up. */
+  readonly #blocked: Blocked = {
+    state: "blocked",
+    reason: "keys",
+    unblock: (cause) => {
+      // The role of this node makes no difference to the one that has the keys.
+      if (cause === "demotion") return;
+      // CLIENT UNBLOCK sees that this wait is over; the reply is on its way.
+      this.client.unpark(this.#wait);
+      this.beginWait(false);
+      this.pipeline.unblock(cause);
+      this.running?.unblock(cause);
+    },
+  };
+
   endWait(): void {
-    const { client } = this;
-    client.blocked = undefined;
-    queueMicrotask(() => client.port.resume());
+    this.client.resumeSoon(this.#wait);
   }
 
   endTransaction(): void {

@@ -25,7 +25,7 @@ import { POLICIES } from "../policies.ts";
 import type { Persona } from "../session.ts";
 import { Sessions } from "../sessions.ts";
 import type { Links } from "../../bus/links.ts";
-import { AT_WORK, type Client } from "../../../commands/client.ts";
+import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { NEVER_QUEUED } from "../../../server/execution/never_queued.ts";
@@ -52,6 +52,7 @@ import {
   queueRefusal,
   runTransaction,
 } from "./transactions.ts";
+import type { Obstacle } from "../../../commands/wait.ts";
 
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;
@@ -92,7 +93,7 @@ export interface ForwardingParts extends SpanningParts, ReadAheadParts {
     postpone(
       client: Client,
       entry: CommandEntry,
-      until: { add(client: Client): void },
+      obstacle: Obstacle,
     ): void;
     /** Adds the command in the current frame to the client's transaction. */
     queue(client: Client, entry: CommandEntry): void;
@@ -155,8 +156,8 @@ export class Forwarding {
 
   /** Whether a forwarded command is unanswered. One that waits for keys may never be answered, and does not count. */
   get isBusy(): boolean {
-    return [...this.#clients].some(({ isBusy, client: { blocked } }) =>
-      isBusy && (blocked === undefined || blocked === AT_WORK)
+    return [...this.#clients].some(({ isBusy, client: { wait } }) =>
+      isBusy && wait?.state !== "blocked"
     );
   }
 
@@ -461,7 +462,7 @@ export class Forwarding {
     }
     const isHeard = dispatcher.noteForwarded(client, entry);
     const mayWait = (entry.flagBits & BLOCKING) !== 0;
-    if (mayWait) client.blocked = state.wait();
+    if (mayWait) state.beginWait(true);
     // The script may come back to run here, or be named by its digest for another shard.
     if (
       this.spansShards &&
@@ -565,7 +566,7 @@ export class Forwarding {
     }
     const isHeard = dispatcher.noteForwarded(client, entry);
     const invalidate = trackerOf(this.#parts, client, entry);
-    client.blocked = AT_WORK;
+    state.beginWait(false);
     this.#divide(state, entry, { plan: found, command }).then((reply) => {
       if (client.isClosed) return;
       if (isHeard) state.write(reply, true);

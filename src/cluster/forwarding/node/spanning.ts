@@ -3,7 +3,7 @@
 import type { Clock } from "../../../base/interfaces.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
-import { AT_WORK, type Client } from "../../../commands/client.ts";
+import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../commands/errors.ts";
 import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
@@ -240,9 +240,7 @@ export class Spanning {
     const isHeard = this.#parts.dispatcher.noteForwarded(client, entry);
     const afterReply = trackerOf(this.#parts, client, entry);
     state.running = running;
-    client.blocked = (entry.flagBits & FLAG_BITS.blocking) === 0
-      ? AT_WORK
-      : state.wait();
+    state.beginWait((entry.flagBits & FLAG_BITS.blocking) !== 0);
     running.reply.then((reply) => {
       state.running = undefined;
       if (client.isClosed) return;

@@ -117,7 +117,11 @@ function unblock(
   client: Client,
   how: string,
 ): void {
-  const reason = how === "timeout" ? "timeout" : "error";
-  if (client.blocked !== undefined) client.blocked.unblock(reason);
-  else afterWaitingEvents(() => client.blocked?.unblock(reason));
+  const end = (): void => {
+    const { wait } = client;
+    if (wait?.state !== "blocked") return;
+    wait.unblock(how === "timeout" ? "timeout" : "error");
+  };
+  if (client.isBlocked) end();
+  else afterWaitingEvents(end);
 }

@@ -7,7 +7,7 @@
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import { SLOT_COUNT } from "../../../core/mod.ts";
-import { HeldClients } from "../../../server/clients/held_clients.ts";
+import { WaitQueue } from "../../../commands/wait.ts";
 
 const WRITES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -34,7 +34,7 @@ export class SlotHolds {
   #access: Uint8Array = new Uint8Array(SLOT_COUNT);
   #isRestricted = false;
   #keepsWrites = false;
-  readonly #waiting = new HeldClients();
+  readonly #waiting = new WaitQueue("slot-migration");
   #guard: FlushGuard | undefined = undefined;
   readonly #onChange: () => void;
 
@@ -144,11 +144,6 @@ export class SlotHolds {
   /** The client's command is tried again when slots are held no longer. */
   add(client: Client): void {
     this.#waiting.add(client);
-  }
-
-  /** Forgets a client that goes. */
-  remove(client: Client): void {
-    this.#waiting.delete(client);
   }
 }
 

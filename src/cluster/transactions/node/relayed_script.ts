@@ -22,7 +22,6 @@ import {
   untagged,
 } from "../../../scripting/mod.ts";
 import type { Access } from "../../../server/execution/access.ts";
-import { silentPort } from "../../../server/execution/apply.ts";
 import type {
   Refusals,
   ScriptRights,
@@ -38,6 +37,7 @@ import { withFieldset } from "./statement_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { ALLOWS_OOM, NO_TOUCH, SCRIPTED, type Statement } from "../messages.ts";
 import { errorReply, isError, lineOf } from "../statements/resp.ts";
+import { silentPort } from "../../../server/execution/silent_port.ts";
 
 /** Parts of the server that relayed scripts use. */
 export interface RelayedScriptParts extends DetachedParts {

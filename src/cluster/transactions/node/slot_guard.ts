@@ -11,10 +11,10 @@ import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { SlotKeys } from "../../../keyspace/mod.ts";
-import { HeldClients } from "../../../server/clients/held_clients.ts";
 import { WHOLE_KEYSPACE } from "../../forwarding/policies.ts";
-import { LockTable, type LockWaiter } from "../lock_table.ts";
+import { LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
+import { type Postponed, WaitQueue } from "../../../commands/wait.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -31,7 +31,7 @@ export interface SlotGuardParts {
   };
   /** Whether a prepared transaction has lost its coordinator. */
   isInDoubt(): boolean;
-  /** Somebody has begun to wait, or locks have been released. */
+  /** Locks have been released. */
   onChange(): void;
 }
 
@@ -43,8 +43,7 @@ export class SlotGuard {
   readonly locks: LockTable;
   readonly #parts: SlotGuardParts;
   readonly #reserved = new Set<number>();
-  readonly #behindReservations = new HeldClients();
-  readonly #waiting = new Map<Client, LockWaiter & { untilMs: number }>();
+  readonly #behindReservations = new WaitQueue("lock");
   /** The locks that the command held up last waits for; undefined for a reservation. */
   #wanted: LockSet | undefined = undefined;
   #overdue: Client | undefined = undefined;
@@ -67,10 +66,6 @@ export class SlotGuard {
   /** Whether any command may have to wait. */
   get isAny(): boolean {
     return this.locks.isAny || this.#reserved.size > 0;
-  }
-
-  get isWaitedFor(): boolean {
-    return this.#waiting.size > 0;
   }
 
   #isClosed(slot: number): boolean {
@@ -154,37 +149,26 @@ export class SlotGuard {
       this.#behindReservations.add(client);
       return;
     }
-    const untilMs = this.#parts.clock.monotonicMs() + TRANSACTION_MS_MAX;
-    const proceed = (): void => this.#resume(client);
-    const waiter = { locks, owner: undefined, proceed, untilMs };
-    this.#waiting.set(client, waiter);
+    const { clock } = this.#parts;
+    const untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
+    const proceed = (): void => client.resume(wait);
+    const waiter = { locks, owner: undefined, proceed };
+    const cancel = (): void => this.locks.cancel(waiter);
+    const wait: Postponed = client.park({
+      state: "postponed",
+      reason: "lock",
+      cancel,
+      deadline: {
+        leftMs: () => untilMs - clock.monotonicMs(),
+        expire: () => {
+          cancel();
+          this.#overdue = client;
+          proceed();
+          this.#overdue = undefined;
+        },
+      },
+    });
     this.locks.enqueue(waiter);
-    this.#parts.onChange();
-  }
-
-  #resume(client: Client): void {
-    this.#waiting.delete(client);
-    client.isPaused = false;
-    client.port.resume();
-  }
-
-  /** Forgets a client that goes. */
-  remove(client: Client): void {
-    this.#behindReservations.delete(client);
-    const waiter = this.#waiting.get(client);
-    this.#waiting.delete(client);
-    if (waiter !== undefined) this.locks.cancel(waiter);
-  }
-
-  /** Refuses the commands that have waited too long. */
-  sweep(nowMs: number): void {
-    for (const [client, waiter] of [...this.#waiting]) {
-      if (nowMs <= waiter.untilMs) break;
-      this.locks.cancel(waiter);
-      this.#overdue = client;
-      this.#resume(client);
-      this.#overdue = undefined;
-    }
   }
 }
 

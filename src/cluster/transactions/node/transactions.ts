@@ -261,8 +261,7 @@ export class Transactions {
     this.#timer = undefined;
     participant.sweep(nowMs);
     this.#resolver.sweep(nowMs);
-    this.guard.sweep(nowMs);
-    let isBusy = participant.branches.size > 0 || this.guard.isWaitedFor ||
+    let isBusy = participant.branches.size > 0 ||
       (participant.isLeading && ledger.decided.size > 0);
     for (const session of this.#sessions) {
       session.sweep(nowMs);

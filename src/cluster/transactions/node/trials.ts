@@ -13,7 +13,7 @@ import { OUT_OF_MEMORY } from "../../../commands/errors.ts";
 import type { BlockOptions } from "../../../commands/services.ts";
 import { FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { almighty, silentPort } from "../../../server/execution/apply.ts";
+import { almighty } from "../../../server/execution/apply.ts";
 import type { HeapRoom } from "../../../server/execution/heap_room.ts";
 import type { MemoryCheck } from "../../../server/execution/memory_check.ts";
 import type { Refusals } from "../../../server/execution/refusals.ts";
@@ -41,6 +41,7 @@ import {
 } from "../messages.ts";
 import type { HeldMessage, RedoLog } from "../redo_log.ts";
 import { isError, lineOf, readCommands } from "../statements/resp.ts";
+import { silentPort } from "../../../server/execution/silent_port.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 

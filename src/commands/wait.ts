@@ -1,0 +1,173 @@
+/**
+ * The one way in which a client waits. Whatever stops it parks it with a `Wait`, and
+ * unparks it with the same value. A parked client executes nothing.
+ */
+
+import { strict as assert } from "node:assert";
+import { TIMER_MS_MAX } from "../base/limits.ts";
+
+/** The value of `wait=` in CLIENT LIST. */
+export type WaitReason =
+  | "disk"
+  | "forwarding"
+  | "keys"
+  | "lock"
+  | "memory"
+  | "migrate"
+  | "pause"
+  | "replicas"
+  | "script"
+  | "shutdown"
+  | "slot-migration"
+  | "work";
+
+/** The time limit of a wait, on a clock of its own choice. */
+export interface Deadline {
+  /** Infinity if there is no limit. */
+  leftMs(): number;
+  /** Ends the wait, or moves the deadline. */
+  expire(): void;
+}
+
+interface AnyWait {
+  readonly reason: WaitReason;
+  readonly deadline?: Deadline;
+}
+
+/** The client's next command has not begun. It passes all checks after the wait. */
+export interface Postponed extends AnyWait {
+  readonly state: "postponed";
+  /** The client has disconnected. */
+  cancel?(): void;
+}
+
+/** The command waits for other clients or servers, as BLPOP and WAIT do. */
+export interface Blocked extends AnyWait {
+  readonly state: "blocked";
+  /**
+   * Ends the wait as its timeout would, or with an UNBLOCKED error.
+   * @param text an error in place of the usual one
+   */
+  unblock(cause: "timeout" | "error" | "demotion", text?: string): void;
+  /** The client has disconnected. */
+  cancel?(): void;
+}
+
+/** The server is working on the command, and finishes it even if the client disconnects. */
+export interface Working extends AnyWait {
+  readonly state: "working";
+}
+
+/** The state of a parked client. */
+export type Wait = Postponed | Blocked | Working;
+
+/** Owns the wait state of a client, and the timer of its deadline. */
+export abstract class Parkable {
+  abstract readonly isClosed: boolean;
+  abstract readonly port: { resume(): void };
+  #wait: Wait | undefined = undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  /** Undefined while the client may execute commands. */
+  get wait(): Wait | undefined {
+    return this.#wait;
+  }
+
+  /** Whether a command has begun, and has yet to reply. */
+  get isBlocked(): boolean {
+    return this.#wait !== undefined && this.#wait.state !== "postponed";
+  }
+
+  /** Returns `wait`, for `unpark` or `resume`. */
+  park<Kind extends Wait>(wait: Kind): Kind {
+    assert.equal(this.#wait?.reason, undefined, "a client is parked twice");
+    this.#wait = wait;
+    this.armDeadline();
+    return wait;
+  }
+
+  /** Ends a wait. The caller may write a reply, and then calls `port.resume`. */
+  unpark(wait: Wait): void {
+    assert(wait === this.#wait || this.isClosed, "a wait ends twice");
+    this.#wait = undefined;
+    this.armDeadline();
+  }
+
+  /** Ends a wait, and executes the client's next commands. Not within another's turn. */
+  resume(wait: Wait): void {
+    this.unpark(wait);
+    this.port.resume();
+  }
+
+  /** `resume`, with the commands executed after the current turn. */
+  resumeSoon(wait: Wait): void {
+    this.unpark(wait);
+    queueMicrotask(() => this.port.resume());
+  }
+
+  /** The client has disconnected. */
+  cancelWait(): void {
+    const wait = this.#wait;
+    if (wait === undefined || wait.state === "working") return;
+    this.unpark(wait);
+    wait.cancel?.();
+  }
+
+  /** Sets the timer of the deadline. To be called again when a clock has jumped. */
+  armDeadline(): void {
+    if (this.#timer !== undefined) clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const deadline = this.#wait?.deadline;
+    const leftMs = deadline?.leftMs() ?? Infinity;
+    if (deadline === undefined || leftMs === Infinity) return;
+    this.#timer = setTimeout(() => {
+      if (deadline.leftMs() <= 0) deadline.expire();
+      this.armDeadline();
+    }, Math.min(Math.max(0, leftMs), TIMER_MS_MAX));
+  }
+}
+
+/** What a postponed command waits for. */
+export interface Obstacle {
+  /** Parks the client, and resumes it when its command is worth another try. */
+  add(client: Parkable): void;
+}
+
+/** Clients that are all resumed together. */
+export class WaitQueue implements Obstacle {
+  readonly #reason: WaitReason;
+  readonly #waits = new Map<Parkable, Wait>();
+
+  constructor(reason: WaitReason) {
+    this.#reason = reason;
+  }
+
+  get size(): number {
+    return this.#waits.size;
+  }
+
+  add(client: Parkable): void {
+    const cancel = (): void => void this.#waits.delete(client);
+    const reason = this.#reason;
+    this.#waits.set(
+      client,
+      client.park({ state: "postponed", reason, cancel }),
+    );
+  }
+
+  /** Each tries its command again, in a turn of its own. */
+  resumeAll(): void {
+    for (const [client, wait] of this.#waits) client.resumeSoon(wait);
+    this.#waits.clear();
+  }
+}
+
+/** An obstacle that ends with a promise. */
+export function until(reason: WaitReason, end: Promise<unknown>): Obstacle {
+  return {
+    add(client: Parkable): void {
+      const wait = client.park({ state: "postponed", reason });
+      end.then(() => client.resume(wait));
+    },
+  };
+}
