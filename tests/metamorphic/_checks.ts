@@ -70,6 +70,18 @@ async function dataOf(
   return data;
 }
 
+/** Whether a key is in the last millisecond of its life. */
+export function hasKeyAtDeadline({ nodes: [node] }: Deployment): boolean {
+  const direct = nodeOf(node);
+  node.server!.turns.tick();
+  return DATABASES.some((db) => {
+    direct.run("SELECT", db);
+    return direct.run("KEYS", "*").some((key) =>
+      Number(direct.run("PTTL", key)) === 0
+    );
+  });
+}
+
 /** Compares some keys, or by default all keys, functions and search definitions. */
 export async function checkData(
   subject: Deployment,

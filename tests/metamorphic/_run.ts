@@ -14,6 +14,7 @@ import {
   checkTransactions,
   DATABASES,
   expectSame,
+  hasKeyAtDeadline,
 } from "./_checks.ts";
 import { type Clients, connect, send } from "./_clients.ts";
 import { Deployment } from "./_deployment.ts";
@@ -110,6 +111,12 @@ class Run {
     this.#compare([first, ...rest], both);
   }
 
+  /** The clock does not stand still at a deadline: RESTORE drops a key that GET still finds. */
+  #elapse(ms: number): void {
+    this.world.wallClockMs += ms;
+    while (hasKeyAtDeadline(this.reference)) this.world.wallClockMs++;
+  }
+
   /** Removes expired keys, which each server otherwise does at a time of its own. */
   async #expire(): Promise<void> {
     if (this.#expiredUntilMs === this.world.wallClockMs) return;
@@ -196,7 +203,7 @@ class Run {
     if (name === "populate") await this.#pipeline("admin", commands);
     else if (name === "pipeline") await this.#pipeline("worker", commands);
     else if (name === "block") await this.#block(commands);
-    else if (name === "elapse") this.world.wallClockMs += number;
+    else if (name === "elapse") this.#elapse(number);
     else if (name === "check") {
       await this.#disconnect();
       await this.#checkAndConnect(number);

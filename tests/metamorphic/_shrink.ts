@@ -20,6 +20,21 @@ function keeping(
   });
 }
 
+/** The backward slice: the commands that can have affected the keys that a message names. */
+function slice(steps: readonly Step[], message: string): Step[] {
+  const related = new Set<string>();
+  const isRelated = (key: string) => related.has(key) || message.includes(key);
+  const dropped = new Set<Step | Command>();
+  for (
+    const command of steps.flatMap((step) => step.commands ?? []).reverse()
+  ) {
+    const keys = keysOf(command);
+    if (keys.length > 0 && !keys.some(isRelated)) dropped.add(command);
+    else for (const key of keys) related.add(key);
+  }
+  return keeping(steps, (part) => !dropped.has(part));
+}
+
 /** Delta debugging over the configuration, the events and the commands, in at most `runsMax` runs. */
 export async function shrink(
   plan: Plan,
@@ -47,13 +62,7 @@ export async function shrink(
   const parts = () => plan.steps.flatMap((step) => step.commands ?? [step]);
 
   accept(plan, failure);
-  // Most failures need only the keys that their message names.
-  const isRelated = (part) => {
-    const keys = Array.isArray(part) ? keysOf(part) : [];
-    return keys.length === 0 ||
-      keys.some((key) => failure.error.message.includes(key));
-  };
-  await attempt({ steps: keeping(plan.steps, isRelated) });
+  await attempt({ steps: slice(plan.steps, failure.error.message) });
   await simplify();
   for (let size = parts().length; size > 1 && runsMax > 0;) {
     const all = parts();
