@@ -12,6 +12,8 @@ import { addReplicas, untilAgreed } from "../unit/cluster/node/_nodes.ts";
 const CASES = {
   "a malformed blocking write gets its error":
     "XREADGROUP GROUP g c BLOCK 0 STREAMS a; BLMPOP 0 5 a LEFT",
+  "a pop without its direction is a syntax error":
+    "ZMPOP 3 a a b; LMPOP 2 a b; BLMPOP 0 2 a b",
   "a transaction with a refused command is not READONLY":
     "MULTI; SET a 1; GET; EXEC",
   "SORT accepts a GET pattern without a star": "RPUSH a 1; SORT a GET constant",

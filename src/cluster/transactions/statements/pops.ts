@@ -13,6 +13,13 @@ export async function popFirst(
   keys: readonly Key[],
 ): Promise<Outcome> {
   const { transaction } = context;
+  if (keys.at(-1)!.index === statement.args.length - 1) {
+    // It lacks its last argument, and its handler says so before it reads a key.
+    const [result] = await transaction.run([
+      context.piece(statement, [keys[0]]),
+    ]);
+    return outcomeOf(statement, result);
+  }
   const existing = await transaction.run(
     keys.map((key) => context.on(statement, key, ["exists", key.name])),
   );
