@@ -81,7 +81,7 @@ export interface BlockOptions {
   readonly isReady?: (entry: number) => boolean;
   /** The command is run again after so many milliseconds even if no key has changed. */
   readonly againMs?: number;
-  /** What it waits for, if not for keys. */
+  /** The reason, if it does not wait for keys. */
   readonly reason?: WaitReason;
 }
 
@@ -298,6 +298,11 @@ export class Client extends Parkable implements Subscriber {
     this.createdMs = nowMs;
     this.lastInteractionMs = nowMs;
     this.port = port;
+  }
+
+  /** Whether a command would join its transaction instead of running. */
+  queues(entry: CommandEntry): boolean {
+    return this.inMulti && !entry.traits.isNeverQueued;
   }
 
   get commandsSent(): number {

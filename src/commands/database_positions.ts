@@ -6,47 +6,37 @@ import { FrameArguments } from "./frame_arguments.ts";
 import { hasKeys } from "./key_positions.ts";
 import type { Services } from "./services.ts";
 import type { ArgumentView } from "./spec.ts";
+import type {
+  DatabaseFinder,
+  DatabaseReference,
+  DatabaseView,
+} from "./traits.ts";
 
 /** Categories of commands that see the data of the client's own database. */
 const DATA = ACL_BITS.keyspace | ACL_BITS.read | ACL_BITS.write;
 
-/** A database that a call uses. */
-export interface DatabaseReference {
-  readonly db: number;
-  /** The argument that names it; 0: none, it is the client's own, or all are used. */
-  readonly index: number;
-}
-
-/** The databases that a client's call can see: `current` is its own, of `count`. */
-export interface DatabaseView {
-  readonly current: number;
-  readonly count: number;
-}
-
-type Finder = (args: ArgumentView, view: DatabaseView) => DatabaseReference[];
-
-const all: Finder = (_args, { count }) =>
+export const allDatabases: DatabaseFinder = (_args, { count }) =>
   Array.from({ length: count }, (_, db) => ({ db, index: 0 }));
 
-/** Commands whose category does not tell, or that use others than the client's own. */
-const COMMANDS: Readonly<Record<string, Finder | undefined>> = {
-  select: (args, view) => named(args, view, [1]),
-  swapdb: (args, view) => named(args, view, [1, 2]),
-  move: (args, view) => [...named(args, view, [2]), own(view)],
-  // Options that are no databases are looked at as well: the last one counts.
-  copy: (args, view) => {
+/** The databases that the arguments at these positions name. */
+export function databasesAt(...indexes: number[]): DatabaseFinder {
+  return (args, view) => named(args, view, indexes);
+}
+
+/** The values of every occurrence of an option, from the position `first` on. */
+export function databasesAfter(option: string, first: number): DatabaseFinder {
+  return (args, view) => {
     const places: number[] = [];
-    for (let index = 4; index < args.length; index++) {
-      if (args.equals(index - 1, "db")) places.push(index);
+    for (let index = first + 1; index < args.length; index++) {
+      if (args.equals(index - 1, option)) places.push(index);
     }
-    return [...named(args, view, places), own(view)];
-  },
-  flushall: all,
-  "cluster|flushslot": all,
-  "cluster|migrateslots": all,
-  "cluster|cancelslotmigrations": all,
-  "cluster|getkeysinslot": (_args, view) => [own(view)],
-};
+    return named(args, view, places);
+  };
+}
+
+export function withOwnDatabase(find: DatabaseFinder): DatabaseFinder {
+  return (args, view) => [...find(args, view), own(view)];
+}
 
 function own({ current }: DatabaseView): DatabaseReference {
   return { db: current, index: 0 };
@@ -73,7 +63,7 @@ export function databaseBehind(
   entry: CommandEntry,
   { core, config }: Services,
 ): number | undefined {
-  if (entry.fullName !== "select") return queueDb;
+  if (!entry.traits.selectsDatabase) return queueDb;
   const args = new FrameArguments(core, 0);
   const [chosen] = named(args, { count: config.values.databases }, [1]);
   return chosen?.db ?? queueDb;
@@ -85,7 +75,7 @@ export function getDatabases(
   args: ArgumentView,
   view: DatabaseView,
 ): readonly DatabaseReference[] {
-  const find = COMMANDS[entry.fullName];
+  const find = entry.traits.databases;
   if (find !== undefined) return find(args, view);
   const usesData = (entry.aclBits & DATA) !== 0 || hasKeys(entry.spec);
   if (!usesData) return [];

@@ -12,15 +12,6 @@ import { FrameArguments } from "./frame_arguments.ts";
 import { getKeys } from "./key_positions.ts";
 import { serialize } from "./generic/dump.ts";
 
-/** Commands that do to each key what they do to it alone, and how many arguments each has. */
-const DIVISIBLE: Readonly<Record<string, number>> = {
-  del: 1,
-  unlink: 1,
-  mset: 2,
-  msetnx: 2,
-  "json.mset": 3,
-};
-
 /** Whether the effects on two keys, given by their arguments, have to be recorded one by one. */
 export function areApart(call: Call, one: number, other: number): boolean {
   return call.services.effects.keepsSlotsApart &&
@@ -54,9 +45,9 @@ function recordKeys(
   keys: ReturnType<typeof getKeys>,
 ): void {
   const { db, entry } = call;
-  const size = DIVISIBLE[entry.fullName];
+  const size = entry.traits.argumentsPerKey;
   for (const { index, flags } of keys) {
-    if (size !== undefined) {
+    if (size !== 0) {
       const own = Array.from({ length: size }, (_, i) => index + i);
       effects.emit(db, [0, ...own].map((at) => call.effectArg(at)));
     } else if (!flags.includes("RO")) {
@@ -92,7 +83,9 @@ export function restoreOf(
 
 /** Database of a key: COPY may name another one than the client's for the second. */
 export function databaseOf(call: Call, index: number): number {
-  if (call.entry.fullName !== "copy" || index !== 2) return call.db;
+  if (index !== 2 || !call.entry.traits.leavesDatabase?.(call.argc)) {
+    return call.db;
+  }
   for (let at = 3; at < call.argc - 1; at++) {
     if (call.argIs(at, "db")) return Number(call.argInteger(at + 1));
   }

@@ -19,6 +19,7 @@ import {
   HIDDEN_FLAGS,
 } from "./metadata.ts";
 import type { TypeTraits } from "../keyspace/mod.ts";
+import { DEFAULT_TRAITS, type Traits } from "./traits.ts";
 
 /** A command or subcommand with everything derived from its spec. */
 export interface CommandEntry {
@@ -27,6 +28,7 @@ export interface CommandEntry {
   /** Lower case; of a subcommand with its container: `client|list`. */
   readonly fullName: string;
   readonly spec: CommandMetadata;
+  readonly traits: Traits;
   /** The container of a subcommand. */
   readonly parent: CommandEntry | undefined;
   readonly subcommands: readonly CommandEntry[];
@@ -190,14 +192,6 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
   }
 }
 
-/** A set of names as an array by command id, which is faster to ask: 1 for its members. */
-export function marksOf(
-  entries: readonly CommandEntry[],
-  fullNames: ReadonlySet<string>,
-): Uint8Array {
-  return Uint8Array.from(entries, (one) => fullNames.has(one.fullName) ? 1 : 0);
-}
-
 function newEntry(
   id: number,
   spec: CommandMetadata,
@@ -218,6 +212,7 @@ function newEntry(
       ? spec.name
       : `${parent.spec.name}|${spec.name}`,
     spec,
+    traits: { ...DEFAULT_TRAITS, ...parent?.spec.traits, ...spec.traits },
     parent,
     subcommands,
     arity: spec.arity,

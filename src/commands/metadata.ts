@@ -5,6 +5,10 @@
  */
 
 import type { ClusterRequest } from "../cluster/topology/changes.ts";
+import type { ArgumentView, TextArguments } from "./argument_view.ts";
+import type { Traits } from "./traits.ts";
+
+export type { ArgumentView, TextArguments };
 
 /** The groups of the commands that belong to no data type, with their headings in the reference. */
 export const GENERAL_GROUPS: Readonly<Record<string, string>> = {
@@ -49,7 +53,6 @@ export const COMMAND_FLAGS = [
   "sentinel",
   "only_sentinel",
   "no_mandatory_keys",
-  "protected",
   "no_async_loading",
   "no_multi",
   "movablekeys",
@@ -65,7 +68,6 @@ export const HIDDEN_FLAGS: readonly CommandFlag[] = [
   "may_replicate",
   "sentinel",
   "only_sentinel",
-  "protected",
   "touches_arbitrary_keys",
 ];
 
@@ -169,21 +171,6 @@ export interface KeyReference {
   readonly flags: readonly KeyFlag[];
 }
 
-/** Arguments among which keys are looked for, wherever they are stored. */
-export interface ArgumentView {
-  /** Number of arguments, the command name included. */
-  readonly length: number;
-  /** Whether an argument is `text` (lower-case ASCII), without regard to case. */
-  equals(index: number, text: string): boolean;
-  /** An argument as a decimal integer, or undefined if it is none. */
-  integer(index: number): number | undefined;
-}
-
-/** Arguments that can also be read as byte strings. */
-export interface TextArguments extends ArgumentView {
-  text(index: number): string;
-}
-
 /**
  * The use that a command makes of the keys of a search index.
  *
@@ -261,6 +248,8 @@ export interface CommandMetadata {
   readonly history?: readonly HistoryEntry[];
   readonly keys?: readonly KeySpec[];
   readonly arguments?: readonly ArgumentSpec[];
+  /** How the server treats it, where that differs from the default. */
+  readonly traits?: Partial<Traits>;
   readonly subcommands?: readonly this[];
   /** Present where key specs alone do not give the keys and their flags. */
   readonly getKeys?: KeyFinder;

@@ -127,7 +127,7 @@ export abstract class Parkable {
   }
 }
 
-/** What a postponed command waits for. */
+/** Something that a postponed command waits for. */
 export interface Obstacle {
   /** Parks the client, and resumes it when its command is worth another try. */
   add(client: Parkable): void;

@@ -303,7 +303,7 @@ export class Server implements Services, ServerFigures {
     this.heapPressure = new HeapPressure(this);
     this.heapRoom = new HeapRoom(parts.process, clock);
     this.heapDemand = new HeapDemand(core, table, this.heapRoom);
-    this.refusals = new Refusals(this, table.entries);
+    this.refusals = new Refusals(this);
     this.logRunner = new Apply(this, "load");
     this.appendOnly = new AppendOnly(this);
     this.replication = new Replication(this);

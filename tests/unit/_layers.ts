@@ -139,6 +139,8 @@ const INTERFACES = [
 /** Layers of which a layer may import the types, which are gone once compiled. */
 export const MAY_IMPORT_TYPES: Record<string, readonly string[]> = {
   search: ["types"],
+  "cluster/forwarding": ["commands"],
+  "cluster/transactions": ["commands"],
   commands: INTERFACES,
   types: INTERFACES,
   ...Object.fromEntries(

@@ -3,21 +3,7 @@
 import { strict as assert } from "node:assert";
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { elementsOf, ReplyError } from "./reply_scanner.ts";
-
-/** Ways to make one reply of several. */
-export type Joining =
-  /** Numbers are added. */
-  | "sum"
-  /** The least number counts. */
-  | "least"
-  /** Of arrays of numbers, the least at each place. */
-  | "least of each"
-  /** Elements of all arrays, one after another. */
-  | "elements"
-  /** All say the same: the first is it. */
-  | "first"
-  /** One that is no error, if there is any. */
-  | "any";
+import type { Joining } from "../../commands/forwarding_policy.ts";
 
 const MINUS = 0x2d;
 const BULK_ERROR = 0x21;

@@ -3,17 +3,14 @@
  * command, its keys, and which shard has which slot, and from nothing else.
  */
 
-import {
-  POLICIES,
-  type Policy,
-  TRAVELLERS,
-  WHOLE_KEYSPACE,
-} from "./policies.ts";
+import type { Policy } from "../../commands/forwarding_policy.ts";
+import type { Traits } from "../../commands/traits.ts";
 
 /** A command with its arguments; 0 is its name. */
 export interface Request {
   /** Full name: `get`, `client|list`. */
   readonly name: string;
+  readonly traits: Traits;
   /** Number of arguments, the name included. */
   readonly length: number;
   /** Places of the keys among the arguments; none if the arguments are wrong. */
@@ -100,7 +97,7 @@ function crossSlot(one: string, other: string): string {
 
 /** See the top of the file. */
 export function plan(request: Request, division: Division): Plan {
-  const policy = POLICIES[request.name];
+  const policy = request.traits.forwarding;
   if (policy === undefined) {
     return planWhole(request, division, request.keys());
   }
@@ -114,8 +111,7 @@ export function plan(request: Request, division: Division): Plan {
   }
   // A node that is in no cluster yet, or in one that is being made, is all there is.
   if (division.shardCount === 0) return HERE;
-  // EVALSHA works in every shard if the client's node has the script.
-  if (request.name === "script|exists" && division.spansShards) return HERE;
+  if (request.traits.isLocalIfSpanning && division.spansShards) return HERE;
   return policy.kind === "everywhere" ? policy : { kind: policy.kind };
 }
 
@@ -137,7 +133,9 @@ function planWhole(
     const otherOwner = division.ownerOf(otherSlot);
     if (otherOwner === NOBODY) return REFUSED;
     if (otherOwner !== owner) {
-      if (division.spansShards && request.name !== "migrate") return SPANNING;
+      if (division.spansShards && !request.traits.transfersKeys) {
+        return SPANNING;
+      }
       const text = crossSlot(request.text(key), request.text(keys[i]));
       return { kind: "refused", text };
     }
@@ -192,7 +190,7 @@ function groupsOf(request: Request, size: number, end: number): Group[] {
 export function planApart(
   request: Request,
 ): Extract<Plan, { readonly kind: "parts" }> | undefined {
-  const policy = POLICIES[request.name];
+  const policy = request.traits.forwarding;
   if (policy?.kind !== "groups") return undefined;
   const { size, trailing, joining } = policy;
   const end = request.length - trailing;
@@ -212,9 +210,6 @@ function slotOf({ slot }: Group): number {
 function places(start: number, end: number): number[] {
   return Array.from({ length: end - start }, (_, index) => start + index);
 }
-
-/** Commands for every shard that a cross-shard transaction runs on its own node. */
-const LOCAL_IN_TRANSACTION = /^(script\|.*|wait|waitaof)$/;
 
 /**
  * The plan for a transaction, made as its commands are queued: it runs whole in the
@@ -236,7 +231,7 @@ export class TransactionPlan {
 
   /** Adds a command; returns why it cannot be part of the transaction, if so. */
   add(request: Request, division: Division): string | undefined {
-    const { name } = request;
+    const { name, traits } = request;
     const found = plan(request, division);
     switch (found.kind) {
       case "refused":
@@ -256,12 +251,11 @@ export class TransactionPlan {
         if (division.shardCount <= 1) return undefined;
         const refusal =
           `ERR '${name}' runs on all shards and is not allowed in a transaction`;
-        const isPossible = WHOLE_KEYSPACE.has(name) ||
-          LOCAL_IN_TRANSACTION.test(name);
+        const isPossible = traits.usesAllKeys || traits.isLocalInTransaction;
         return isPossible ? this.#span(division, refusal) : refusal;
       }
       case "here":
-        if (!TRAVELLERS.has(name)) this.#stayer ??= name;
+        if (!traits.runsAnywhere) this.#stayer ??= name;
         return this.#checkStayer(division);
       case "whole":
         for (const slot of found.others) this.others.add(slot);

@@ -8,6 +8,7 @@ import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { frameOf } from "../bus/frame_writer.ts";
 import { ErrandLost, type ErrandParts } from "./errands.ts";
 import { type Order, Pipeline } from "./pipeline.ts";
+import type { Traits } from "../../commands/traits.ts";
 
 const CHECK = concatenated(
   ["MULTI", "UNWATCH", "EXEC"].map((name) => frameOf([name])),
@@ -20,9 +21,9 @@ const OK = "+OK\r\n";
  * because the transaction that asks has locked them.
  */
 export function isWatchCheck(
-  queue: readonly { readonly entry: { readonly fullName: string } }[],
+  queue: readonly { readonly entry: { readonly traits: Traits } }[],
 ): boolean {
-  return queue.length === 1 && queue[0].entry.fullName === "unwatch";
+  return queue.length === 1 && queue[0].entry.traits.watch === "ends";
 }
 
 /** Adds an order whose reply is short, and resolves to that reply. */

@@ -37,6 +37,7 @@ import {
 } from "../forwarding/node/script_scope.ts";
 import { isWatchCheck } from "../forwarding/watches.ts";
 import { SlotHolds } from "../slot_migration/node/slot_holds.ts";
+import type { Traits } from "../../commands/traits.ts";
 
 const WRITE = FLAG_BITS.write;
 const ASKING = FLAG_BITS.asking;
@@ -53,10 +54,6 @@ const QUEUED = 3;
 const NO_SLOT = -1;
 const SEVERAL = -2;
 
-/** Commands that may have a transaction write to another database than the client's. */
-const OTHER_DATABASES = new Set(["copy", "move", "select"]);
-/** Arguments of COPY without a database. */
-const COPY_WITHIN_MAX = 4;
 export const DOWN = "CLUSTERDOWN The cluster is down";
 
 /** Parts of the server that routing uses. */
@@ -367,14 +364,14 @@ export class Routing {
 
   #route(
     client: Client,
-    { fullName }: CommandEntry,
+    { traits }: CommandEntry,
     flags: number,
     keys: readonly SlottedKey[],
     db = client.db,
   ): Route {
     const { clusterAllowReadsWhenDown, clusterAllowPubsubshardWhenDown } =
       this.#parts.config.values;
-    const isExec = fullName === "exec";
+    const isExec = traits.runsQueue;
     const isFromNode = client.origin !== undefined;
     // Another node sends transactions whole, and all of their keys have to be together.
     const isLookedAtLater = isFromNode && client.inMulti && !isExec;
@@ -382,8 +379,8 @@ export class Routing {
       keys,
       crossesSlots: this.crossesSlots(client),
       isWriting: (flags & WRITE) !== 0,
-      isMigrate: fullName === "migrate",
-      leavesDatabase: this.#leavesDatabase(client, fullName),
+      isMigrate: traits.transfersKeys,
+      leavesDatabase: this.#leavesDatabase(client, traits),
       isAsking: client.asking === "now" || (flags & ASKING) !== 0,
       // MIGRATE sends such a command for a key that only its source has.
       isFromNode: isFromNode || (flags & ASKING) !== 0 && !isExec,
@@ -396,12 +393,13 @@ export class Routing {
   }
 
   /** Whether the command in the current frame may write to another database than the client's. */
-  #leavesDatabase({ queue }: Client, name: string): boolean {
-    if (name === "exec") {
-      return queue.some(({ entry }) => OTHER_DATABASES.has(entry.fullName));
+  #leavesDatabase({ queue }: Client, traits: Traits): boolean {
+    if (!traits.runsQueue) {
+      return traits.leavesDatabase?.(this.#parts.core.x.frameCount()) ?? false;
     }
-    return name === "move" ||
-      (name === "copy" && this.#parts.core.x.frameCount() > COPY_WITHIN_MAX);
+    return queue.some(({ entry: { traits } }) =>
+      traits.selectsDatabase || traits.leavesDatabase !== undefined
+    );
   }
 
   /** Why a client waits in vain for a key, as an error text. */
@@ -509,11 +507,11 @@ const MOVING =
   "TRYAGAIN Script attempted to access keys of a slot that is being migrated to another node";
 
 function placesOf(
-  { firstKey, flagBits, fullName, spec }: CommandEntry,
+  { firstKey, flagBits, spec, traits }: CommandEntry,
 ): number {
-  if (fullName === "exec") return QUEUED;
+  if (traits.runsQueue) return QUEUED;
   // As in Redis 8.8, a client may leave shard channels at any node.
-  if (fullName === "sunsubscribe") return NO_KEYS;
+  if (traits.isForSubscribers && traits.channels === undefined) return NO_KEYS;
   if ((flagBits & MOVABLE) !== 0) return OTHER_PLACES;
   if (firstKey > 0) return ONE_ROW;
   return spec.getKeys === undefined ? NO_KEYS : OTHER_PLACES;

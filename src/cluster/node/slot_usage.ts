@@ -61,7 +61,7 @@ export class SlotUsage {
     if (slot < 0) return;
     this.#microseconds[slot] += microseconds;
     this.#countBytes(slot, replyStart);
-    if (entry.fullName === "exec") this.#bytesIn[slot] += MULTI_BYTES;
+    if (entry.traits.runsQueue) this.#bytesIn[slot] += MULTI_BYTES;
   }
 
   /** Counts what a command takes to be queued by a transaction. */

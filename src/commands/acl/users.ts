@@ -13,6 +13,7 @@ import {
 import type { Reply } from "../../core/mod.ts";
 import type { Call } from "../call.ts";
 import { type CommandSpec, MULTIPLE, string } from "../spec.ts";
+import { secretsFrom } from "../secrets.ts";
 
 /** `ACL DELUSER` */
 export const aclDeluser: CommandSpec = {
@@ -25,6 +26,7 @@ export const aclDeluser: CommandSpec = {
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   arguments: [string("username", MULTIPLE)],
+  traits: { secrets: secretsFrom(2) },
   handler: aclDeluserHandler,
 };
 
@@ -46,6 +48,7 @@ export const aclGetuser: CommandSpec = {
     ],
   ],
   arguments: [string("username")],
+  traits: { secrets: secretsFrom(2) },
   handler: aclGetuserHandler,
 };
 
@@ -79,6 +82,7 @@ export const aclSetuser: CommandSpec = {
     string("username"),
     string("rule", { optional: true, multiple: true }),
   ],
+  traits: { keeps: { what: "settings", from: 2 }, secrets: secretsFrom(2) },
   handler: aclSetuserHandler,
 };
 

@@ -52,6 +52,7 @@ export const trimslots: CommandSpec = {
       block("slots", [integer("startslot"), integer("endslot")], MULTIPLE),
     ], { token: "RANGES" }),
   ],
+  traits: { removes: "foreign keys" },
   handler(call) {
     if (!call.isReplay) return trimForClient(call);
     const slots = readSlots(call);

@@ -7,6 +7,11 @@ import { type CommandSpec, integer, oneOf, string, token } from "../spec.ts";
 import { SYNTAX } from "../errors.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
 import { removeSlotKeys } from "./_slot_removal.ts";
+import {
+  allDatabases,
+  databasesAt,
+  withOwnDatabase,
+} from "../database_positions.ts";
 
 /** `CLUSTER KEYSLOT` */
 export const clusterKeyslot: CommandSpec = {
@@ -47,6 +52,7 @@ export const clusterGetkeysinslot: CommandSpec = {
   flags: ["stale"],
   tips: ["nondeterministic_output"],
   arguments: [integer("slot"), integer("count")],
+  traits: { databases: withOwnDatabase(databasesAt()) },
   handler: inCluster(getkeysinslotHandler),
 };
 
@@ -66,6 +72,7 @@ export const clusterFlushslot: CommandSpec = {
       optional: true,
     }),
   ],
+  traits: { databases: allDatabases, removes: "all keys" },
   handler: (call) =>
     call.isReplay ? replayFlushslot(call) : inCluster(flushslotHandler)(call),
 };

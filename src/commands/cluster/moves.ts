@@ -19,6 +19,7 @@ import {
   token,
 } from "../spec.ts";
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { allDatabases } from "../database_positions.ts";
 
 /** `CLUSTER MIGRATION` */
 export const clusterMigration: CommandSpec = {
@@ -67,6 +68,7 @@ export const clusterMigrateslots: CommandSpec = {
       string("node-id"),
     ], MULTIPLE),
   ],
+  traits: { databases: allDatabases },
   handler: inCluster(migrateslotsHandler),
 };
 
@@ -94,6 +96,7 @@ export const clusterCancelslotmigrations: CommandSpec = {
     "O(N), where N is the number of slot migration operations being cancelled.",
   arity: 2,
   flags: ["admin", "stale", "no_async_loading"],
+  traits: { databases: allDatabases },
   handler: inCluster(cancelslotmigrationsHandler),
 };
 

@@ -32,6 +32,7 @@ export const clusterscan: CommandSpec = {
     string("type", { token: "TYPE", optional: true }),
     integer("slot", { token: "SLOT", optional: true }),
   ],
+  traits: { forwarding: { kind: "channel" } },
   handler: inCluster(clusterscanHandler),
 };
 

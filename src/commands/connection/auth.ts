@@ -7,6 +7,7 @@ import { REDIS_VERSION, SERVER_NAME } from "../../base/version.ts";
 import * as errors from "../errors.ts";
 import { replyModules } from "../server/_modules.ts";
 import { isClientName, NAME_ERROR } from "./client_name.ts";
+import { secretOptions, secretsFrom } from "../secrets.ts";
 
 const WRONG_PASSWORD =
   "WRONGPASS invalid username-password pair or user is disabled.";
@@ -34,6 +35,7 @@ export const auth: CommandSpec = {
     string("username", { since: "6.0.0", optional: true }),
     string("password"),
   ],
+  traits: { secrets: secretsFrom(1) },
   handler: authHandler,
 };
 
@@ -69,6 +71,10 @@ export const hello: CommandSpec = {
       string("clientname", { token: "SETNAME", optional: true }),
     ], OPTIONAL),
   ],
+  traits: {
+    keeps: { what: "names", from: 1 },
+    secrets: secretOptions(2, { auth: 2 }),
+  },
   handler: helloHandler,
 };
 
@@ -82,6 +88,7 @@ export const reset: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "no_auth", "allow_busy"],
   acl: ["connection"],
+  traits: { isNeverQueued: true, isForSubscribers: true },
   handler: resetHandler,
 };
 
@@ -98,6 +105,7 @@ export const quit: CommandSpec = {
   replacedBy: "just closing the connection",
   deprecatedSince: "7.2.0",
   docFlags: ["deprecated"],
+  traits: { isNeverQueued: true, isForSubscribers: true },
   handler: quitHandler,
 };
 

@@ -37,6 +37,7 @@ export const client: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: ["sentinel"],
+  traits: { keepsCaching: true },
   subcommands: [
     clientCaching,
     clientCapa,

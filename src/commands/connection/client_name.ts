@@ -23,6 +23,7 @@ export const clientSetname: CommandSpec = {
   acl: ["connection"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   arguments: [string("connection-name")],
+  traits: { keeps: { what: "names", from: 2 } },
   handler: clientSetnameHandler,
 };
 
@@ -56,6 +57,7 @@ export const clientSetinfo: CommandSpec = {
       string("libver", { token: "LIB-VER" }),
     ]),
   ],
+  traits: { keeps: { what: "names", from: 2 } },
   handler: clientSetinfoHandler,
 };
 

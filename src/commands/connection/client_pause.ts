@@ -25,6 +25,7 @@ export const clientPause: CommandSpec = {
       optional: true,
     }),
   ],
+  traits: { awaitsTransfers: true },
   handler: clientPauseHandler,
 };
 

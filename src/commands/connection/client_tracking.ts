@@ -40,6 +40,7 @@ export const clientTracking: CommandSpec = {
     token("optout", "OPTOUT", OPTIONAL),
     token("noloop", "NOLOOP", OPTIONAL),
   ],
+  traits: { keeps: { what: "names", from: 3 } },
   handler: clientTrackingHandler,
 };
 

@@ -3,6 +3,7 @@
 import type { Call } from "../call.ts";
 import { type CommandSpec, integer, OPTIONAL, string } from "../spec.ts";
 import * as errors from "../errors.ts";
+import { databasesAt } from "../database_positions.ts";
 
 /** The range of C's int, which Redis keeps a database's number in. */
 const INT_MIN = -2147483648;
@@ -20,6 +21,12 @@ export const ping: CommandSpec = {
   acl: ["connection"],
   tips: ["request_policy:all_shards", "response_policy:all_succeeded"],
   arguments: [string("message", OPTIONAL)],
+  traits: {
+    isForSubscribers: true,
+    reportsDiskErrors: true,
+    mayFailInStream: true,
+    runsAnywhere: true,
+  },
   handler: pingHandler,
 };
 
@@ -34,6 +41,7 @@ export const echo: CommandSpec = {
   flags: ["loading", "stale", "fast"],
   acl: ["connection"],
   arguments: [string("message")],
+  traits: { runsAnywhere: true },
   handler: echoHandler,
 };
 
@@ -48,6 +56,11 @@ export const select: CommandSpec = {
   flags: ["loading", "stale", "fast"],
   acl: ["connection"],
   arguments: [integer("index")],
+  traits: {
+    databases: databasesAt(1),
+    selectsDatabase: true,
+    runsAnywhere: true,
+  },
   handler: selectHandler,
 };
 

@@ -12,6 +12,11 @@ import {
   token,
 } from "../spec.ts";
 import { typeOfEntry } from "../../types/derived.ts";
+import {
+  databasesAfter,
+  databasesAt,
+  withOwnDatabase,
+} from "../database_positions.ts";
 
 const INT32_MIN = -(2 ** 31);
 const INT32_MAX = 2 ** 31 - 1;
@@ -34,6 +39,10 @@ export const copy: CommandSpec = {
     integer("destination-db", { token: "DB", optional: true }),
     token("replace", "REPLACE", OPTIONAL),
   ],
+  traits: {
+    databases: withOwnDatabase(databasesAfter("db", 3)),
+    leavesDatabase: (argc: number) => argc > 4,
+  },
   handler: copyHandler,
 };
 
@@ -49,6 +58,10 @@ export const move: CommandSpec = {
   acl: ["keyspace"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), integer("db")],
+  traits: {
+    databases: withOwnDatabase(databasesAt(2)),
+    leavesDatabase: () => true,
+  },
   handler: moveHandler,
 };
 

@@ -2,6 +2,7 @@
 
 import type { Call } from "../call.ts";
 import { type CommandSpec, key, keyRange, MULTIPLE } from "../spec.ts";
+import { inGroups } from "../forwarding_policy.ts";
 
 /** `DEL` */
 export const del: CommandSpec = {
@@ -17,6 +18,7 @@ export const del: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RM", "delete")],
   arguments: [key("key", MULTIPLE)],
+  traits: { argumentsPerKey: 1, forwarding: inGroups(1, "sum") },
   handler: delHandler,
 };
 
@@ -34,6 +36,7 @@ export const unlink: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RM", "delete")],
   arguments: [key("key", MULTIPLE)],
+  traits: { argumentsPerKey: 1, forwarding: inGroups(1, "sum") },
   handler: unlinkHandler,
 };
 
@@ -51,6 +54,7 @@ export const exists: CommandSpec = {
   history: [["3.0.3", "Accepts multiple `key` arguments."]],
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
+  traits: { forwarding: inGroups(1, "sum") },
   handler: existsHandler,
 };
 
@@ -68,6 +72,7 @@ export const touch: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
+  traits: { ignoresNoTouch: true, forwarding: inGroups(1, "sum") },
   handler: touchHandler,
 };
 

@@ -15,6 +15,7 @@ import {
   string,
   token,
 } from "../spec.ts";
+import { secretOptions } from "../secrets.ts";
 
 /** `MIGRATE` */
 export const migrate: CommandSpec = {
@@ -70,6 +71,10 @@ export const migrate: CommandSpec = {
       multiple: true,
     }),
   ],
+  traits: {
+    transfersKeys: true,
+    secrets: secretOptions(6, { auth: 1, auth2: 2 }, "keys"),
+  },
   handler: migrateHandler,
   getKeys: migrateKeys,
 };

@@ -13,6 +13,7 @@ import type { Call } from "../call.ts";
 import type { LsmControl } from "../services.ts";
 import { type CommandSpec, integer, pattern, string } from "../spec.ts";
 import { typeNamed } from "../../types/derived.ts";
+import { everywhere } from "../forwarding_policy.ts";
 
 /** `SCAN` */
 export const scan: CommandSpec = {
@@ -37,6 +38,7 @@ export const scan: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
     string("type", { token: "TYPE", since: "6.0.0", optional: true }),
   ],
+  traits: { forwarding: { kind: "scan" }, usesAllKeys: true },
   handler: scanHandler,
 };
 
@@ -53,6 +55,7 @@ export const keys: CommandSpec = {
   acl: ["keyspace", "dangerous"],
   tips: ["request_policy:all_shards", "nondeterministic_output_order"],
   arguments: [pattern("pattern")],
+  traits: { forwarding: everywhere("elements"), usesAllKeys: true },
   handler: keysHandler,
 };
 
@@ -71,6 +74,7 @@ export const randomkey: CommandSpec = {
     "response_policy:special",
     "nondeterministic_output",
   ],
+  traits: { forwarding: { kind: "random" }, usesAllKeys: true },
   handler: randomkeyHandler,
 };
 

@@ -94,6 +94,7 @@ export const sort: CommandSpec = {
     ...ARGUMENTS,
     key("destination", { token: "STORE", keySpecIndex: 2, optional: true }),
   ],
+  traits: { awaitsTransfers: true, followsPatterns: true },
   handler: (call) => sortHandler(call, true),
   getKeys: sortKeys,
 };
@@ -110,6 +111,7 @@ export const sortRo: CommandSpec = {
   acl: ["set", "sortedset", "list", "dangerous"],
   keys: [keyAt(1, "RO", "access"), PATTERN_KEYS],
   arguments: ARGUMENTS,
+  traits: { awaitsTransfers: true, followsPatterns: true },
   handler: (call) => sortHandler(call, false),
   getKeys: () => [SORTED_KEY],
 };

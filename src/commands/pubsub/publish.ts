@@ -14,6 +14,12 @@ export const publish: CommandSpec = {
   arity: 3,
   flags: ["pubsub", "loading", "stale", "fast", "may_replicate", "sentinel"],
   arguments: [string("channel"), string("message")],
+  traits: {
+    duration: "per subscriber",
+    channels: "first",
+    mayFailInStream: true,
+    runsAnywhere: true,
+  },
   handler: publishHandler,
 };
 
@@ -29,6 +35,12 @@ export const spublish: CommandSpec = {
   flags: ["pubsub", "loading", "stale", "fast", "may_replicate"],
   keys: [keyAt(1, "not_key")],
   arguments: [string("shardchannel"), string("message")],
+  traits: {
+    duration: "per subscriber",
+    channels: "first",
+    mayFailInStream: true,
+    forwarding: { kind: "channel" },
+  },
   handler: spublishHandler,
 };
 

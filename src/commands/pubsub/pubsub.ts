@@ -45,6 +45,7 @@ const numpat: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: FLAGS,
+  traits: { duration: "bounded" },
   handler: (call) => call.reply.integer(call.services.pubsub.patternCount),
 };
 
@@ -58,6 +59,7 @@ const numsub: CommandSpec = {
   arity: -2,
   flags: FLAGS,
   arguments: [string("channel", ANY_NUMBER)],
+  traits: { duration: "bounded" },
   handler: (call) => replyCounts(call, "channels"),
 };
 
@@ -84,6 +86,7 @@ const shardnumsub: CommandSpec = {
   arity: -2,
   flags: FLAGS,
   arguments: [string("shardchannel", ANY_NUMBER)],
+  traits: { duration: "bounded" },
   handler: (call) => replyCounts(call, "shardChannels"),
 };
 

@@ -32,6 +32,12 @@ export const subscribe: CommandSpec = {
   arity: -2,
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", MULTIPLE)],
+  traits: {
+    isForSubscribers: true,
+    keeps: { what: "names", from: 1 },
+    duration: "bounded",
+    channels: "all",
+  },
   handler: (call) => begin(call, "channels"),
 };
 
@@ -45,6 +51,7 @@ export const unsubscribe: CommandSpec = {
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [string("channel", ANY_NUMBER)],
+  traits: { isForSubscribers: true, duration: "bounded" },
   handler: (call) => end(call, "channels"),
 };
 
@@ -59,6 +66,12 @@ export const psubscribe: CommandSpec = {
   arity: -2,
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", MULTIPLE)],
+  traits: {
+    isForSubscribers: true,
+    keeps: { what: "names", from: 1 },
+    duration: "bounded",
+    channels: "patterns",
+  },
   handler: (call) => begin(call, "patterns"),
 };
 
@@ -73,6 +86,7 @@ export const punsubscribe: CommandSpec = {
   arity: -1,
   flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", ANY_NUMBER)],
+  traits: { isForSubscribers: true, duration: "bounded" },
   handler: (call) => end(call, "patterns"),
 };
 
@@ -87,6 +101,13 @@ export const ssubscribe: CommandSpec = {
   flags: FLAGS,
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", MULTIPLE)],
+  traits: {
+    isForSubscribers: true,
+    keeps: { what: "names", from: 1 },
+    duration: "bounded",
+    channels: "all",
+    forwarding: { kind: "here" },
+  },
   handler: ssubscribeHandler,
 };
 
@@ -101,6 +122,11 @@ export const sunsubscribe: CommandSpec = {
   flags: FLAGS,
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", ANY_NUMBER)],
+  traits: {
+    isForSubscribers: true,
+    duration: "bounded",
+    forwarding: { kind: "here" },
+  },
   handler: (call) => end(call, "shardChannels"),
 };
 

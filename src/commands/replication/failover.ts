@@ -32,6 +32,7 @@ export const failover: CommandSpec = {
     token("abort", "ABORT", OPTIONAL),
     integer("milliseconds", { token: "TIMEOUT", optional: true }),
   ],
+  traits: { awaitsTransfers: true },
   handler: failoverHandler,
 };
 

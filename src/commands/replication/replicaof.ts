@@ -29,6 +29,7 @@ export const replicaof: CommandSpec = {
       block("no-one", [token("no", "NO"), token("one", "ONE")]),
     ]),
   ],
+  traits: { awaitsTransfers: true },
   handler: replicaofHandler,
 };
 
@@ -51,6 +52,7 @@ export const slaveof: CommandSpec = {
       block("no-one", [token("no", "NO"), token("one", "ONE")]),
     ]),
   ],
+  traits: { awaitsTransfers: true },
   handler: replicaofHandler,
 };
 

@@ -38,6 +38,7 @@ export const replconf: CommandSpec = {
   arity: -1,
   flags: ["admin", "noscript", "loading", "stale", "allow_busy"],
   docFlags: ["syscmd"],
+  traits: { mayFailInStream: true },
   handler: replconfHandler,
 };
 

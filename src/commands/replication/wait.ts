@@ -8,6 +8,7 @@ import type { Call } from "../call.ts";
 import type { Client } from "../client.ts";
 import type { ReplicationControl } from "../services.ts";
 import { type CommandSpec, integer } from "../spec.ts";
+import { everywhere } from "../forwarding_policy.ts";
 
 /** `WAIT` */
 export const wait: CommandSpec = {
@@ -22,6 +23,7 @@ export const wait: CommandSpec = {
   acl: ["connection"],
   tips: ["request_policy:all_shards", "response_policy:agg_min"],
   arguments: [integer("numreplicas"), integer("timeout")],
+  traits: { forwarding: everywhere("least"), isLocalInTransaction: true },
   handler: waitHandler,
 };
 
@@ -38,6 +40,10 @@ export const waitaof: CommandSpec = {
   acl: ["connection"],
   tips: ["request_policy:all_shards", "response_policy:agg_min"],
   arguments: [integer("numlocal"), integer("numreplicas"), integer("timeout")],
+  traits: {
+    forwarding: everywhere("least of each"),
+    isLocalInTransaction: true,
+  },
   handler: waitaofHandler,
 };
 

@@ -43,6 +43,11 @@ export const evalCommand: CommandSpec = {
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("script"),
+  traits: {
+    script: "text",
+    keeps: { what: "code", from: 1 },
+    runsAnywhere: true,
+  },
   handler: (call) => evalHandler(call, false, false),
 };
 
@@ -62,6 +67,11 @@ export const evalRo: CommandSpec = {
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("script"),
+  traits: {
+    script: "text",
+    keeps: { what: "code", from: 1 },
+    runsAnywhere: true,
+  },
   handler: (call) => evalHandler(call, false, true),
 };
 
@@ -78,6 +88,7 @@ export const evalsha: CommandSpec = {
   keys: countedKeys(READ_WRITE),
   getKeys: getCountedKeys,
   arguments: callArguments("sha1"),
+  traits: { script: "digest", runsAnywhere: true },
   handler: (call) => evalHandler(call, true, false),
 };
 
@@ -94,6 +105,7 @@ export const evalshaRo: CommandSpec = {
   keys: countedKeys(READ_ONLY),
   getKeys: getCountedKeys,
   arguments: callArguments("sha1"),
+  traits: { script: "digest", runsAnywhere: true },
   handler: (call) => evalHandler(call, true, true),
 };
 

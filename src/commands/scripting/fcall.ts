@@ -28,6 +28,7 @@ export const fcall: CommandSpec = {
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("function"),
+  traits: { script: "function", runsAnywhere: true },
   handler: (call) => fcallHandler(call, false),
 };
 
@@ -47,6 +48,7 @@ export const fcallRo: CommandSpec = {
   ),
   getKeys: getCountedKeys,
   arguments: callArguments("function"),
+  traits: { script: "function", runsAnywhere: true },
   handler: (call) => fcallHandler(call, true),
 };
 

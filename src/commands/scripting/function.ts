@@ -4,6 +4,7 @@ import type { Call } from "../call.ts";
 import { replyHelp, replyUnknownSubcommand } from "../help.ts";
 import { type CommandSpec, oneOf, OPTIONAL, string, token } from "../spec.ts";
 import { killHandler } from "./script.ts";
+import { everywhere } from "../forwarding_policy.ts";
 
 const TO_ALL = ["request_policy:all_shards", "response_policy:all_succeeded"];
 
@@ -18,6 +19,7 @@ const deleteLibrary: CommandSpec = {
   acl: ["scripting"],
   tips: TO_ALL,
   arguments: [string("library-name")],
+  traits: { forwarding: everywhere("first") },
   handler: deleteHandler,
 };
 
@@ -50,6 +52,7 @@ const flush: CommandSpec = {
       OPTIONAL,
     ),
   ],
+  traits: { forwarding: everywhere("first") },
   handler: flushHandler,
 };
 
@@ -75,6 +78,7 @@ const kill: CommandSpec = {
   flags: ["noscript", "allow_busy"],
   acl: ["scripting"],
   tips: ["request_policy:all_shards", "response_policy:one_succeeded"],
+  traits: { forwarding: everywhere("any") },
   handler: (call) => killHandler(call, false),
 };
 
@@ -106,6 +110,7 @@ const load: CommandSpec = {
   acl: ["scripting"],
   tips: TO_ALL,
   arguments: [token("replace", "REPLACE", OPTIONAL), string("function-code")],
+  traits: { keeps: { what: "code", from: 2 }, forwarding: everywhere("first") },
   handler: loadHandler,
 };
 
@@ -127,6 +132,7 @@ const restore: CommandSpec = {
       token("replace", "REPLACE"),
     ], OPTIONAL),
   ],
+  traits: { keeps: { what: "code", from: 2 }, forwarding: everywhere("first") },
   handler: restoreHandler,
 };
 

@@ -3,6 +3,7 @@
 import type { Call } from "../call.ts";
 import { replyHelp } from "../help.ts";
 import { type CommandSpec, MULTIPLE, oneOf, string, token } from "../spec.ts";
+import { everywhere } from "../forwarding_policy.ts";
 
 const debug: CommandSpec = {
   name: "debug",
@@ -36,6 +37,8 @@ const exists: CommandSpec = {
   acl: ["scripting"],
   tips: ["request_policy:all_shards", "response_policy:agg_logical_and"],
   arguments: [string("sha1", MULTIPLE)],
+  // EVALSHA works in every shard if the client's node has the script.
+  traits: { forwarding: everywhere("least of each"), isLocalIfSpanning: true },
   handler: existsHandler,
 };
 
@@ -59,6 +62,7 @@ const flush: CommandSpec = {
       optional: true,
     }),
   ],
+  traits: { forwarding: everywhere("first", "nodes") },
   handler: flushHandler,
 };
 
@@ -84,6 +88,7 @@ const kill: CommandSpec = {
   flags: ["noscript", "allow_busy"],
   acl: ["scripting"],
   tips: ["request_policy:all_shards", "response_policy:one_succeeded"],
+  traits: { forwarding: everywhere("any") },
   handler: (call) => killHandler(call, true),
 };
 
@@ -98,6 +103,10 @@ const load: CommandSpec = {
   acl: ["scripting"],
   tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   arguments: [string("script")],
+  traits: {
+    keeps: { what: "code", from: 2 },
+    forwarding: everywhere("first", "nodes"),
+  },
   handler: loadHandler,
 };
 
@@ -123,6 +132,7 @@ export const script: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { isLocalInTransaction: true },
   subcommands: [debug, exists, flush, help, kill, load, show],
 };
 

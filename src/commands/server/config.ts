@@ -5,6 +5,7 @@ import type { Call } from "../call.ts";
 import * as errors from "../errors.ts";
 import { replyHelp } from "../help.ts";
 import { block, type CommandSpec, MULTIPLE, string } from "../spec.ts";
+import { sensitiveValues } from "../secrets.ts";
 
 const configGet: CommandSpec = {
   name: "get",
@@ -71,6 +72,7 @@ const configSet: CommandSpec = {
     "Added the ability to set multiple parameters in one call.",
   ]],
   arguments: [block("data", [string("parameter"), string("value")], MULTIPLE)],
+  traits: { keeps: { what: "settings", from: 2 }, secrets: sensitiveValues },
   handler: configSetHandler,
 };
 

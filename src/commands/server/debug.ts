@@ -24,8 +24,13 @@ export const debug: CommandSpec = {
   group: "server",
   complexity: "Depends on subcommand.",
   arity: -2,
-  flags: ["admin", "noscript", "loading", "stale", "protected"],
+  flags: ["admin", "noscript", "loading", "stale"],
   docFlags: ["syscmd"],
+  traits: {
+    enabledBy: "enable-debug-command",
+    inspectsKeys: true,
+    awaitsTransfers: true,
+  },
   handler: debugHandler,
 };
 

@@ -10,6 +10,8 @@ import {
   OPTIONAL,
   token,
 } from "../spec.ts";
+import { allDatabases, databasesAt } from "../database_positions.ts";
+import { everywhere } from "../forwarding_policy.ts";
 
 const FLUSH_MODE = oneOf("flush-type", [
   token("async", "ASYNC", { since: "4.0.0" }),
@@ -33,6 +35,12 @@ export const flushall: CommandSpec = {
   tips: ["request_policy:all_shards", "response_policy:all_succeeded"],
   history: RENAME_HISTORY,
   arguments: [FLUSH_MODE],
+  traits: {
+    databases: allDatabases,
+    forwarding: everywhere("first"),
+    usesAllKeys: true,
+    removes: "all keys",
+  },
   handler: flushallHandler,
 };
 
@@ -49,6 +57,11 @@ export const flushdb: CommandSpec = {
   tips: ["request_policy:all_shards", "response_policy:all_succeeded"],
   history: RENAME_HISTORY,
   arguments: [FLUSH_MODE],
+  traits: {
+    forwarding: everywhere("first"),
+    usesAllKeys: true,
+    removes: "all keys",
+  },
   handler: flushdbHandler,
 };
 
@@ -64,6 +77,7 @@ export const swapdb: CommandSpec = {
   flags: ["write", "fast"],
   acl: ["keyspace", "dangerous"],
   arguments: [integer("index1"), integer("index2")],
+  traits: { databases: databasesAt(1, 2), forwarding: everywhere("first") },
   handler: swapdbHandler,
 };
 
@@ -78,6 +92,7 @@ export const dbsize: CommandSpec = {
   flags: ["readonly", "fast"],
   acl: ["keyspace"],
   tips: ["request_policy:all_shards", "response_policy:agg_sum"],
+  traits: { forwarding: everywhere("sum"), usesAllKeys: true },
   handler: dbsizeHandler,
 };
 

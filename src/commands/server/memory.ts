@@ -107,6 +107,7 @@ export const memory: CommandSpec = {
   complexity: "Depends on subcommand.",
   arity: -2,
   flags: [],
+  traits: { inspectsKeys: true },
   subcommands: [
     memoryDoctor,
     memoryHelp,

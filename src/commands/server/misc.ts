@@ -14,6 +14,7 @@ export const time: CommandSpec = {
   arity: 1,
   flags: ["loading", "stale", "fast"],
   tips: ["nondeterministic_output"],
+  traits: { runsAnywhere: true },
   handler: timeHandler,
 };
 
@@ -26,6 +27,7 @@ export const lolwut: CommandSpec = {
   arity: -1,
   flags: ["readonly", "fast"],
   arguments: [integer("version", { token: "VERSION", optional: true })],
+  traits: { runsAnywhere: true },
   handler: lolwutHandler,
 };
 

@@ -39,7 +39,8 @@ const moduleLoad: CommandSpec = {
   group: "server",
   complexity: "O(1)",
   arity: -3,
-  flags: ["admin", "noscript", "protected", "no_async_loading"],
+  flags: ["admin", "noscript", "no_async_loading"],
+  traits: { enabledBy: "enable-module-command" },
   arguments: [
     string("path"),
     string("arg", { optional: true, multiple: true }),
@@ -55,7 +56,8 @@ const moduleLoadex: CommandSpec = {
   group: "server",
   complexity: "O(1)",
   arity: -3,
-  flags: ["admin", "noscript", "protected", "no_async_loading"],
+  flags: ["admin", "noscript", "no_async_loading"],
+  traits: { enabledBy: "enable-module-command" },
   arguments: [
     string("path"),
     block("configs", [string("name"), string("value")], {
@@ -77,7 +79,8 @@ const moduleUnload: CommandSpec = {
   group: "server",
   complexity: "O(1)",
   arity: 3,
-  flags: ["admin", "noscript", "protected", "no_async_loading"],
+  flags: ["admin", "noscript", "no_async_loading"],
+  traits: { enabledBy: "enable-module-command" },
   arguments: [string("name")],
   handler: moduleUnloadHandler,
 };

@@ -39,6 +39,7 @@ export const shutdown: CommandSpec = {
     token("failover", "FAILOVER", { since: "9.0.0", optional: true }),
     token("abort", "ABORT", { since: "7.0.0", optional: true }),
   ],
+  traits: { awaitsTransfers: true },
   handler: shutdownHandler,
 };
 

@@ -15,6 +15,7 @@ export const multi: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
+  traits: { isNeverQueued: true },
   handler: multiHandler,
 };
 
@@ -28,6 +29,7 @@ export const exec: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "skip_slowlog"],
   acl: ["transaction"],
+  traits: { isNeverQueued: true, runsQueue: true },
   handler: execHandler,
 };
 
@@ -41,6 +43,7 @@ export const discard: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
+  traits: { isNeverQueued: true },
   handler: discardHandler,
 };
 

@@ -16,6 +16,11 @@ export const watch: CommandSpec = {
   acl: ["transaction"],
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
+  traits: {
+    isNeverQueued: true,
+    watch: "begins",
+    keeps: { what: "names", from: 1 },
+  },
   handler: watchHandler,
 };
 
@@ -29,6 +34,7 @@ export const unwatch: CommandSpec = {
   arity: 1,
   flags: ["noscript", "loading", "stale", "fast", "allow_busy"],
   acl: ["transaction"],
+  traits: { watch: "ends" },
   handler: unwatchHandler,
 };
 

@@ -267,8 +267,7 @@ export class Tracking implements TrackingControl, TouchedListener {
     const { tracking } = client;
     if (tracking === undefined || client.inMulti) return;
     if (client.wait?.state === "postponed") return;
-    const container = entry?.parent ?? entry;
-    if (container?.fullName !== "client") tracking.isCachingGiven = false;
+    if (!entry?.traits.keepsCaching) tracking.isCachingGiven = false;
   }
 
   /**

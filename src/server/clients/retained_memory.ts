@@ -21,20 +21,6 @@ const SCRIPT_SHARE = 0.25;
 /** Shorter scripts of EVAL are never refused: only the last hundreds are kept. */
 const SHORT_SCRIPT_BYTES = 16 * 1024;
 
-/** Commands that retain their arguments, besides those that block. */
-const RETAINING: ReadonlySet<string> = new Set([
-  ...["watch", "subscribe", "psubscribe", "ssubscribe", "hello"],
-  ...["client|tracking", "client|setname", "client|setinfo", "himport|prepare"],
-]);
-/** Commands that retain code, and the argument from which on it may stand. */
-const LOADING: ReadonlyMap<string, number> = new Map([
-  ["eval", 1],
-  ["eval_ro", 1],
-  ["script|load", 2],
-  ["function|load", 2],
-  ["function|restore", 2],
-]);
-
 /** Parts of the server that the accounting uses. */
 export interface RetainedMemoryParts {
   readonly core: Core;
@@ -81,21 +67,20 @@ export class RetainedMemory {
   }
 
   /** Whether {@linkcode refusal} may refuse a command. */
-  concerns({ fullName, flagBits }: CommandEntry): boolean {
-    return RETAINING.has(fullName) || LOADING.has(fullName) ||
+  concerns({ traits: { keeps }, flagBits }: CommandEntry): boolean {
+    return (keeps !== undefined && keeps.what !== "settings") ||
       (flagBits & FLAG_BITS.blocking) !== 0;
   }
 
   /** An error text if the command in the current frame would retain too much. */
-  refusal(client: Client, { fullName }: CommandEntry): string | undefined {
-    // Without prefixes, as with OFF, it retains nothing.
-    const isSwitch = fullName === "client|tracking" &&
-      this.#parts.core.x.frameCount() <= 3;
-    if (isSwitch) return undefined;
-    const codeIndex = LOADING.get(fullName);
-    const fits = codeIndex === undefined
-      ? this.#fitsNames(client)
-      : this.#fitsCode(codeIndex);
+  refusal(
+    client: Client,
+    { traits: { keeps } }: CommandEntry,
+  ): string | undefined {
+    if (this.#parts.core.x.frameCount() <= (keeps?.from ?? 0)) return undefined;
+    const fits = keeps?.what === "code"
+      ? this.#fitsCode(keeps.from)
+      : this.#fitsNames(client);
     return fits ? undefined : OUT_OF_MEMORY;
   }
 
@@ -104,7 +89,7 @@ export class RetainedMemory {
    * there, and scripts were counted as queued commands.
    */
   refusalInExec(client: Client, entry: CommandEntry): string | undefined {
-    return RETAINING.has(entry.fullName)
+    return entry.traits.keeps?.what === "names"
       ? this.refusal(client, entry)
       : undefined;
   }

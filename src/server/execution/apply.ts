@@ -17,7 +17,7 @@
 import { User } from "../../acl/mod.ts";
 import { untilNul } from "../../base/byte_string.ts";
 import { Client } from "../../commands/client.ts";
-import type { CommandTable } from "../../commands/entries.ts";
+import type { CommandEntry, CommandTable } from "../../commands/entries.ts";
 import { OUT_OF_MEMORY as NO_MEMORY } from "../../commands/errors.ts";
 import { unwrap } from "../../commands/translation.ts";
 import type { Config } from "../../config/mod.ts";
@@ -55,9 +55,6 @@ import type { Turns } from "./turns.ts";
 import { noteUnexpectedError } from "./unexpected_error.ts";
 import { unknownCommand } from "./unknown_command.ts";
 import { silentPort } from "./silent_port.ts";
-
-/** Commands of a stream that change no data, so that their errors lose none. */
-const HARMLESS = new Set(["ping", "publish", "replconf", "spublish"]);
 
 /** Somebody who may do everything, under the name that CLIENT LIST has for no user. */
 export function almighty(table: CommandTable, config: Config): User {
@@ -294,7 +291,7 @@ export class Apply implements LogRunner {
     const mistake = malformed(core, entry);
     if (mistake !== undefined) {
       flagTransaction(client);
-      return this.#report(mistake, entry.fullName, false);
+      return this.#report(mistake, entry, false);
     }
     const wasOpen = client.inMulti;
     const errors = stats.errorReplies;
@@ -302,12 +299,12 @@ export class Apply implements LogRunner {
     const { resourceFailures } = invoker;
     const { onError } = call.reply;
     let problem = "";
-    let failed = entry.fullName;
+    let failed = entry;
     call.reply.onError = (text) => {
       // A script may expect the errors of its commands, and catch them.
       if (call.client !== client || problem !== "") return;
       problem = text;
-      failed = call.entry.fullName;
+      failed = call.entry;
     };
     // Effects of the fast lane before belong to no transaction of this command.
     if (this.#isLive && !wasOpen) this.#parts.effects.close();
@@ -332,7 +329,12 @@ export class Apply implements LogRunner {
    *
    * @param isResource the command is valid, but this server lacks memory or a readable store
    */
-  #report(problem: string, command: string, isResource: boolean): void {
+  #report(
+    problem: string,
+    entry: CommandEntry | undefined,
+    isResource: boolean,
+  ): void {
+    const command = entry?.fullName ?? "<unknown>";
     const { config: { values }, lifecycle, log } = this.#parts;
     if (this.#isLive && !this.#isMasters) {
       log.commands.warning(
@@ -363,7 +365,7 @@ export class Apply implements LogRunner {
       );
     }
     const isSkipped = mayDiffer || behavior === "ignore" ||
-      HARMLESS.has(command);
+      entry?.traits.mayFailInStream;
     if (isSkipped && !isResource) return;
     this.failure = { command, problem: shown, isResource };
   }
@@ -371,7 +373,7 @@ export class Apply implements LogRunner {
   /** The sender knows a command that this server does not. */
   #reportUnknown(): void {
     flagTransaction(this.#client);
-    this.#report(unknownCommand(this.#parts.core), "<unknown>", false);
+    this.#report(unknownCommand(this.#parts.core), undefined, false);
   }
 
   #unknown(): RunStop {

@@ -13,26 +13,9 @@ import type { Client } from "../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import type { Services } from "../../commands/services.ts";
 import type { Turns } from "./turns.ts";
+import type { ScriptNaming } from "../../commands/traits.ts";
 
 const FAST = FLAG_BITS.fast;
-
-/**
- * Commands that are fast, but not when they are told to do much. Each is timed: the
- * fast lane runs their plain shapes.
- */
-const MAY_DO_MUCH: ReadonlySet<string> = new Set([
-  ...["lpop", "rpop", "spop", "zpopmin", "zpopmax"],
-  ...["xadd", "xautoclaim"],
-]);
-
-/** Commands without the flag `fast` whose work is bounded by their request and reply. */
-const ALSO_FAST: ReadonlySet<string> = new Set([
-  ...["set", "setex", "psetex", "getrange", "substr"],
-  ...["blpop", "brpop", "lmove", "blmove", "rpoplpush", "brpoplpush"],
-  ...["subscribe", "psubscribe", "ssubscribe"],
-  ...["unsubscribe", "punsubscribe", "sunsubscribe"],
-  ...["pubsub|numsub", "pubsub|shardnumsub", "pubsub|numpat"],
-]);
 
 /** A command that is always timed. */
 const UNBOUNDED = 0;
@@ -51,18 +34,6 @@ const USUAL_ARGUMENTS_MAX = 64;
 const SHORT_MICROSECONDS = 100;
 /** A longer reply may have taken longer than usual. */
 const USUAL_REPLY_BYTES_MAX = 16384;
-
-/** The ways in which the first argument of a command names a script. */
-export type ScriptNaming = "text" | "digest" | "function";
-
-const NAMINGS: ReadonlyMap<string, ScriptNaming> = new Map([
-  ["eval", "text"],
-  ["eval_ro", "text"],
-  ["evalsha", "digest"],
-  ["evalsha_ro", "digest"],
-  ["fcall", "function"],
-  ["fcall_ro", "function"],
-]);
 
 /** Parts of the server that the times of commands follow from. */
 export interface CommandTimesParts {
@@ -90,7 +61,6 @@ export class CommandTimes {
   readonly #usual: Float64Array;
   /** `kindOf` the commands, by id. */
   readonly #kinds: Uint8Array;
-  readonly #namings: readonly (ScriptNaming | undefined)[];
   #count = 0;
   /** No option needs the time of each short command. */
   #isSampling = false;
@@ -105,9 +75,6 @@ export class CommandTimes {
     this.#services = services;
     this.#usual = new Float64Array(services.commandStats.figures.length);
     this.#kinds = Uint8Array.from(services.table.entries, kindOf);
-    this.#namings = services.table.entries.map(({ fullName }) =>
-      NAMINGS.get(fullName)
-    );
   }
 
   /** To be called when an option has changed. */
@@ -127,7 +94,7 @@ export class CommandTimes {
     const { turns, scripting } = this.#parts;
     if (turns.isTimed) return turns.commandStartMs();
     const isUntimed = this.#kinds[entry.id] === SCRIPT
-      ? scripting.times.next(this.#namings[entry.id]!) < SHORT_MICROSECONDS &&
+      ? scripting.times.next(entry.traits.script!) < SHORT_MICROSECONDS &&
         this.#isNextUntimed()
       : this.#isFast(entry) && this.#maySample();
     return isUntimed ? undefined : turns.commandStartMs();
@@ -226,9 +193,13 @@ export class CommandTimes {
   }
 }
 
-function kindOf({ fullName, flagBits }: CommandEntry): number {
-  if (NAMINGS.has(fullName)) return SCRIPT;
-  if (fullName === "publish" || fullName === "spublish") return MESSAGE;
-  const isFast = (flagBits & FAST) !== 0 || ALSO_FAST.has(fullName);
-  return isFast && !MAY_DO_MUCH.has(fullName) ? BOUNDED : UNBOUNDED;
+function kindOf(
+  { traits: { duration, script }, flagBits }: CommandEntry,
+): number {
+  if (script !== undefined) return SCRIPT;
+  if (duration === "per subscriber") return MESSAGE;
+  if (duration === undefined) {
+    return (flagBits & FAST) !== 0 ? BOUNDED : UNBOUNDED;
+  }
+  return duration === "bounded" ? BOUNDED : UNBOUNDED;
 }

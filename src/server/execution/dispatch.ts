@@ -4,20 +4,17 @@
  */
 
 import { strict as assert } from "node:assert";
-import { blockingTimeoutMs } from "../../base/blocking_timeout.ts";
 import { FrameArguments } from "../../commands/frame_arguments.ts";
 import type { Client } from "../../commands/client.ts";
 import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-  marksOf,
 } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import type { CommandExecutor } from "./executor.ts";
 import type { MemoryCheck } from "./memory_check.ts";
-import { NEVER_QUEUED } from "./never_queued.ts";
 import type { Pause } from "./pause.ts";
 import { AFTER_FAILOVER, ELSEWHERE, type Refusals } from "./refusals.ts";
 import { type RejectionParts, Rejections } from "./rejections.ts";
@@ -89,8 +86,6 @@ export class Dispatcher {
   readonly #executor: CommandExecutor;
   readonly #rejections: Rejections;
   readonly #entries: readonly CommandEntry[];
-  /** By command id: 1 for commands that run at once within MULTI. */
-  readonly #neverQueued: Uint8Array;
   /** There is no pause, no transfer of keys and no client tracking. */
   #isCalm = false;
 
@@ -100,7 +95,6 @@ export class Dispatcher {
     this.#executor = parts.executor;
     this.#rejections = new Rejections(parts, services);
     this.#entries = table.entries;
-    this.#neverQueued = marksOf(table.entries, NEVER_QUEUED);
   }
 
   /** To be called when a pause, a transfer of keys or client tracking begins or ends. */
@@ -130,12 +124,8 @@ export class Dispatcher {
       reason !== undefined || cluster !== undefined || engine !== undefined ||
       !this.#isCalm || client.isClosed
     ) this.#decideFully(client, entry, reason);
-    else if (this.#isQueued(client, entry)) this.queue(client, entry);
+    else if (client.queues(entry)) this.queue(client, entry);
     else this.#executor.execute(client, entry);
-  }
-
-  #isQueued(client: Client, { id }: CommandEntry): boolean {
-    return client.inMulti && this.#neverQueued[id] === 0;
   }
 
   /** Decides on a command that is refused for `reason`, or that something may hold up. */
@@ -163,7 +153,7 @@ export class Dispatcher {
       memoryCheck.isStalled && (refusals.flagsOf(client, entry) & DENYOOM) !== 0
     ) {
       this.postpone(client, entry, engine!);
-    } else if (this.#isQueued(client, entry)) {
+    } else if (client.queues(entry)) {
       if (engine?.prefetch.isOn) engine.prefetch.beforeQueuing(client, entry);
       this.queue(client, entry);
     } else if (inTransit.holdsUp(client, entry)) {
@@ -196,10 +186,10 @@ export class Dispatcher {
   ): void {
     const { clock, core } = this.#services;
     const args = new FrameArguments(core, 0);
-    const timeoutMs = blockingTimeoutMs(entry.fullName, {
+    const timeoutMs = entry.traits.timeoutMs?.({
       length: args.length,
       at: (index) => args.text(index),
-    });
+    }) ?? 0;
     this.postpone(client, entry, obstacle);
     if (timeoutMs > 0 && timeoutMs < Infinity && client.wait !== undefined) {
       client.waitsUntilMs ??= clock.nowMs() + timeoutMs;
@@ -327,7 +317,7 @@ export class Dispatcher {
    */
   apply(client: Client, id: number, isNoted: boolean): void {
     const entry = this.#entries[id];
-    if (this.#isQueued(client, entry)) {
+    if (client.queues(entry)) {
       this.queue(client, entry);
     } else this.#executor.replay(client, entry, isNoted);
   }

@@ -5,7 +5,7 @@
 
 import { Call } from "../../commands/call.ts";
 import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, marksOf } from "../../commands/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import type { Executor, Services } from "../../commands/services.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
@@ -18,11 +18,8 @@ import { discardTransaction } from "./transaction_queue.ts";
 import type { Turns } from "./turns.ts";
 import { noteUnexpectedError } from "./unexpected_error.ts";
 
-/**
- * Keys that these find expired have nothing to do with each other, so their
- * removals are no transaction.
- */
-const TOUCHES_ARBITRARY_KEYS = new Set(["randomkey", "scan"]);
+/** Keys that such a command finds expired are unrelated, so their removals are no transaction. */
+const ARBITRARY_KEYS = FLAG_BITS.touches_arbitrary_keys;
 
 /** Parts of the server that the executor uses. */
 export interface ExecutorParts extends AccountingParts, InvokerParts {
@@ -51,7 +48,6 @@ export class CommandExecutor implements Executor {
   readonly #times: CommandTimes;
   /** The handlers by command id. */
   readonly #handlers: readonly ((call: Call) => void)[];
-  readonly #touchesArbitraryKeys: Uint8Array;
 
   constructor(parts: ExecutorParts, services: Services) {
     this.#parts = parts;
@@ -59,9 +55,8 @@ export class CommandExecutor implements Executor {
     this.#accounting = new Accounting(parts, services);
     this.call = new Call(services);
     this.#times = new CommandTimes(parts, services, this.call);
-    const { entries, specs } = services.table;
+    const { specs } = services.table;
     this.#handlers = specs.map(({ handler }) => handler!);
-    this.#touchesArbitraryKeys = marksOf(entries, TOUCHES_ARBITRARY_KEYS);
     this.invoker = new Invoker(parts, services);
     this.call.reply.onError = (text) => {
       services.stats.countError(text);
@@ -143,7 +138,7 @@ export class CommandExecutor implements Executor {
       }
       this.#accounting.tellMonitors(client, entry);
     }
-    turns.closeEffects(client, this.#touchesArbitraryKeys[entry.id] === 0);
+    turns.closeEffects(client, (entry.flagBits & ARBITRARY_KEYS) === 0);
     if (tracking.isActive) tracking.afterCommand(client, entry);
     tracking.isExecuting = false;
     client.port.endReply();

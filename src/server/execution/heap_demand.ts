@@ -6,39 +6,15 @@ import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-  marksOf,
 } from "../../commands/entries.ts";
 import { OUT_OF_MEMORY } from "../../commands/errors.ts";
 import type { Core } from "../../core/mod.ts";
 import type { HeapRoom } from "./heap_room.ts";
-import { NEVER_QUEUED } from "./never_queued.ts";
 
-/** Bytes of the heap for each byte of an argument that is kept as text. */
-const TEXT = 2;
-/** The same of a script, which is compiled. */
-const CODE = 20;
+/** Bytes of the heap for each byte of an argument that is kept. */
+const BYTES_PER_BYTE = { names: 2, settings: 4, code: 20 };
 
-/** Commands that leave something of their arguments in the heap, besides those that wait. */
-const KEPT: Readonly<Record<string, number>> = {
-  "acl|setuser": 2 * TEXT,
-  "client|setinfo": TEXT,
-  "client|setname": TEXT,
-  "client|tracking": TEXT,
-  "config|set": TEXT,
-  eval: CODE,
-  eval_ro: CODE,
-  "function|load": CODE,
-  "function|restore": CODE,
-  hello: TEXT,
-  psubscribe: TEXT,
-  "script|load": CODE,
-  ssubscribe: TEXT,
-  subscribe: TEXT,
-  watch: TEXT,
-};
-
-/** Commands of whose scripts only the last hundreds are kept: short ones never fill the heap. */
-const KEPT_FOR_A_WHILE = new Set(["eval", "eval_ro"]);
+/** Only the last hundreds of EVAL's scripts are kept, so shorter ones never fill the heap. */
 const SHORT_BYTES = 1024 * 1024;
 
 /** See the top of the file. */
@@ -47,15 +23,13 @@ export class HeapDemand {
   readonly #room: HeapRoom;
   /** Bytes of the heap for a byte of an argument, by command id; 0 keeps nothing. */
   readonly #kept: Uint8Array;
-  readonly #neverQueued: Uint8Array;
 
   constructor(core: Core, table: CommandTable, room: HeapRoom) {
     this.#core = core;
     this.#room = room;
-    this.#neverQueued = marksOf(table.entries, NEVER_QUEUED);
-    this.#kept = Uint8Array.from(table.entries, ({ fullName, flagBits }) => {
-      const waits = (flagBits & FLAG_BITS.blocking) !== 0;
-      return KEPT[fullName] ?? (waits ? TEXT : 0);
+    this.#kept = Uint8Array.from(table.entries, ({ traits, flagBits }) => {
+      if (traits.keeps !== undefined) return BYTES_PER_BYTE[traits.keeps.what];
+      return (flagBits & FLAG_BITS.blocking) !== 0 ? BYTES_PER_BYTE.names : 0;
     });
   }
 
@@ -67,12 +41,8 @@ export class HeapDemand {
   /** Whether a command of `argc` arguments keeps none, and needs no look at the heap. */
   fitsAtOnce(client: Client, entry: CommandEntry, argc: number): boolean {
     return this.#kept[entry.id] === 0 && argc < MANY_ARGUMENTS &&
-      (!this.#isQueued(client, entry) ||
+      (!client.queues(entry) ||
         this.#room.takeKnown(HEAP_BYTES_AN_ARGUMENT));
-  }
-
-  #isQueued(client: Client, { id }: CommandEntry): boolean {
-    return client.inMulti && this.#neverQueued[id] === 0;
   }
 
   /** An error text if there is no room for the command in the current frame, to be run or to be queued. */
@@ -80,15 +50,15 @@ export class HeapDemand {
     const core = this.#core;
     const argc = core.x.frameCount();
     if (this.fitsAtOnce(client, entry, argc)) return undefined;
-    const isQueued = this.#isQueued(client, entry);
+
     const bytesAByte = this.#kept[entry.id];
-    let bytes = (isQueued ? 1 : argc) * HEAP_BYTES_AN_ARGUMENT;
+    let bytes = (client.queues(entry) ? 1 : argc) * HEAP_BYTES_AN_ARGUMENT;
     if (bytesAByte !== 0) {
       for (let i = 1; i < argc; i++) {
         bytes += (core.argLength(i) >>> 0) * bytesAByte;
       }
     }
-    if (bytes < SHORT_BYTES && KEPT_FOR_A_WHILE.has(entry.fullName)) {
+    if (bytes < SHORT_BYTES && entry.traits.script === "text") {
       return undefined;
     }
     return this.#room.take(bytes) ? undefined : OUT_OF_MEMORY;

@@ -27,9 +27,6 @@ import type {
 } from "../../monitoring/stats/stats.ts";
 import { requestBytes } from "./request_bytes.ts";
 
-/** Commands that look at a key as an operator does. */
-const IS_LOOK = /^(?:object|debug|memory)\b/;
-
 /** Parts of the server that hot keys are known from. */
 export interface HotKeysParts {
   readonly core: Core;
@@ -97,7 +94,7 @@ export class HotKeys implements HotKeysControl {
   ): void {
     const { core } = this.#parts;
     const keys = this.#keysOf(entry);
-    if (this.#isForWindow && !IS_LOOK.test(entry.fullName)) {
+    if (this.#isForWindow && !entry.traits.inspectsKeys) {
       for (const key of keys) this.windows.note(client.db, key);
     }
     if (!this.#isForSession || keys.length === 0) return;

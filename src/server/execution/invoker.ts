@@ -5,11 +5,7 @@
 
 import type { Call } from "../../commands/call.ts";
 import { propagate } from "../../commands/propagation.ts";
-import {
-  type CommandEntry,
-  FLAG_BITS,
-  marksOf,
-} from "../../commands/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Services } from "../../commands/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
@@ -20,7 +16,6 @@ import {
 } from "../../keyspace/mod.ts";
 import { Abandonment, type AbandonmentParts } from "./abandonment.ts";
 import type { HeapPressure } from "./heap_pressure.ts";
-import { RUN_SCRIPTS } from "./refusals.ts";
 import { Savepoint, type SavepointParts } from "./savepoint.ts";
 
 const WRITE = FLAG_BITS.write;
@@ -48,7 +43,7 @@ function hasKeys(entry: CommandEntry): boolean {
 function isRepeatable(entry: CommandEntry): boolean {
   return hasKeys(entry) &&
     (entry.flagBits & (WRITE | FLAG_BITS.readonly)) !== 0 &&
-    !RUN_SCRIPTS.has(entry.fullName) && entry.fullName !== "migrate";
+    entry.traits.script === undefined && !entry.traits.transfersKeys;
 }
 
 /** Parts of the server that running a handler uses. */
@@ -66,8 +61,6 @@ export class Invoker {
   readonly #services: Services;
   readonly #savepoint: Savepoint;
   readonly #abandonment: Abandonment;
-  /** By command id: 1 for commands that run scripts. */
-  readonly #runsScript: Uint8Array;
   /** By command id: 1 for commands that a fetch may abandon. */
   readonly #isRepeatable: Uint8Array;
 
@@ -75,7 +68,6 @@ export class Invoker {
     this.#parts = parts;
     this.#services = services;
     this.#savepoint = new Savepoint(parts, services);
-    this.#runsScript = marksOf(services.table.entries, RUN_SCRIPTS);
     this.#abandonment = new Abandonment(parts, services);
     this.#isRepeatable = Uint8Array.from(
       services.table.entries,
@@ -103,7 +95,7 @@ export class Invoker {
     const { isNoTouch } = call.client;
     call.client.knowsData ||= entry.tellsOfData;
     const isWrite = (entry.flagBits & WRITE) !== 0;
-    const runsScript = this.#runsScript[entry.id] !== 0;
+    const runsScript = entry.traits.script !== undefined;
     // A reply begun before memory ran out, or a key could not be read, is taken back.
     const hasEngine = this.#parts.engine !== undefined;
     const isTiered = x.tierIsOn() !== 0;
@@ -123,7 +115,7 @@ export class Invoker {
     if (mayAbandon) this.#abandonment.allow(call.client, dirty, hasSavepoint);
     let failure: Error | undefined = undefined;
     call.effect.reset();
-    if (isNoTouch) x.setNoTouch(entry.fullName === "touch" ? 0 : 1);
+    if (isNoTouch) x.setNoTouch(entry.traits.ignoresNoTouch ? 0 : 1);
     try {
       if (isWrite) this.#admit(call, entry);
       handler(call);
@@ -235,7 +227,7 @@ export class Invoker {
       return true;
     }
     // No key is evicted for a read.
-    if ((entry.flagBits & WRITE) === 0 && this.#runsScript[entry.id] === 0) {
+    if ((entry.flagBits & WRITE) === 0 && entry.traits.script === undefined) {
       return false;
     }
     const stepBytes = heapPressure.stepBytes();

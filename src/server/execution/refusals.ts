@@ -9,14 +9,11 @@ import {
   BITS_MAX,
   type CommandEntry,
   FLAG_BITS,
-  marksOf,
 } from "../../commands/entries.ts";
 import * as errors from "../../commands/errors.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
-import { disabled } from "./disabled_commands.ts";
 import { isArityWrong, unknownSubcommand } from "./malformed.ts";
-import { NEVER_QUEUED } from "./never_queued.ts";
 import {
   type Check,
   firstRefusal,
@@ -39,39 +36,15 @@ const DENYOOM = FLAG_BITS.denyoom;
 const NO_AUTH = FLAG_BITS.no_auth;
 const NO_MULTI = FLAG_BITS.no_multi;
 const NOSCRIPT = FLAG_BITS.noscript;
-const PROTECTED = FLAG_BITS.protected;
 const LOADING = FLAG_BITS.loading;
 const STALE = FLAG_BITS.stale;
 const NO_ASYNC_LOADING = FLAG_BITS.no_async_loading;
-
-/** Commands that run scripts: their flags depend on the script. */
-export const RUN_SCRIPTS: ReadonlySet<string> = new Set([
-  "eval",
-  "eval_ro",
-  "evalsha",
-  "evalsha_ro",
-  "fcall",
-  "fcall_ro",
-]);
 
 /** No error, but the reason why a command is not run here: another node runs it. */
 export const ELSEWHERE = "MOVED";
 
 /** No error either: where the command can run is known when a failover has ended. */
 export const AFTER_FAILOVER = "REDIRECT";
-
-/** All that a subscriber may do in RESP2. */
-const FOR_SUBSCRIBERS = new Set([
-  "ping",
-  "psubscribe",
-  "punsubscribe",
-  "quit",
-  "reset",
-  "ssubscribe",
-  "subscribe",
-  "sunsubscribe",
-  "unsubscribe",
-]);
 
 /** Answers for keys that other nodes of the cluster serve. */
 export interface ClusterRoutes {
@@ -165,7 +138,6 @@ export class Refusals {
   readonly #list: readonly Refusal[];
   /** Those of the list that do not depend on the state of the server. */
   readonly #lasting: ReadonlySet<Refusal>;
-  readonly #runsScript: Uint8Array;
   /** The `isInForce` of the reasons that have one. */
   readonly #conditions: readonly (() => boolean)[];
   /** One bit a condition that held at the last update. */
@@ -177,9 +149,8 @@ export class Refusals {
   /** Checks by command id, made when first needed; forgotten when reasons come or go. */
   #checks: Record<Asker, ScriptCheck[][]> = noChecks();
 
-  constructor(parts: RefusalParts, entries: readonly CommandEntry[]) {
+  constructor(parts: RefusalParts) {
     this.#parts = parts;
-    this.#runsScript = marksOf(entries, RUN_SCRIPTS);
     const rights = this.#rights();
     this.#lasting = new Set(rights);
     this.#inForce = this.#list = [...rights, ...this.#states()];
@@ -294,8 +265,8 @@ export class Refusals {
    * those that it declares.
    */
   flagsOf(client: Client, entry: CommandEntry): number {
-    if (entry.fullName === "exec") return client.queueFlags;
-    return this.#runsScript[entry.id] === 0
+    if (entry.traits.runsQueue) return client.queueFlags;
+    return entry.traits.script === undefined
       ? entry.flagBits
       : this.#parts.scripting.flagsOf(entry);
   }
@@ -331,7 +302,7 @@ export class Refusals {
       },
       {
         name: "command that the configuration must enable",
-        concerns: has(PROTECTED),
+        concerns: ({ traits }) => traits.enabledBy !== undefined,
         ...both((client, entry) => disabled(parts.config, client, entry)),
       },
       {
@@ -354,7 +325,7 @@ export class Refusals {
       {
         // They would hold up the whole server until another one has answered.
         name: "transfer in a transaction or script",
-        concerns: ({ fullName }) => fullName === "migrate",
+        concerns: ({ traits }) => traits.transfersKeys,
         client: ({ inMulti }) => inMulti ? MIGRATES_ALONE : undefined,
         script: () => MIGRATES_ALONE,
       },
@@ -471,7 +442,7 @@ export class Refusals {
       {
         name: "memory of the transaction",
         sparesOrdinary: true,
-        concerns: ({ fullName }) => !NEVER_QUEUED.has(fullName),
+        concerns: ({ traits }) => !traits.isNeverQueued,
         client: (client) => parts.retained.queueRefusal(client),
       },
       {
@@ -494,7 +465,7 @@ export class Refusals {
         isInForce: () => this.diskText !== undefined,
         closesLane: "clients and scripts",
         ...both((client, entry) =>
-          this.#writes(client, entry) || entry.fullName === "ping"
+          this.#writes(client, entry) || entry.traits.reportsDiskErrors
             ? this.diskText
             : undefined
         ),
@@ -519,13 +490,13 @@ export class Refusals {
       {
         name: "keys of another shard",
         isInForce: () => parts.cluster !== undefined && isForwarding(),
-        concerns: ({ fullName }) => fullName !== "ssubscribe",
+        concerns: (entry) => !subscribesToShards(entry),
         ...both((client, entry) => parts.forwarding!.refusal(client, entry)),
       },
       {
         name: "channels of another shard",
         isInForce: () => parts.cluster !== undefined && isForwarding(),
-        concerns: ({ fullName }) => fullName === "ssubscribe",
+        concerns: subscribesToShards,
         ...both((client, entry) => {
           const refusal = parts.forwarding!.refusal(client, entry);
           const isCovered = !client.inMulti &&
@@ -603,7 +574,7 @@ export class Refusals {
       {
         name: "subscriber",
         sparesOrdinary: true,
-        concerns: ({ fullName }) => !FOR_SUBSCRIBERS.has(fullName),
+        concerns: ({ traits }) => !traits.isForSubscribers,
         client: ({ isListeningOnly }, { fullName }) =>
           isListeningOnly
             ? `ERR Can't execute '${fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`
@@ -649,6 +620,23 @@ export class Refusals {
 
 function has(flag: number): (entry: CommandEntry) => boolean {
   return ({ flagBits }) => (flagBits & flag) !== 0;
+}
+
+/** Shard channels have slots, so their subscription has key specs. */
+function subscribesToShards({ firstKey, traits }: CommandEntry): boolean {
+  return traits.channels === "all" && firstKey !== 0;
+}
+
+/** The error text if the configuration does not enable a command for the client. */
+function disabled(
+  config: Config,
+  client: Client,
+  { parent, spec, traits }: CommandEntry,
+): string | undefined {
+  const option = traits.enabledBy!;
+  if (config.allows(option, client.port.isLoopback)) return undefined;
+  const name = (parent?.spec ?? spec).name.toUpperCase();
+  return `ERR ${name} command not allowed. If the ${option} option is set to "local", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.`;
 }
 
 /** The same check for a command that arrives and for one that has waited. */

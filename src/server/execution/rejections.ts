@@ -63,7 +63,7 @@ export class Rejections {
       commandStats.figures[entry.id].rejectedCalls++;
       client.lastCommand = entry;
     }
-    if (entry.fullName === "exec") {
+    if (entry.traits.runsQueue) {
       if (!REDIRECTION.test(text)) {
         this.#abortExec(client, text);
         return;

@@ -7,7 +7,6 @@ import type { CommandEntry } from "../../commands/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { LoggedArguments } from "../../monitoring/stats/command_log.ts";
-import { findSecrets } from "./secrets.ts";
 
 const REDACTED = "(redacted)";
 
@@ -25,13 +24,12 @@ export class ShownArguments {
   of(entry: CommandEntry): LoggedArguments {
     const core = this.#core;
     const { x } = core;
-    const isRedacted = findSecrets({
-      fullName: entry.fullName,
+    const isRedacted = entry.traits.secrets?.({
       length: x.frameCount(),
       word: (index) =>
         lowerCase(untilNul(core.text(x.argPtr(index), x.argLength(index)))),
       isSensitive: (option) => this.#config.isSensitive(option),
-    });
+    }) ?? (() => false);
     return {
       count: x.frameCount(),
       length: (index) =>

@@ -19,18 +19,7 @@ import { WaitQueue } from "../../commands/wait.ts";
 const WRITE = FLAG_BITS.write;
 const READS_OR_WRITES = FLAG_BITS.readonly | WRITE;
 
-/**
- * Commands that may reach any key, or after which a key must not be deleted any
- * more; and scripts, which may do both.
- */
-const ALWAYS_WAIT = new Set([
-  ...["sort", "sort_ro", "debug", "client|pause", "shutdown"],
-  ...["replicaof", "slaveof", "failover"],
-]);
 const SCRIPTING = ACL_BITS.scripting;
-
-/** Commands that name a database of a key besides the client's. */
-const REACH_OTHER_DATABASES = new Set(["copy", "move"]);
 const ANY_DATABASE = -1;
 
 /** Keys that travel together. */
@@ -92,8 +81,8 @@ export class KeysInTransit {
   holdsUp(client: Client, entry: CommandEntry): boolean {
     if (this.isEmpty) return false;
     // Else those who wait for all keys to arrive might wait for ever.
-    if (entry.fullName === "migrate" && this.#waiting.size > 0) return true;
-    return entry.fullName === "exec"
+    if (entry.traits.transfersKeys && this.#waiting.size > 0) return true;
+    return entry.traits.runsQueue
       ? this.#holdsUpQueue(client)
       : this.#concerns(entry, client.db);
   }
@@ -104,7 +93,7 @@ export class KeysInTransit {
     if (x.framePush() === 0) return true;
     let { db } = client;
     const isHeldUp = client.queue.some(({ entry, frame }) => {
-      if (entry.fullName === "select") db = ANY_DATABASE;
+      if (entry.traits.selectsDatabase) db = ANY_DATABASE;
       return x.frameLoad(frame) === 0 || this.#concerns(entry, db);
     });
     x.framePop();
@@ -112,11 +101,9 @@ export class KeysInTransit {
   }
 
   #concerns(entry: CommandEntry, db: number): boolean {
-    const { aclBits, flagBits, fullName, parent, spec } = entry;
-    if (
-      ALWAYS_WAIT.has(fullName) || ALWAYS_WAIT.has(parent?.fullName ?? "") ||
-      (aclBits & SCRIPTING) !== 0
-    ) return true;
+    const { aclBits, flagBits, spec, traits } = entry;
+    // A script may reach any key.
+    if (traits.awaitsTransfers || (aclBits & SCRIPTING) !== 0) return true;
     if ((flagBits & READS_OR_WRITES) === 0) return false;
     const isWrite = (flagBits & WRITE) !== 0;
     const loads = [...this.#loads].filter(({ isCopy }) => isWrite || !isCopy);
@@ -126,7 +113,7 @@ export class KeysInTransit {
     // A command that names no key looks at all of them.
     if (keys.length === 0) return true;
     const isAnywhere = db === ANY_DATABASE ||
-      REACH_OTHER_DATABASES.has(fullName);
+      traits.leavesDatabase !== undefined;
     return loads.some((load) =>
       (isAnywhere || load.db === db) && keys.some((key) => load.keys.has(key))
     );

@@ -4,7 +4,7 @@
  */
 
 import { meter, type Runnable } from "../../scripting/mod.ts";
-import type { ScriptNaming } from "../execution/command_times.ts";
+import type { ScriptNaming } from "../../commands/traits.ts";
 
 /** A script that takes more steps need not take as long as it usually does. */
 const SHORT_STEPS = 20_000;

@@ -44,7 +44,6 @@ import {
   spend,
   untagged,
 } from "../../scripting/mod.ts";
-import type { ScriptNaming } from "../execution/command_times.ts";
 import type { HeapRoom } from "../execution/heap_room.ts";
 import type { MemoryCheck } from "../execution/memory_check.ts";
 import type { Monitors } from "../execution/monitor.ts";
@@ -71,6 +70,7 @@ import { flagsOfScript } from "./script_flags.ts";
 import { ScriptTimes } from "./script_times.ts";
 import { ScriptUndo, type ScriptUndoParts } from "./script_undo.ts";
 import { Suspension } from "./suspension.ts";
+import type { ScriptNaming } from "../../commands/traits.ts";
 
 const ALLOW_BUSY = FLAG_BITS.allow_busy;
 const DIGEST_DIGITS = 40;

@@ -2,11 +2,10 @@
 
 import assert from "node:assert/strict";
 import { getChannels } from "../../../src/commands/channel_positions.ts";
-import type { CommandEntry } from "../../../src/commands/entries.ts";
 import { COMMAND_TABLE } from "../../../src/commands/table.ts";
 
 function channelsOf(fullName: string, length: number): string {
-  return getChannels({ fullName } as CommandEntry, length)
+  return getChannels(COMMAND_TABLE.find(fullName)!, length)
     .map(({ index, isPattern }) => `${index}${isPattern ? "p" : ""}`)
     .join(" ");
 }

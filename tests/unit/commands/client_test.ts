@@ -189,6 +189,19 @@ Deno.test("a paused client that hangs up is gone at once", async () => {
   assert.equal(server.server.pause.waiting, 0);
 });
 
+Deno.test("CLIENT LIST says what each parked client waits for", async () => {
+  const server = await TestServer.start();
+  const admin = server.connect();
+  await server.connect().send("BLPOP list 0");
+  await server.connect().send("WAIT 1 0");
+  await admin.send("CLIENT PAUSE 60000 WRITE");
+  await server.connect().send("SET a 1");
+  const waits = async () => (await admin.send("CLIENT LIST")).match(/wait=.*/g);
+  assert.deepEqual(await waits(), ["wait=keys", "wait=replicas", "wait=pause"]);
+  await admin.send("CLIENT UNPAUSE", "RPUSH list a");
+  assert.deepEqual(await waits(), ["wait=replicas"]);
+});
+
 Deno.test("what a paused client goes on sending is kept for later", async () => {
   const server = await TestServer.start();
   const [admin, client] = [server.connect(), server.connect()];

@@ -166,7 +166,7 @@ export class LocalEvents implements FeedOwner, EventListener, TouchedListener {
       const isRemoval = eventClass === "expired" || eventClass === "evicted";
       const isMover = isImporting
         ? call.entry?.spec.flags.includes("asking")
-        : call.entry?.fullName === "migrate";
+        : call.entry?.traits.transfersKeys;
       if (!isRemoval && isMover) return;
     }
     const deliver = () => {

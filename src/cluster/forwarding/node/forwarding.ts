@@ -21,16 +21,14 @@ import {
   SPANNING,
   TransactionPlan,
 } from "../plan.ts";
-import { POLICIES } from "../policies.ts";
 import type { Persona } from "../session.ts";
 import { Sessions } from "../sessions.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { NEVER_QUEUED } from "../../../server/execution/never_queued.ts";
 import { SCRIPT_LOCKED } from "../../../server/execution/refusal.ts";
-import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
+import { ELSEWHERE } from "../../../server/execution/refusals.ts";
 import type { Transactions } from "../../transactions/node/transactions.ts";
 import { ClientCommands } from "./client_commands.ts";
 import { ClusterTools } from "./cluster_tools.ts";
@@ -211,19 +209,18 @@ export class Forwarding {
     const map = this.#map!;
     if (refusal?.startsWith(DOWN)) return refusal;
     if (client.isDirect) return this.#directRefusal(client, entry, refusal);
-    if (client.inMulti && !NEVER_QUEUED.has(entry.fullName)) {
+    if (client.queues(entry)) {
       const { core } = this.#parts;
       return queueRefusal(core, this.#stateOf(client), entry, map);
     }
-    switch (entry.fullName) {
-      case "exec": {
-        const state = client.forwarded as ClientCommands | undefined;
-        return client.inMulti && state?.transaction !== undefined
-          ? execRefusal(state, map, refusal !== undefined)
-          : refusal;
-      }
-      case "watch":
-        return this.#watchRefusal(client, entry, refusal);
+    if (entry.traits.runsQueue) {
+      const state = client.forwarded as ClientCommands | undefined;
+      return client.inMulti && state?.transaction !== undefined
+        ? execRefusal(state, map, refusal !== undefined)
+        : refusal;
+    }
+    if (entry.traits.watch === "begins") {
+      return this.#watchRefusal(client, entry, refusal);
     }
     if (map.spansShards && this.#needsTransaction(client, entry)) {
       this.#plan = SPANNING;
@@ -250,11 +247,11 @@ export class Forwarding {
   /** Whether the command in the current frame uses several shards, whatever keys it names. */
   #needsTransaction(client: Client, entry: CommandEntry): boolean {
     const { core } = this.#parts;
-    const name = entry.fullName;
-    if (name === "flushall" || name === "flushdb") return !client.isClusterTool;
+    const { removes, script, usesAllKeys } = entry.traits;
+    if (usesAllKeys && removes !== undefined) return !client.isClusterTool;
     // A replica would refuse a script that may write before it reaches a key, and a
     // malformed write before its handler can say what is wrong.
-    const mayLackKeys = RUN_SCRIPTS.has(name) ||
+    const mayLackKeys = script !== undefined ||
       (entry.flagBits & MOVABLE_WRITE) === MOVABLE_WRITE;
     const isReplicas = this.#map!.own < 0 && !client.isReadOnly &&
       mayLackKeys && new FrameRequest(core, entry).keys().length === 0;
@@ -278,8 +275,8 @@ export class Forwarding {
   /** The commonest case, decided quickly: keys of one slot, which another shard has. */
   #isPlainlyElsewhere(client: Client, entry: CommandEntry): boolean {
     const isPlain = !client.inMulti && !client.isDirect &&
-      !isLeft(client) && entry.fullName !== "watch" &&
-      POLICIES[entry.fullName]?.kind !== "here";
+      !isLeft(client) && entry.traits.watch === undefined &&
+      entry.traits.forwarding?.kind !== "here";
     if (!isPlain) return false;
     const slot = this.#ownKeys.farSlot(client, entry);
     if (slot < 0) return false;
@@ -364,7 +361,7 @@ export class Forwarding {
     const state = this.#stateOf(client);
     if (this.#isDraining || state.scatter !== undefined) return false;
     if (client.inMulti) {
-      if (entry.fullName !== "exec") {
+      if (!entry.traits.runsQueue) {
         this.#parts.dispatcher.queue(client, entry);
         return true;
       }
@@ -385,8 +382,9 @@ export class Forwarding {
     }
     if (state.isBusy) return false;
     if (this.#plan.kind !== "spanning") this.#runDivided(state, entry);
-    else if (entry.fullName !== "watch") this.#spanning.command(state, entry);
-    else this.#spanning.watch(state, entry, this.#errandParts(client));
+    else if (entry.traits.watch !== "begins") {
+      this.#spanning.command(state, entry);
+    } else this.#spanning.watch(state, entry, this.#errandParts(client));
     return true;
   }
 
@@ -466,7 +464,7 @@ export class Forwarding {
     // The script may come back to run here, or be named by its digest for another shard.
     if (
       this.spansShards &&
-      (entry.fullName === "eval" || entry.fullName === "eval_ro")
+      entry.traits.script === "text"
     ) {
       scripting.load(core.argPtr(1), core.argLength(1), false);
     }
@@ -487,16 +485,18 @@ export class Forwarding {
       isRepeatable: (entry.flagBits & READONLY) !== 0 && !mayWait,
       taker: state.taker(isHeard, onReply),
       whenApart: this.#whenApart(state, entry),
-      ...entry.fullName === "watch" && { watch: "begins" },
+      ...entry.traits.watch === "begins" && { watch: "begins" },
     });
   }
 
   /** The way for a command that one shard turns out to be unable to run, if there is one. */
   #whenApart(state: ClientCommands, entry: CommandEntry): Order["whenApart"] {
-    const { firstKey, lastKey, flagBits, fullName } = entry;
+    const { firstKey, lastKey, flagBits, traits } = entry;
     if (firstKey === lastKey && (flagBits & MOVABLE) === 0) return undefined;
-    if (!this.spansShards || fullName === "watch" || fullName === "migrate") {
-      return POLICIES[fullName]?.kind === "groups"
+    if (
+      !this.spansShards || traits.watch === "begins" || traits.transfersKeys
+    ) {
+      return traits.forwarding?.kind === "groups"
         ? ({ bytes }) => this.#runApart(state, entry, bytes)
         : undefined;
     }

@@ -14,10 +14,12 @@ import type { CommandEntry } from "../../../commands/entries.ts";
 import { FrameArguments } from "../../../commands/frame_arguments.ts";
 import { getKeys } from "../../../commands/key_positions.ts";
 import type { Core } from "../../../core/mod.ts";
+import type { Traits } from "../../../commands/traits.ts";
 
 /** See the top of the file. Valid as long as the frame is. */
 export class FrameRequest implements Request {
   readonly name: string;
+  readonly traits: Traits;
   readonly length: number;
   readonly #core: Core;
   readonly #entry: CommandEntry;
@@ -26,6 +28,7 @@ export class FrameRequest implements Request {
     this.#core = core;
     this.#entry = entry;
     this.name = entry.fullName;
+    this.traits = entry.traits;
     this.length = core.x.frameCount();
   }
 
@@ -48,6 +51,7 @@ export class FrameRequest implements Request {
 /** A command that has been copied, as RESP. */
 export class SavedRequest implements Request {
   readonly name: string;
+  readonly traits: Traits;
   /** Its arguments, the name included. */
   readonly command: readonly Uint8Array[];
   readonly #core: Core;
@@ -57,6 +61,7 @@ export class SavedRequest implements Request {
     this.#core = core;
     this.#entry = entry;
     this.name = entry.fullName;
+    this.traits = entry.traits;
     this.command = elementsOf(bytes)!.map(bulkOf);
   }
 

@@ -37,11 +37,11 @@ export class QueuedScripts {
   }
 
   /** The command in the current frame as RESP; undefined if there is no memory for it. */
-  encode({ fullName }: CommandEntry): Uint8Array | undefined {
+  encode({ fullName, traits }: CommandEntry): Uint8Array | undefined {
     const { core, scripting } = this.#parts;
-    if (fullName === "eval" || fullName === "eval_ro") {
+    if (traits.script === "text") {
       this.#sent.add(scripting.load(core.argPtr(1), core.argLength(1), false));
-    } else if (fullName === "evalsha" || fullName === "evalsha_ro") {
+    } else if (traits.script === "digest") {
       return this.#withSource(fullName.replace("sha", "")) ?? frameBytes(core);
     }
     return frameBytes(core);

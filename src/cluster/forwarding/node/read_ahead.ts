@@ -19,7 +19,6 @@ import {
 import type { Core } from "../../../core/mod.ts";
 import { isArityWrong } from "../../../server/execution/malformed.ts";
 import type { ClusterMap } from "../cluster_map.ts";
-import { POLICIES } from "../policies.ts";
 import type { Scatter } from "../scatter.ts";
 
 /** Parts of the server that reading ahead uses. */
@@ -38,8 +37,7 @@ export interface ReadAheadParts {
   };
 }
 
-const SPECIAL = FLAG_BITS.blocking | FLAG_BITS.movablekeys |
-  FLAG_BITS.protected;
+const SPECIAL = FLAG_BITS.blocking | FLAG_BITS.movablekeys;
 const ARRAY = 0x2a;
 const BULK = 0x24;
 const ZERO = 0x30;
@@ -52,11 +50,11 @@ const NAMES_MAX = 1000;
 
 /** Whether a command with so many arguments has one key, its first argument, and never waits. */
 export function hasOneKey(entry: CommandEntry, count: number): boolean {
-  const { firstKey, lastKey, keyStep, flagBits, fullName } = entry;
+  const { firstKey, lastKey, keyStep, flagBits, traits } = entry;
   const last = lastKey < 0 ? count + lastKey : lastKey;
   return firstKey === 1 && last >= 1 && last < 1 + keyStep &&
-    (flagBits & SPECIAL) === 0 && fullName !== "watch" &&
-    POLICIES[fullName]?.kind !== "here";
+    (flagBits & SPECIAL) === 0 && traits.watch === undefined &&
+    traits.forwarding?.kind !== "here";
 }
 
 function isPlain(entry: CommandEntry, count: number): boolean {

@@ -59,7 +59,7 @@ function keysOf(
     const request = new FrameRequest(core, one);
     return request.keys().map((index) => request.text(index));
   };
-  if (entry.fullName !== "exec") {
+  if (!entry.traits.runsQueue) {
     return isWanted(entry) ? [...new Set(frameKeys(entry))] : [];
   }
   // Without memory for a frame, the transaction is not sent either.

@@ -6,19 +6,18 @@
 import type { ClusterView } from "../../topology/view.ts";
 import type { CommandEntry } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { WHOLE_KEYSPACE } from "../policies.ts";
 import { sortPatternsOf } from "../../transactions/statements/gather.ts";
 import { FrameRequest, frameTexts } from "./frame_request.ts";
 
 /** Whether the command in the current frame is a SORT whose patterns may leave its key's slot. */
 export function followsPatterns(
   core: Core,
-  { fullName }: CommandEntry,
+  { traits }: CommandEntry,
 ): boolean {
-  if (fullName !== "sort" && fullName !== "sort_ro") return false;
+  if (!traits.followsPatterns) return false;
   const { x } = core;
   const slot = x.keySlot(x.argPtr(1), x.argLength(1));
-  return sortPatternsOf({ name: fullName, args: frameTexts(core) })
+  return sortPatternsOf(traits, frameTexts(core))
     .some(([, pattern]) =>
       x.patternSlot(core.putText(pattern), pattern.length) !== slot
     );
@@ -30,8 +29,8 @@ export function scriptScopeRefusal(
   view: ClusterView,
   entry: CommandEntry,
 ): string | undefined {
-  const { fullName } = entry;
-  if (!WHOLE_KEYSPACE.has(fullName)) return undefined;
+  const { fullName, traits } = entry;
+  if (!traits.usesAllKeys) return undefined;
   const { myShard, shards } = view;
   if (shards.every((shard) => shard === myShard || shard.slotCount === 0)) {
     return undefined;
@@ -45,9 +44,10 @@ export function scriptScopeRefusal(
 /** The one slot that the pattern of KEYS or SCAN can match; negative if there is none. */
 function slotOfPattern(core: Core, entry: CommandEntry): number {
   const request = new FrameRequest(core, entry);
-  let pattern = request.name === "keys" ? 1 : 0;
+  let pattern = entry.spec.arguments?.[0]?.type === "pattern" ? 1 : 0;
+  const isScan = entry.traits.forwarding?.kind === "scan";
   // The options of SCAN are pairs, and the last MATCH counts.
-  for (let i = 2; request.name === "scan" && i + 1 < request.length; i += 2) {
+  for (let i = 2; isScan && i + 1 < request.length; i += 2) {
     if (request.text(i).toLowerCase() === "match") pattern = i + 1;
   }
   const { x } = core;

@@ -25,6 +25,7 @@ import type { ClientCommands } from "./client_commands.ts";
 import { frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { TransactionParts } from "./transactions.ts";
+import { allDatabases } from "../../../commands/database_positions.ts";
 
 /** Parts of the server that spanning commands use. */
 export interface SpanningParts extends TransactionParts {
@@ -70,7 +71,8 @@ export class Spanning {
       entry,
       refusal === undefined
         ? this.#afterFlush(
-          statement,
+          entry,
+          statement.db,
           this.#transactions.command(client, statement, untilMs),
         )
         : failed(refusal),
@@ -78,8 +80,9 @@ export class Spanning {
   }
 
   /** A flush of database 0 also drops the cluster's search indexes. */
-  #afterFlush({ name, db }: Statement, running: Running): Running {
-    if (name !== "flushall" && (name !== "flushdb" || db !== 0)) return running;
+  #afterFlush({ traits }: CommandEntry, db: number, running: Running): Running {
+    const reachesFirst = db === 0 || traits.databases === allDatabases;
+    if (traits.removes !== "all keys" || !reachesFirst) return running;
     const reply = running.reply.then(async (text) => {
       if (text.startsWith("+")) await this.#parts.search.clusterFlushed();
       return text;
@@ -141,7 +144,7 @@ export class Spanning {
       let { db } = client;
       const queue = entries.map((entry, at) => {
         const statement = statementOf(client, entry, commands[at + 1], db);
-        db = this.#databaseAfter(statement);
+        db = this.#databaseAfter(entry, statement);
         return statement;
       });
       return this.#transactions.exec(client, queue, undefined, () => {});
@@ -199,7 +202,7 @@ export class Spanning {
         const refusal = executor.refusalInExec(client, entry) ??
           this.#transactions.refusal(client, statement, entry);
         queue.push(refusal ?? fieldsets.next(statement));
-        if (refusal === undefined) db = this.#databaseAfter(statement);
+        if (refusal === undefined) db = this.#databaseAfter(entry, statement);
       }
       return queue;
     } finally {
@@ -207,8 +210,8 @@ export class Spanning {
     }
   }
 
-  #databaseAfter({ name, args, db }: Statement): number {
-    const isValid = name === "select" && /^(0|[1-9]\d*)$/.test(args[1]) &&
+  #databaseAfter({ traits }: CommandEntry, { args, db }: Statement): number {
+    const isValid = traits.selectsDatabase && /^(0|[1-9]\d*)$/.test(args[1]) &&
       Number(args[1]) < this.#parts.keyspace.databases;
     return isValid ? Number(args[1]) : db;
   }

@@ -9,7 +9,7 @@ import { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { Core } from "../../../core/mod.ts";
-import { ELSEWHERE, RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
+import { ELSEWHERE } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import { FrameRequest, wordBytes } from "./frame_request.ts";
@@ -67,7 +67,7 @@ export function queueRefusal(
  * must be expected, unless hash tags keep all its keys in one slot.
  */
 function mayLeaveShard(request: FrameRequest): boolean {
-  if (!RUN_SCRIPTS.has(request.name)) return false;
+  if (request.traits.script === undefined) return false;
   const keys = request.keys();
   return keys.length === 0 ||
     keys.some((key) =>

@@ -109,7 +109,7 @@ export class SlotHolds {
     flags: number,
   ): boolean {
     return this.holds(entry, slot, flags) ||
-      (entry.fullName === "exec" && removesAll(client, entry) &&
+      (entry.traits.runsQueue && removesAll(client, entry) &&
         this.#holdsFlush());
   }
 
@@ -119,7 +119,7 @@ export class SlotHolds {
     const access = this.#access[slot];
     return access === ACCESS_NONE || this.#uncertain.has(slot) ||
       (access === ACCESS_READS && (flags & WRITES) !== 0) ||
-      (access === ACCESS_WITHOUT_MIGRATE && entry.fullName === "migrate");
+      (access === ACCESS_WITHOUT_MIGRATE && entry.traits.transfersKeys);
   }
 
   /** Whether writes to a slot have to wait. */
@@ -147,13 +147,11 @@ export class SlotHolds {
   }
 }
 
-const FLUSHES = new Set(["flushall", "flushdb", "cluster|flushslot"]);
-
-function isFlush({ fullName }: CommandEntry): boolean {
-  return FLUSHES.has(fullName);
+function isFlush({ traits }: CommandEntry): boolean {
+  return traits.removes === "all keys";
 }
 
 function removesAll({ queue }: Client, entry: CommandEntry): boolean {
   return isFlush(entry) ||
-    (entry.fullName === "exec" && queue.some((one) => isFlush(one.entry)));
+    (entry.traits.runsQueue && queue.some((one) => isFlush(one.entry)));
 }

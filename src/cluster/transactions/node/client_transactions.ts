@@ -7,9 +7,7 @@ import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../commands/errors.ts";
 import { getKeys } from "../../../commands/key_positions.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { RUN_SCRIPTS } from "../../../server/execution/refusals.ts";
 import type { DetachedExecutor } from "../../../server/scripts/detached_executor.ts";
-import { WHOLE_KEYSPACE } from "../../forwarding/policies.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { MAY_BLOCK, type Statement } from "../messages.ts";
@@ -21,7 +19,6 @@ import {
 import { execute, probe } from "../statements/execute.ts";
 import { sortPatternsOf } from "../statements/gather.ts";
 import { errorReply } from "../statements/resp.ts";
-import { blockingTimeoutMs } from "../../../base/blocking_timeout.ts";
 import { Waiter, type Waiters } from "../waiters.ts";
 import { RelayedScript, type RelayedScriptParts } from "./relayed_script.ts";
 
@@ -99,10 +96,13 @@ export class ClientTransactions {
     this.#waiters = waiters;
     this.#facts = {
       databases: parts.keyspace.databases,
-      keysOf: ({ name, args }) =>
-        name === "spublish"
+      traitsOf: ({ name }) => detached.entryOf(name)!.traits,
+      keysOf: ({ name, args }) => {
+        const { spec, traits } = detached.entryOf(name)!;
+        return traits.channels === "first" && traits.forwarding !== undefined
           ? [{ index: 1, flags: [] }]
-          : getKeys(detached.entryOf(name)!.spec, args),
+          : getKeys(spec, args);
+      },
       mayWrite: (name) => (detached.entryOf(name)!.flagBits & CHANGES) !== 0,
       slotOf: (key) => core.x.keySlot(core.putText(key), key.length),
     };
@@ -114,7 +114,7 @@ export class ClientTransactions {
     statement: Statement,
     entry: CommandEntry,
   ): string | undefined {
-    const option = sortPatternsOf(statement).at(0)?.[0];
+    const option = sortPatternsOf(entry.traits, statement.args).at(0)?.[0];
     if (option === undefined) return undefined;
     if (this.#parts.access.mayReadAllKeys(client, entry)) return undefined;
     return `ERR ${option.toUpperCase()} option of SORT denied due to insufficient ACL permissions.`;
@@ -216,7 +216,7 @@ export class ClientTransactions {
 
   /** Whether the shards run a statement that is no script. */
   readonly #isRelayed = (statement: Statement): boolean =>
-    WHOLE_KEYSPACE.has(statement.name) ||
+    this.#facts.traitsOf(statement).usesAllKeys ||
     this.#facts.keysOf(statement).length > 0;
 
   /** The replies of statements, in order; undefined for one that is left to this node. */
@@ -240,7 +240,7 @@ export class ClientTransactions {
       places = [];
     };
     const isScript = (one: Queued): boolean =>
-      typeof one !== "string" && RUN_SCRIPTS.has(one.name);
+      typeof one !== "string" && this.#facts.traitsOf(one).script !== undefined;
     // All declared keys are locked at once, in order (T2).
     for (const one of queue.some(isScript) ? queue : []) {
       if (typeof one !== "string") attempt.context.lockKeys(one);
@@ -374,8 +374,8 @@ export class ClientTransactions {
         // A wait for locks may last as long as the wait for elements.
         const isSlow = error instanceof Refusal && error.message === TOO_SLOW;
         if (!isSlow) throw error;
-        const endMs = untilMs ??
-          startMs + blockingTimeoutMs(statement.name, statement.args);
+        const { timeoutMs } = this.#facts.traitsOf(statement);
+        const endMs = untilMs ?? startMs + (timeoutMs?.(statement.args) ?? 0);
         const end = await waiter.wait(endMs, 0);
         if (end === "woken") continue;
         throw end === "error" ? new Refusal(UNBLOCKED) : error;

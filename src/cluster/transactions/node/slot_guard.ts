@@ -11,7 +11,6 @@ import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../commands/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
 import type { SlotKeys } from "../../../keyspace/mod.ts";
-import { WHOLE_KEYSPACE } from "../../forwarding/policies.ts";
 import { LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../commands/wait.ts";
@@ -117,18 +116,17 @@ export class SlotGuard {
     slots: readonly number[],
   ): boolean {
     if (!this.locks.isAny || !usesData(entry)) return false;
-    const entries = entry.fullName === "exec"
+    const entries = entry.traits.runsQueue
       ? client.queue.map((queued) => queued.entry)
       : [entry];
     const isWrite = (flags & CHANGES) !== 0;
     // Only a transaction in doubt may have been acknowledged without being applied here.
-    const readsAll =
-      entries.some(({ fullName }) => WHOLE_KEYSPACE.has(fullName)) &&
+    const readsAll = entries.some(({ traits }) => traits.usesAllKeys) &&
       this.#parts.routing.seesOneServer(client) && this.#parts.isInDoubt();
     this.#wanted = {
       shared: isWrite ? [] : slots,
       exclusive: isWrite ? slots : [],
-      whole: entries.some(removesAnyKey)
+      whole: entries.some(({ traits }) => traits.removes !== undefined)
         ? "exclusive"
         : readsAll
         ? "shared"
@@ -173,17 +171,6 @@ export class SlotGuard {
 }
 
 /** Shard channels have slots too, and WATCH reads nothing. */
-function usesData({ flagBits, fullName }: CommandEntry): boolean {
-  return (flagBits & FLAG_BITS.pubsub) === 0 && fullName !== "watch";
-}
-
-const REMOVERS = new Set([
-  "flushall",
-  "flushdb",
-  "cluster|flushslot",
-  "trimslots",
-]);
-
-function removesAnyKey({ fullName }: CommandEntry): boolean {
-  return REMOVERS.has(fullName);
+function usesData({ flagBits, traits }: CommandEntry): boolean {
+  return (flagBits & FLAG_BITS.pubsub) === 0 && traits.watch !== "begins";
 }

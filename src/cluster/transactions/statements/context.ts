@@ -11,6 +11,7 @@ import {
   type Statement,
 } from "../messages.ts";
 import type { Piece, Transaction } from "../transaction.ts";
+import type { Traits } from "../../../commands/traits.ts";
 
 /** An argument that is a key, with the flags of its key spec. */
 export interface KeyReference {
@@ -23,6 +24,7 @@ export interface CommandFacts {
   /** Empty if the command has no keys, or its arguments are wrong. */
   keysOf(statement: Statement): readonly KeyReference[];
   mayWrite(name: string): boolean;
+  traitsOf(statement: Statement): Traits;
   readonly databases: number;
   slotOf(key: string): number;
 }

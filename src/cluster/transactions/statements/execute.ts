@@ -4,7 +4,6 @@ import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Random } from "../../../base/interfaces.ts";
 import { type DividedCommand, runDivided } from "../../forwarding/divided.ts";
 import type { Errands } from "../../forwarding/errands.ts";
-import { POLICIES } from "../../forwarding/policies.ts";
 import type { Result, Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
@@ -17,6 +16,7 @@ import {
 import { moveInLists, moveInSets, moveInSortedSets } from "./moves.ts";
 import { popFirst, readStreams } from "./pops.ts";
 import { type Split, splitPlainly, writeAllOrNone } from "./split.ts";
+import type { SpanningStrategy } from "../../../commands/traits.ts";
 
 /** Runs a statement whose keys are in several shards, in rounds of its own. */
 type Strategy = (
@@ -25,20 +25,16 @@ type Strategy = (
   keys: readonly Key[],
 ) => Promise<Outcome>;
 
-function all(strategy: Strategy, names: string): [string, Strategy][] {
-  return names.split(" ").map((name) => [name, strategy]);
-}
-
-/** For any other command, `gather` copies the keys together. */
-const STRATEGIES: ReadonlyMap<string, Strategy> = new Map([
-  ...all(writeAllOrNone, "msetnx msetex json.mset"),
-  ...all(popFirst, "blpop brpop lmpop blmpop bzpopmin bzpopmax zmpop bzmpop"),
-  ...all(readStreams, "xread xreadgroup"),
-  ...all(gatherSeries, "ts.nrange ts.nrevrange"),
-  ...all(moveInLists, "lmove blmove lmovem blmovem rpoplpush brpoplpush"),
-  ...all(moveInSets, "smove"),
-  ...all(moveInSortedSets, "zmove bzmove zmovemember"),
-]);
+const STRATEGIES: Readonly<Record<SpanningStrategy, Strategy>> = {
+  "all or none": writeAllOrNone,
+  "first pop": popFirst,
+  "gather": gather,
+  "list move": moveInLists,
+  "series read": gatherSeries,
+  "set move": moveInSets,
+  "sorted set move": moveInSortedSets,
+  "stream read": readStreams,
+};
 
 /** Statements that share a round, since none needs another's reply. */
 class Batch {
@@ -89,7 +85,8 @@ export async function execute(
   for (const [at, statement] of statements.entries()) {
     const keys = keysOfEach[at];
     if (!context.isLocated(keys)) await context.locate(keys);
-    const hasPatterns = sortPatternsOf(statement).length > 0;
+    const traits = context.facts.traitsOf(statement);
+    const hasPatterns = sortPatternsOf(traits, statement.args).length > 0;
     if (
       keys.length > 0 && !hasPatterns && add(context, batch, statement, keys)
     ) {
@@ -98,7 +95,7 @@ export async function execute(
     if (!batch.isEmpty) await batch.run(context, outcomes);
     const strategy = hasPatterns
       ? sortWithPatterns
-      : STRATEGIES.get(statement.name) ?? gather;
+      : STRATEGIES[traits.spanning];
     outcomes.push(
       keys.length === 0
         ? await runEverywhere(context, statement, random)
@@ -172,7 +169,8 @@ async function runEverywhere(
     turn = reply;
     return reply;
   };
-  const plan = POLICIES[statement.name] as DividedCommand["plan"];
+  const plan = context.facts.traitsOf(statement)
+    .forwarding as DividedCommand["plan"];
   const command = statement.args.map(toBytes);
   const reply = await runDivided({ plan, command }, map, { run }, random);
   return { reply: fromBytes(reply) };

@@ -10,6 +10,7 @@ import { DISCARD, QUIET, type Result, type Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, derived, type Key, type Outcome } from "./context.ts";
 import { bulkOf, errorReply, isError, lineOf, stringsOf } from "./resp.ts";
+import type { Traits } from "../../../commands/traits.ts";
 
 const EVALUATED = DISCARD | QUIET;
 
@@ -179,10 +180,11 @@ const SORT_OPTIONS: Readonly<Record<string, number>> = {
 
 /** The patterns of SORT's BY and GET that a cluster confines to the slot of the key. */
 export function sortPatternsOf(
-  { name, args }: Pick<Statement, "name" | "args">,
+  { followsPatterns }: Traits,
+  args: readonly string[],
 ): [option: string, pattern: string][] {
   const patterns: [string, string][] = [];
-  if (name !== "sort" && name !== "sort_ro") return patterns;
+  if (!followsPatterns) return patterns;
   for (let at = 2; at + 1 < args.length; at++) {
     const option = args[at].toLowerCase();
     const isPattern = option === "get"
@@ -210,7 +212,10 @@ export async function sortWithPatterns(
     ),
   ]);
   const elements = isError(reply) ? [] : stringsOf(reply);
-  const reached = sortPatternsOf(statement).flatMap(([, pattern]) => {
+  const reached = sortPatternsOf(
+    context.facts.traitsOf(statement),
+    statement.args,
+  ).flatMap(([, pattern]) => {
     const star = pattern.indexOf("*");
     if (star < 0) return [];
     const arrow = pattern.indexOf("->", star + 1);

@@ -1,6 +1,5 @@
 /** Commands whose keys have nothing to do with each other: each shard runs them for its own. */
 
-import { POLICIES } from "../../forwarding/policies.ts";
 import type { Result, Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import type { Context, Key, Outcome } from "./context.ts";
@@ -19,8 +18,8 @@ export function splitPlainly(
   statement: Statement,
   keys: readonly Key[],
 ): Split | undefined {
-  const policy = POLICIES[statement.name];
-  if (policy?.kind !== "groups" || statement.name === "json.mset") {
+  const { forwarding: policy, spanning } = context.facts.traitsOf(statement);
+  if (policy?.kind !== "groups" || spanning === "all or none") {
     return undefined;
   }
   if (lacksValue(statement, keys, policy.size)) return undefined;
@@ -102,7 +101,7 @@ export async function writeAllOrNone(
   keys: readonly Key[],
 ): Promise<Outcome> {
   const { transaction } = context;
-  const size = statement.name === "json.mset" ? 3 : 2;
+  const size = context.facts.traitsOf(statement).argumentsPerKey || 2;
   if (lacksValue(statement, keys, size)) {
     return await gather(context, statement, keys);
   }

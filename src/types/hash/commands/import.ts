@@ -47,6 +47,7 @@ export const himport: CommandSpec = {
     arity: 3,
     tips: ON_ALL_SHARDS,
     arguments: [string("fieldset-name")],
+    traits: { forwarding: { kind: "here" } },
     handler: (call) => {
       const isRemoved = call.argLength(2) <= FIELDSETS_BYTES_MAX &&
         call.client.fieldsets?.discard(call.argText(2));
@@ -59,6 +60,7 @@ export const himport: CommandSpec = {
     complexity: "O(N) where N is the number of fieldsets.",
     arity: 2,
     tips: ON_ALL_SHARDS,
+    traits: { forwarding: { kind: "here" } },
     handler: ({ client, reply }) =>
       reply.integer(client.fieldsets?.discardAll() ?? 0),
   }, {
@@ -88,6 +90,7 @@ export const himport: CommandSpec = {
     flags: ["denyoom"],
     tips: ON_ALL_SHARDS,
     arguments: [string("fieldset-name"), string("field", MULTIPLE)],
+    traits: { keeps: { what: "names", from: 2 }, forwarding: { kind: "here" } },
     handler: prepareHandler,
   }, {
     ...COMMON,

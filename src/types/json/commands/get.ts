@@ -44,6 +44,7 @@ import {
   replyPacked,
 } from "./_replies.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
+import { inGroups } from "../../../commands/forwarding_policy.ts";
 
 /** `JSON.GET` */
 export const jsonGet: CommandSpec = {
@@ -78,6 +79,7 @@ export const jsonMget: CommandSpec = {
   flags: ["readonly"],
   keys: [keyRange(1, -2, 1, "RO", "access")],
   arguments: [key("key", MULTIPLE), string("path")],
+  traits: { forwarding: inGroups(1, "places", 1) },
   handler: replying(mgetHandler),
 };
 

@@ -13,6 +13,7 @@ import {
 import { popElements, whereArgument } from "./_lists.ts";
 import { numberedKeys, popFromFirst, readManyPop } from "./pop.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
+import { secondsAt } from "../../../commands/blocking_timeout.ts";
 
 /** `BLPOP` */
 export const blpop: CommandSpec = {
@@ -30,6 +31,11 @@ export const blpop: CommandSpec = {
   ],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
+  traits: {
+    duration: "bounded",
+    timeoutMs: secondsAt(-1),
+    spanning: "first pop",
+  },
   handler: (call) => blockingPop(call, true),
 };
 
@@ -49,6 +55,11 @@ export const brpop: CommandSpec = {
   ],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
+  traits: {
+    duration: "bounded",
+    timeoutMs: secondsAt(-1),
+    spanning: "first pop",
+  },
   handler: (call) => blockingPop(call, false),
 };
 
@@ -72,6 +83,7 @@ export const blmpop: CommandSpec = {
     whereArgument("where"),
     integer("count", { token: "COUNT", optional: true }),
   ],
+  traits: { timeoutMs: secondsAt(1), spanning: "first pop" },
   handler: blmpopHandler,
 };
 

@@ -11,6 +11,7 @@ import {
 } from "../../../commands/spec.ts";
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
+import { secondsAt } from "../../../commands/blocking_timeout.ts";
 
 /** Keys of the commands that move elements. */
 export const KEYS = [
@@ -40,6 +41,7 @@ export const lmove: CommandSpec = {
     whereArgument("wherefrom"),
     whereArgument("whereto"),
   ],
+  traits: { duration: "bounded", spanning: "list move" },
   handler: lmoveHandler,
 };
 
@@ -59,6 +61,7 @@ export const rpoplpush: CommandSpec = {
   replacedBy: "`LMOVE` with the `RIGHT` and `LEFT` arguments",
   keys: KEYS,
   arguments: KEY_ARGUMENTS,
+  traits: { duration: "bounded", spanning: "list move" },
   handler: (call) => move(call, false, true),
 };
 
@@ -80,6 +83,11 @@ export const blmove: CommandSpec = {
     whereArgument("whereto"),
     double("timeout"),
   ],
+  traits: {
+    duration: "bounded",
+    timeoutMs: secondsAt(-1),
+    spanning: "list move",
+  },
   handler: blmoveHandler,
 };
 
@@ -102,6 +110,11 @@ export const brpoplpush: CommandSpec = {
   ],
   keys: KEYS,
   arguments: [...KEY_ARGUMENTS, double("timeout")],
+  traits: {
+    duration: "bounded",
+    timeoutMs: secondsAt(-1),
+    spanning: "list move",
+  },
   handler: brpoplpushHandler,
 };
 

@@ -18,6 +18,7 @@ import {
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { KEY_ARGUMENTS, KEYS } from "./move.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
+import { secondsAt } from "../../../commands/blocking_timeout.ts";
 
 const HOW_MANY: ArgumentSpec = block("how-many", [
   oneOf("selector", [
@@ -45,6 +46,7 @@ export const lmovem: CommandSpec = {
     whereArgument("whereto"),
     HOW_MANY,
   ],
+  traits: { spanning: "list move" },
   handler: lmovemHandler,
 };
 
@@ -67,6 +69,7 @@ export const blmovem: CommandSpec = {
     double("timeout"),
     HOW_MANY,
   ],
+  traits: { timeoutMs: secondsAt(5), spanning: "list move" },
   handler: blmovemHandler,
 };
 

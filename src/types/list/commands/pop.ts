@@ -30,6 +30,7 @@ export const lpop: CommandSpec = {
     key("key"),
     integer("count", { since: "6.2.0", optional: true }),
   ],
+  traits: { duration: "unbounded" },
   handler: (call) => pop(call, true),
 };
 
@@ -50,6 +51,7 @@ export const rpop: CommandSpec = {
     key("key"),
     integer("count", { since: "6.2.0", optional: true }),
   ],
+  traits: { duration: "unbounded" },
   handler: (call) => pop(call, false),
 };
 
@@ -81,6 +83,7 @@ export const lmpop: CommandSpec = {
     whereArgument("where"),
     integer("count", { token: "COUNT", optional: true }),
   ],
+  traits: { spanning: "first pop" },
   handler: lmpopHandler,
 };
 

@@ -126,6 +126,7 @@ export const smove: CommandSpec = {
     key("destination", { keySpecIndex: 1 }),
     string("member"),
   ],
+  traits: { spanning: "set move" },
   handler: smoveHandler,
 };
 

@@ -35,6 +35,7 @@ export const spop: CommandSpec = {
     key("key"),
     integer("count", { since: "3.2.0", optional: true }),
   ],
+  traits: { duration: "unbounded" },
   handler: spopHandler,
 };
 

@@ -91,6 +91,7 @@ export const xadd: CommandSpec = {
     oneOf("id-selector", [token("auto-id", "*"), string("id")]),
     block("data", [string("field"), string("value")], MULTIPLE),
   ],
+  traits: { duration: "unbounded" },
   handler: xaddHandler,
 };
 

@@ -50,6 +50,7 @@ export const xautoclaim: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
     token("justid", "JUSTID", OPTIONAL),
   ],
+  traits: { duration: "unbounded" },
   handler: xautoclaimHandler,
 };
 

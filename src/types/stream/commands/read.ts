@@ -23,6 +23,7 @@ import {
   token,
 } from "../../../commands/spec.ts";
 import { groupOf, readCount, readId } from "./_ids.ts";
+import { blockOptionMs } from "../../../commands/blocking_timeout.ts";
 
 /** Room for the text of an ID. */
 const ID_BYTES = 48;
@@ -70,6 +71,7 @@ export const xread: CommandSpec = {
       token: "STREAMS",
     }),
   ],
+  traits: { timeoutMs: blockOptionMs, spanning: "stream read" },
   handler: xreadHandler,
   parseKeys: streamKeys,
 };
@@ -105,6 +107,7 @@ export const xreadgroup: CommandSpec = {
       token: "STREAMS",
     }),
   ],
+  traits: { timeoutMs: blockOptionMs, spanning: "stream read" },
   handler: xreadgroupHandler,
   parseKeys: streamKeys,
 };

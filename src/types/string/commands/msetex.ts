@@ -52,6 +52,7 @@ export const msetex: CommandSpec = {
       token("keepttl", "KEEPTTL"),
     ], OPTIONAL),
   ],
+  traits: { spanning: "all or none" },
   handler: msetexHandler,
 };
 

@@ -12,6 +12,7 @@ import {
 } from "../../../commands/spec.ts";
 import { storePairs } from "./_pairs.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
+import { inGroups } from "../../../commands/forwarding_policy.ts";
 
 /** `MGET` */
 export const mget: CommandSpec = {
@@ -26,6 +27,7 @@ export const mget: CommandSpec = {
   tips: ["request_policy:multi_shard"],
   keys: [keyRange(1, -1, 1, "RO", "access")],
   arguments: [key("key", MULTIPLE)],
+  traits: { forwarding: inGroups(1, "places") },
   handler: mgetHandler,
 };
 
@@ -43,6 +45,7 @@ export const mset: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
   keys: [keyRange(1, -1, 2, "OW", "update")],
   arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
+  traits: { argumentsPerKey: 2, forwarding: inGroups(2, "first") },
   handler: msetHandler,
 };
 
@@ -59,6 +62,7 @@ export const msetnx: CommandSpec = {
   acl: ["string"],
   keys: [keyRange(1, -1, 2, "OW", "insert")],
   arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
+  traits: { argumentsPerKey: 2, spanning: "all or none" },
   handler: msetnxHandler,
 };
 

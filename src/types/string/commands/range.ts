@@ -28,6 +28,7 @@ export const getrange: CommandSpec = {
   acl: ["string"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), integer("start"), integer("end")],
+  traits: { duration: "bounded" },
   handler: getrangeHandler,
 };
 
@@ -64,6 +65,7 @@ export const substr: CommandSpec = {
   replacedBy: "`GETRANGE`",
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), integer("start"), integer("end")],
+  traits: { duration: "bounded" },
   handler: getrangeHandler,
 };
 

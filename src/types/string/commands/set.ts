@@ -83,6 +83,7 @@ export const set: CommandSpec = {
       token("keepttl", "KEEPTTL", { since: "6.0.0" }),
     ], OPTIONAL),
   ],
+  traits: { duration: "bounded" },
   handler: setHandler,
   getKeys: setKeys,
 };
@@ -121,6 +122,7 @@ export const setex: CommandSpec = {
   docFlags: ["deprecated"],
   keys: [keyAt(1, "OW", "update")],
   arguments: [key("key"), integer("seconds"), string("value")],
+  traits: { duration: "bounded" },
   handler: setexHandler,
 };
 
@@ -140,6 +142,7 @@ export const psetex: CommandSpec = {
   docFlags: ["deprecated"],
   keys: [keyAt(1, "OW", "update")],
   arguments: [key("key"), integer("milliseconds"), string("value")],
+  traits: { duration: "bounded" },
   handler: psetexHandler,
 };
 

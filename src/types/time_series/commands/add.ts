@@ -28,6 +28,7 @@ import {
 } from "./_definition.ts";
 import { Insertion, type Target, targetOf } from "./_insertion.ts";
 import { isSeries } from "./_series.ts";
+import { inGroups } from "../../../commands/forwarding_policy.ts";
 
 const ADDING = {
   since: "1.0.0",
@@ -71,6 +72,8 @@ export const tsMadd: CommandSpec = {
       MULTIPLE,
     ),
   ],
+  // Each series must be written in its own shard, where its compactions are.
+  traits: { forwarding: inGroups(3, "places") },
   handler: maddHandler,
 };
 

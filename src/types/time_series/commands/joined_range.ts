@@ -46,6 +46,7 @@ export const tsNrange: CommandSpec = {
     findKeys: { type: "keynum", keyNumIndex: 0, firstKey: 1, keyStep: 1 },
   }],
   arguments: [integer("numkeys"), key("key", MULTIPLE), ...RANGE_ARGUMENTS],
+  traits: { spanning: "series read" },
   handler: withClientErrors((call: Call) => joinRanges(call, false)),
 };
 
@@ -55,6 +56,7 @@ export const tsNrevrange: CommandSpec = {
   name: "ts.nrevrange",
   summary:
     "Returns a range of several time series, one row for each timestamp, newest first.",
+  traits: { spanning: "series read" },
   handler: withClientErrors((call: Call) => joinRanges(call, true)),
 };
 

@@ -27,6 +27,7 @@ import {
   type Span,
   spanOf,
 } from "./_ranges.ts";
+import { secondsAt } from "../../../commands/blocking_timeout.ts";
 
 const KEYS = [keyAt(1, "RW", "access", "delete"), keyAt(2, "RW", "update")];
 
@@ -63,6 +64,7 @@ export const zmove: CommandSpec = {
     ]),
     COUNT,
   ],
+  traits: { spanning: "sorted set move" },
   handler: zmoveHandler,
 };
 
@@ -85,6 +87,7 @@ export const bzmove: CommandSpec = {
     double("timeout"),
     COUNT,
   ],
+  traits: { timeoutMs: secondsAt(4), spanning: "sorted set move" },
   handler: bzmoveHandler,
 };
 
@@ -109,6 +112,7 @@ export const zmovemember: CommandSpec = {
       string("member", MULTIPLE),
     ], { token: "MEMBERS" }),
   ],
+  traits: { spanning: "sorted set move" },
   handler: zmovememberHandler,
 };
 

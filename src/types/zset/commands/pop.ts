@@ -24,6 +24,7 @@ import {
 } from "../../../commands/spec.ts";
 import { countedKeys } from "./_keys.ts";
 import { readCount, refuseSyntax } from "./_ranges.ts";
+import { secondsAt } from "../../../commands/blocking_timeout.ts";
 
 /** Members taken from the first key that has any. */
 interface PopOptions {
@@ -56,6 +57,7 @@ export const bzmpop: CommandSpec = {
     oneOf("where", [token("min", "MIN"), token("max", "MAX")]),
     integer("count", { token: "COUNT", optional: true }),
   ],
+  traits: { timeoutMs: secondsAt(1), spanning: "first pop" },
   handler: bzmpopHandler,
 };
 
@@ -77,6 +79,7 @@ export const bzpopmax: CommandSpec = {
   ]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
+  traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
   handler: bzpopmaxHandler,
 };
 
@@ -98,6 +101,7 @@ export const bzpopmin: CommandSpec = {
   ]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
+  traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
   handler: bzpopminHandler,
 };
 
@@ -120,6 +124,7 @@ export const zmpop: CommandSpec = {
     oneOf("where", [token("min", "MIN"), token("max", "MAX")]),
     integer("count", { token: "COUNT", optional: true }),
   ],
+  traits: { spanning: "first pop" },
   handler: zmpopHandler,
 };
 
@@ -137,6 +142,7 @@ export const zpopmax: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [key("key"), integer("count", OPTIONAL)],
+  traits: { duration: "unbounded" },
   handler: zpopmaxHandler,
 };
 
@@ -154,6 +160,7 @@ export const zpopmin: CommandSpec = {
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [key("key"), integer("count", OPTIONAL)],
+  traits: { duration: "unbounded" },
   handler: zpopminHandler,
 };
 

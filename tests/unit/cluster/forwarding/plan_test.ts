@@ -7,7 +7,6 @@ import {
   type Request,
   TransactionPlan,
 } from "../../../../src/cluster/forwarding/plan.ts";
-import { POLICIES } from "../../../../src/cluster/forwarding/policies.ts";
 import { getKeys } from "../../../../src/commands/key_positions.ts";
 import type {
   ArgumentSpec,
@@ -29,6 +28,7 @@ function request(words: readonly string[]): Request {
     COMMAND_TABLE.find(name)!;
   return {
     name: entry.fullName,
+    traits: entry.traits,
     length: words.length,
     keys: () => getKeys(entry.spec, words).map(({ index }) => index),
     slot: (index) => Number(/\{(\d+)\}/.exec(words[index])?.[1] ?? 0),
@@ -172,23 +172,22 @@ Deno.test("a node that nobody has given slots yet answers for itself", () => {
 });
 
 Deno.test("the hints for clusters in the command table are followed, but for what is the node's own", () => {
-  const problems = COMMAND_TABLE.entries.flatMap(({ fullName, spec }) => {
-    const hint = spec.tips?.find((tip) => tip.startsWith("request_policy:"));
-    if (hint === undefined || OF_THE_NODE.test(fullName)) return [];
-    // Its condition is about all keys at once: parts would not know.
-    if (fullName === "msetex") return [];
-    const policy = POLICIES[fullName];
-    const isFollowed = hint.endsWith("multi_shard")
-      ? policy?.kind === "groups"
-      : hint.endsWith("all_nodes")
-      ? policy?.kind === "everywhere" && policy.at === "nodes"
-      : policy !== undefined;
-    return isFollowed ? [] : [`${fullName}: ${hint}`];
-  });
+  const problems = COMMAND_TABLE.entries.flatMap(
+    ({ fullName, spec, traits }) => {
+      const hint = spec.tips?.find((tip) => tip.startsWith("request_policy:"));
+      if (hint === undefined || OF_THE_NODE.test(fullName)) return [];
+      // Its condition is about all keys at once: parts would not know.
+      if (fullName === "msetex") return [];
+      const policy = traits.forwarding;
+      const isFollowed = hint.endsWith("multi_shard")
+        ? policy?.kind === "groups"
+        : hint.endsWith("all_nodes")
+        ? policy?.kind === "everywhere" && policy.at === "nodes"
+        : policy !== undefined;
+      return isFollowed ? [] : [`${fullName}: ${hint}`];
+    },
+  );
   assert.deepEqual(problems, []);
-  for (const name of Object.keys(POLICIES)) {
-    assert.ok(COMMAND_TABLE.find(name) !== undefined, name);
-  }
 });
 
 /** Words of a call with everything that is not optional; each key in the next slot. */
@@ -219,18 +218,18 @@ function example(spec: CommandSpec, slots: readonly number[]): string[] {
 
 Deno.test("every command with keys runs in their shard, and never reaches another with one of them", () => {
   let checkedCount = 0;
-  for (const { fullName, spec } of COMMAND_TABLE.entries) {
+  for (const { fullName, spec, traits } of COMMAND_TABLE.entries) {
     if (spec.handler === undefined) continue;
     const call = (slots: readonly number[]) =>
       request([...fullName.split("|"), ...example(spec, slots)]);
     const keys = call([15]).keys();
-    if (keys.length === 0 || POLICIES[fullName]?.kind === "here") continue;
+    if (keys.length === 0 || traits.forwarding?.kind === "here") continue;
     checkedCount++;
     const one = plan(call([15, 11, 19]), DIVISION);
     assert.equal(one.kind, "whole", fullName);
     if (keys.length === 1) continue;
     const across = plan(call([15, 25]), DIVISION);
-    if (POLICIES[fullName] === undefined) {
+    if (traits.forwarding === undefined) {
       assert.equal(across.kind, "refused", fullName);
       continue;
     }

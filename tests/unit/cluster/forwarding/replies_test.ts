@@ -3,7 +3,6 @@ import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
 import {
   interleave,
   join,
-  type Joining,
 } from "../../../../src/cluster/forwarding/joined_replies.ts";
 import {
   elementsOf,
@@ -12,6 +11,7 @@ import {
 } from "../../../../src/cluster/forwarding/reply_scanner.ts";
 import fc from "../../../_support/fast_check.ts";
 import { RespDecoder, scaled } from "../../../_support/mod.ts";
+import type { Joining } from "../../../../src/commands/forwarding_policy.ts";
 
 const line = fc.stringMatching(/^[ -~]{0,9}$/);
 const length = fc.integer({ min: 0, max: 300 });

@@ -1,16 +1,15 @@
 import assert from "node:assert/strict";
-import { findSecrets } from "../../../src/server/execution/secrets.ts";
+import { COMMAND_TABLE } from "../../../src/commands/table.ts";
 
 /** Arguments of a command, secrets left out. */
 function shown(fullName: string, line: string): string {
   const words = line.split(" ");
-  const isSecret = findSecrets({
-    fullName,
+  const isSecret = COMMAND_TABLE.find(fullName)!.traits.secrets?.({
     length: words.length,
     word: (index) => words[index].toLowerCase(),
     isSensitive: (option) => option === "requirepass",
   });
-  return words.map((word, index) => isSecret(index) ? "*" : word).join(" ");
+  return words.map((word, index) => isSecret?.(index) ? "*" : word).join(" ");
 }
 
 Deno.test("passwords are found wherever a command may have them", () => {

@@ -1,7 +1,7 @@
 /** Finding the timeout among a blocking command's arguments. */
 
 import { strict as assert } from "node:assert";
-import { blockingTimeoutMs } from "../../../src/base/blocking_timeout.ts";
+import { COMMAND_TABLE } from "../../../src/commands/table.ts";
 
 Deno.test("a blocking command's timeout is found wherever it stands", () => {
   const expected = {
@@ -19,6 +19,7 @@ Deno.test("a blocking command's timeout is found wherever it stands", () => {
   };
   for (const [command, timeoutMs] of Object.entries(expected)) {
     const args = command.split(" ");
-    assert.equal(blockingTimeoutMs(args[0], args), timeoutMs, command);
+    const { traits } = COMMAND_TABLE.find(args[0])!;
+    assert.equal(traits.timeoutMs?.(args) ?? 0, timeoutMs, command);
   }
 });

@@ -1,0 +1,159 @@
+/**
+ * How the server treats a command, beyond the flags that Redis defines. A spec lists the
+ * traits that differ from the defaults, and a subcommand also has those of its container.
+ * Code outside a command's own file asks for a trait, and never compares names.
+ */
+
+import type { ArgumentView } from "./argument_view.ts";
+import type { TimeoutFinder } from "./blocking_timeout.ts";
+import type { Policy } from "./forwarding_policy.ts";
+import type { SecretFinder } from "./secrets.ts";
+
+/** The ways in which the first argument of a command names a script. */
+export type ScriptNaming = "text" | "digest" | "function";
+
+/** The algorithms by which a cross-shard transaction runs a command with keys in several shards. */
+export type SpanningStrategy =
+  | "all or none"
+  | "first pop"
+  | "gather"
+  | "list move"
+  | "series read"
+  | "set move"
+  | "sorted set move"
+  | "stream read";
+
+/** A database that a call uses. */
+export interface DatabaseReference {
+  readonly db: number;
+  /** The argument that names it; 0: none, it is the client's own, or all are used. */
+  readonly index: number;
+}
+
+/** The databases that a client's call can see: `current` is its own, of `count`. */
+export interface DatabaseView {
+  readonly current: number;
+  readonly count: number;
+}
+
+export type DatabaseFinder = (
+  args: ArgumentView,
+  view: DatabaseView,
+) => DatabaseReference[];
+
+/** Every trait of one command. */
+export interface Traits {
+  // Transactions and scripts.
+
+  /** It runs at once inside MULTI. */
+  readonly isNeverQueued: boolean;
+  /** It runs the queued commands, and is checked and routed as they would be. */
+  readonly runsQueue: boolean;
+  readonly watch: "begins" | "ends" | undefined;
+  /** It runs a script, whose declared flags replace the command's own. */
+  readonly script: ScriptNaming | undefined;
+
+  // Admission.
+
+  /** A subscriber may send it in RESP2. */
+  readonly isForSubscribers: boolean;
+  /** The option that must allow it. */
+  readonly enabledBy:
+    | "enable-debug-command"
+    | "enable-module-command"
+    | undefined;
+  /** It is refused, as writes are, while persistence fails. */
+  readonly reportsDiskErrors: boolean;
+  /** Which arguments are channels that need a permission. */
+  readonly channels: "first" | "all" | "patterns" | undefined;
+  /** The databases that need a permission, where its category does not tell. */
+  readonly databases: DatabaseFinder | undefined;
+  /**
+   * The server keeps its arguments, beginning with `from`: names for the client,
+   * settings, or code that is compiled.
+   */
+  readonly keeps:
+    | { readonly what: "names" | "settings" | "code"; readonly from: number }
+    | undefined;
+  /** The timeout of a blocking command, which also limits waits before it runs. */
+  readonly timeoutMs: TimeoutFinder | undefined;
+
+  // Keys and databases.
+
+  /** Its first argument becomes the client's database. */
+  readonly selectsDatabase: boolean;
+  /** Whether a call with so many arguments may write to another database. */
+  readonly leavesDatabase: ((argc: number) => boolean) | undefined;
+  /** It names no key, and its subject is the whole key space. */
+  readonly usesAllKeys: boolean;
+  /** It removes keys that it does not name: all of its scope, or those of other nodes' slots. */
+  readonly removes: "all keys" | "foreign keys" | undefined;
+  /** It reads further keys through SORT's patterns. */
+  readonly followsPatterns: boolean;
+  /** It sends keys to another server. */
+  readonly transfersKeys: boolean;
+  /** It waits for all such transfers: it may reach any key, or forbid deleting one. */
+  readonly awaitsTransfers: boolean;
+  /** It does to each key what it would do to it alone, with so many arguments; else 0. */
+  readonly argumentsPerKey: number;
+  /** It counts as an access even after CLIENT NO-TOUCH. */
+  readonly ignoresNoTouch: boolean;
+
+  // Monitoring and replication.
+
+  /** Whether request and reply bound its time. By default the flag `fast` says so. */
+  readonly duration: "bounded" | "unbounded" | "per subscriber" | undefined;
+  /** The arguments that SLOWLOG and MONITOR hide. */
+  readonly secrets: SecretFinder | undefined;
+  /** It is an operator's look at a key, which does not make the key hot. */
+  readonly inspectsKeys: boolean;
+  /** CLIENT CACHING applies to the command after it. */
+  readonly keepsCaching: boolean;
+  /** It changes no data, so its error does not stop a log or a master's stream. */
+  readonly mayFailInStream: boolean;
+
+  // Clusters that forward.
+
+  /** By default it runs in the shard of its keys, and without keys on the client's node. */
+  readonly forwarding: Policy | undefined;
+  readonly spanning: SpanningStrategy;
+  /** Without keys, any node may run it as part of a transaction. */
+  readonly runsAnywhere: boolean;
+  /** It concerns all shards, but a cross-shard transaction runs it on the client's node. */
+  readonly isLocalInTransaction: boolean;
+  /** The client's node answers alone once the cluster has cross-shard transactions. */
+  readonly isLocalIfSpanning: boolean;
+}
+
+export const DEFAULT_TRAITS: Traits = {
+  isNeverQueued: false,
+  runsQueue: false,
+  watch: undefined,
+  script: undefined,
+  isForSubscribers: false,
+  enabledBy: undefined,
+  reportsDiskErrors: false,
+  channels: undefined,
+  databases: undefined,
+  keeps: undefined,
+  timeoutMs: undefined,
+  selectsDatabase: false,
+  leavesDatabase: undefined,
+  usesAllKeys: false,
+  removes: undefined,
+  followsPatterns: false,
+  transfersKeys: false,
+  awaitsTransfers: false,
+  argumentsPerKey: 0,
+  ignoresNoTouch: false,
+  duration: undefined,
+  secrets: undefined,
+  inspectsKeys: false,
+  keepsCaching: false,
+  mayFailInStream: false,
+  forwarding: undefined,
+  spanning: "gather",
+  runsAnywhere: false,
+  isLocalInTransaction: false,
+  isLocalIfSpanning: false,
+};
