@@ -1,4 +1,3 @@
-import { directoryOf } from "../base/path.ts";
 import { fromBytes, lowerCase, toBytes } from "../base/byte_string.ts";
 import { isBundledModuleOption } from "./bundled_modules.ts";
 import type { ConfigEnvironment } from "./environment.ts";
@@ -6,6 +5,7 @@ import type { Option } from "./option_types.ts";
 import { type RawValue, rewriteRawValue } from "./option_value.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
 import { splitArguments } from "./split_arguments.ts";
+import { replaceFile } from "../base/replace_file.ts";
 
 /** The configuration, as `CONFIG REWRITE` reads it. */
 interface RewrittenConfig {
@@ -136,10 +136,7 @@ export function rewriteContent(
   return state.content();
 }
 
-/**
- * Rewrites the file at `path`, atomically: a temporary file beside it is
- * written, synced and renamed. Throws `FileError`.
- */
+/** Rewrites the file at `path`, atomically. Throws `FileError`. */
 export function rewriteFile(
   config: RewrittenConfig,
   path: string,
@@ -150,31 +147,10 @@ export function rewriteFile(
     ? ""
     : fromBytes(files.readFile(path));
   const content = toBytes(rewriteContent(oldContent, config, isComplete));
-  const temporaryPath = `${path}.${temporarySuffix()}`;
-  const file = files.open(temporaryPath, {
+  replaceFile(files, path, content, {
+    path: `${path}.${temporarySuffix()}`,
     mode: "create-new",
     permissions: 0o644,
   });
-  try {
-    try {
-      file.write(content);
-      file.sync();
-    } finally {
-      file.close();
-    }
-    files.rename(temporaryPath, path);
-  } catch (error) {
-    removeQuietly(config, temporaryPath);
-    throw error;
-  }
-  files.syncDirectory(directoryOf(path));
   log("debug", `Rewritten config file (${path}) successfully`);
-}
-
-function removeQuietly(config: RewrittenConfig, path: string): void {
-  try {
-    config.environment.files.remove(path);
-  } catch {
-    // The first failure is the one to report.
-  }
 }

@@ -22,7 +22,7 @@ import {
 import type { MessageLog } from "../../monitoring/log/log.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
 import type { Ids } from "./identity.ts";
-import { replaceFile } from "./replace_file.ts";
+import { replaceFile } from "../../base/replace_file.ts";
 
 /** Facts about a cluster as a node knew them last. */
 export interface Remembered {
@@ -85,7 +85,10 @@ export class ClusterCopy {
     this.#overtakenCount++;
     const text = textOf(remembered);
     try {
-      replaceFile(this.#files, this.#path, text, `${this.#path}.now`);
+      const bytes = new TextEncoder().encode(text);
+      replaceFile(this.#files, this.#path, bytes, {
+        path: `${this.#path}.now`,
+      });
       this.#text = text;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;

@@ -8,10 +8,10 @@
 
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile, Random } from "../../base/interfaces.ts";
-import { directoryOf } from "../../base/path.ts";
 import { randomId } from "../../base/random_id.ts";
 import { isId } from "../topology/document.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
+import { replaceAndKeepOpen } from "../../base/replace_file.ts";
 
 /** Ids of 40 hexadecimal digits. */
 export interface Ids {
@@ -86,20 +86,11 @@ export class Identity {
 
   /** The new file is locked before it takes the place of the old one. */
   #write(ids: Ids): void {
-    const files = this.#files;
-    const temporary = `${this.#path}.new`;
-    const file = files.open(temporary, { mode: "truncate" });
-    try {
+    const text = withCheck(JSON.stringify({ format: FORMAT, ...ids }));
+    const file = replaceAndKeepOpen(this.#files, this.#path, (file) => {
       file.tryLock();
-      const text = JSON.stringify({ format: FORMAT, ...ids });
-      file.write(new TextEncoder().encode(withCheck(text)));
-      file.sync();
-      files.rename(temporary, this.#path);
-      files.syncDirectory(directoryOf(this.#path));
-    } catch (error) {
-      file.close();
-      throw error;
-    }
+      file.write(new TextEncoder().encode(text));
+    });
     this.#file?.close();
     this.#file = file;
   }

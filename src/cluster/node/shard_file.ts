@@ -14,7 +14,7 @@ import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { SavedCopy } from "../election/held_copy.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
-import { replaceFile } from "./replace_file.ts";
+import { replaceFile } from "../../base/replace_file.ts";
 
 /** See the top of the file. */
 export interface ShardNotes {
@@ -63,7 +63,8 @@ export class ShardFile {
   write({ shard, saved, ...rest }: ShardNotes): void {
     const content = { format: FORMAT, shard, ...saved, ...rest };
     try {
-      replaceFile(this.#files, this.#path, withCheck(JSON.stringify(content)));
+      const text = withCheck(JSON.stringify(content));
+      replaceFile(this.#files, this.#path, new TextEncoder().encode(text));
     } catch (error) {
       this.#warn(error);
     }

@@ -3,6 +3,7 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
+import { replaceFile } from "../../base/replace_file.ts";
 
 /** Where to write lines for people. */
 export interface AofLog {
@@ -281,25 +282,16 @@ export class AofDirectory {
   /** Replaces the manifest on the disk at once; it counts from then on. Throws `AofError`. */
   persist(manifest: Manifest): void {
     const temporary = this.path(`temp-${this.prefix}.manifest`);
-    let step = `Can't open the AOF manifest file ${temporary}`;
     try {
-      const file = this.files.open(temporary, { mode: "truncate" });
-      try {
-        step =
-          `Error trying to write the temporary AOF manifest file ${temporary}`;
-        file.write(manifest.format());
-        step = `Fail to fsync the temp AOF file ${temporary}`;
-        file.sync();
-      } finally {
-        file.close();
-      }
-      step =
-        `Error trying to rename the temporary AOF manifest file ${temporary} into ${this.#manifestPath}`;
-      this.files.rename(temporary, this.#manifestPath);
-      step = `Fail to fsync AOF directory ${this.#settings.appenddirname}`;
-      this.files.syncDirectory(this.#settings.appenddirname);
+      replaceFile(this.files, this.#manifestPath, manifest.format(), {
+        path: temporary,
+      });
     } catch (error) {
-      this.#fail(`${step}: ${fileErrorText(error)}`);
+      this.#fail(
+        `Can't replace the AOF manifest file ${this.#manifestPath}: ${
+          fileErrorText(error)
+        }`,
+      );
     }
     this.manifest = manifest;
   }

@@ -1,10 +1,10 @@
 /** Writes a log anew without some parts of it, and puts it in the place of the old one. */
 
-import { directoryOf } from "../../base/path.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import type { Files, OpenFile, PositionedFile } from "../../base/interfaces.ts";
 import { checksumLine } from "./annotation.ts";
 import type { Stretch } from "./log_reader.ts";
+import { replaceFile } from "../../base/replace_file.ts";
 
 const COPY_BYTES = 1024 * 1024;
 
@@ -22,21 +22,11 @@ export function leaveOut(
   path: string,
   omissions: readonly Omission[],
 ): void {
-  const temporaryPath = `${path}.repaired`;
   const source = files.openPositioned(path);
   try {
-    const target = files.open(temporaryPath, { mode: "truncate" });
-    try {
-      copyWithout(source, target, omissions);
-      target.sync();
-    } finally {
-      target.close();
-    }
-    files.rename(temporaryPath, path);
-    files.syncDirectory(directoryOf(path));
-  } catch (error) {
-    if (files.stat(temporaryPath) !== null) files.remove(temporaryPath);
-    throw error;
+    replaceFile(files, path, (file) => copyWithout(source, file, omissions), {
+      path: `${path}.repaired`,
+    });
   } finally {
     source.close();
   }

@@ -3,7 +3,6 @@
  * closing the connections of users that are gone, and the file of users.
  */
 
-import { directoryOf } from "../../base/path.ts";
 import {
   type AclEvent,
   AclLog,
@@ -53,6 +52,7 @@ import type { Core } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
 import type { Connection } from "../clients/connection.ts";
+import { replaceFile } from "../../base/replace_file.ts";
 
 /** Why a user may not run a command, without a code. */
 function reasonText(user: User, entry: CommandEntry, denial: Denial): string {
@@ -478,31 +478,18 @@ export class Access implements AccessControl {
   saveFile(): boolean {
     const { config, files, lifecycle, log, turns: { nowMs } } = this.#parts;
     const path = config.values.aclfile;
-    const temporaryPath = `${path}.tmp-${lifecycle.processId}-${nowMs}`;
     const lines = this.users.lines().map((line) => `${line}\n`);
-    let step = "Opening temp";
     try {
-      const file = files.open(temporaryPath, {
+      replaceFile(files, path, toBytes(lines.join("")), {
+        path: `${path}.tmp-${lifecycle.processId}-${nowMs}`,
         mode: "create-new",
         permissions: 0o644,
       });
-      step = "Writing";
-      try {
-        file.write(toBytes(lines.join("")));
-        file.sync();
-      } finally {
-        file.close();
-      }
-      step = "Renaming";
-      files.rename(temporaryPath, path);
-      step = "Syncing the directory of";
-      files.syncDirectory(directoryOf(path));
       return true;
     } catch (error) {
       log.commands.warning(
-        `${step} ACL file for ACL SAVE: ${fileErrorText(error)}`,
+        `Writing ACL file for ACL SAVE: ${fileErrorText(error)}`,
       );
-      removeQuietly(() => files.remove(temporaryPath));
       return false;
     }
   }
@@ -517,12 +504,4 @@ function mayListen(client: Client, left: readonly Pattern[]): boolean {
     [...channels, ...shardChannels].every((one) =>
       allowsChannel(left, one, false)
     );
-}
-
-function removeQuietly(remove: () => void): void {
-  try {
-    remove();
-  } catch {
-    // It may never have been there; the first failure is the one to report.
-  }
 }

@@ -26,6 +26,7 @@ import {
   withDirectives,
 } from "./configuration.ts";
 import type { StartOptions } from "./options.ts";
+import { replaceFile } from "../../base/replace_file.ts";
 
 /** Folder that cannot be used as it was asked to; the message says why. */
 export class FolderError extends Error {
@@ -292,16 +293,7 @@ export class ClusterFolder {
 
   /** Replaces a file as a whole. */
   #write(path: string, text: string): void {
-    const temporary = `${path}.new`;
-    const mode = "truncate";
-    const file = this.#files.open(temporary, { mode, permissions: PRIVATE });
-    try {
-      file.write(toBytes(text));
-      file.sync();
-    } finally {
-      file.close();
-    }
-    this.#files.rename(temporary, path);
+    replaceFile(this.#files, path, toBytes(text), { permissions: PRIVATE });
   }
 }
 
