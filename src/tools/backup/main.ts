@@ -19,7 +19,6 @@ import {
   Screen,
   ServerError,
   settleLogin,
-  UsageError,
 } from "../follow/mod.ts";
 import { Archive } from "./archive/archive.ts";
 import { prune } from "./archive/retention.ts";
@@ -41,6 +40,7 @@ import { DirectoryStorage } from "./storage/directory.ts";
 import type { S3Module } from "./storage/storage.ts";
 import { USAGE } from "./usage.ts";
 import { barText } from "./words.ts";
+import { UsageError } from "../../base/tool_options.ts";
 
 /** After this long, a master that does not answer may have been replaced. */
 const SILENCE_MS_MAX = 10_000;

@@ -2,16 +2,12 @@
 
 import { didYouMean } from "../../base/suggestion.ts";
 import { parseMemory } from "../../config/mod.ts";
-import {
-  type Endpoint,
-  parseEndpoint,
-  type TlsPaths,
-  UsageError,
-} from "../follow/mod.ts";
+import { parseEndpoint, type TlsPaths } from "../follow/mod.ts";
 import type { BackupOptions } from "./capture/backup.ts";
 import { parsePointMs } from "./point_time.ts";
 import type { RestoreOptions, StagingOptions } from "./restore/restore.ts";
 import { REGION_DEFAULT, type S3Settings } from "./storage/storage.ts";
+import { ToolOptions, UsageError } from "../../base/tool_options.ts";
 
 type Environment = (name: string) => string | undefined;
 
@@ -62,66 +58,6 @@ const UNIT_MS = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const DURATION_MS_MIN = 100;
 const RETRY_MS_DEFAULT = 5 * UNIT_MS.m;
 
-/** The options of a command line by their names. */
-class Values {
-  readonly rdbFiles: string[] = [];
-  readonly #values = new Map<string, string>();
-
-  constructor(command: string, args: readonly string[]) {
-    const names = OPTIONS.get(command)!;
-    for (let index = 0; index < args.length; index++) {
-      const [name, ...rest] = args[index].split("=");
-      if (!names.includes(name)) {
-        const hint = didYouMean(name, [...names, "--help"], ". ");
-        // An argument that is unknown may hold a password.
-        const shown = name.replace(/\/\/.*@/, "//…@");
-        throw new UsageError(`${command} has no option ${shown}${hint}`);
-      }
-      if (FLAGS.includes(name) && rest.length > 0) {
-        throw new UsageError(`${name} takes no value`);
-      }
-      const value = FLAGS.includes(name)
-        ? "yes"
-        : rest.length > 0
-        ? rest.join("=")
-        : args[++index];
-      if (!value) throw new UsageError(`${name} requires a value`);
-      if (name === "--rdb") {
-        this.rdbFiles.push(value);
-        while (/^[^-]/.test(args[index + 1] ?? "")) {
-          this.rdbFiles.push(args[++index]);
-        }
-      } else if (this.has(name)) throw new UsageError(`${name} is given twice`);
-      else this.#values.set(name, value);
-    }
-  }
-
-  has(name: string): boolean {
-    return this.#values.has(name);
-  }
-
-  get(name: string): string | undefined {
-    return this.#values.get(name);
-  }
-
-  need(name: string): string {
-    if (this.has(name)) return this.get(name)!;
-    throw new UsageError(`${name} is missing`);
-  }
-
-  /** The parsed value; undefined if the option is absent. */
-  parse<Value>(
-    name: string,
-    parse: (name: string, text: string) => Value,
-  ): Value | undefined {
-    return this.has(name) ? parse(name, this.need(name)) : undefined;
-  }
-
-  endpoint(name: string, password: string | undefined): Endpoint {
-    return parseEndpoint(name, this.need(name), password);
-  }
-}
-
 function durationMs(name: string, text: string): number {
   const [, amount, unit] = /^(\d{1,9}(?:\.\d+)?)([smhd])$/.exec(text) ?? [];
   const ms = Number(amount) * UNIT_MS[unit as keyof typeof UNIT_MS];
@@ -144,7 +80,7 @@ function offsetOf(name: string, text: string): number {
 
 function s3Of(
   url: string,
-  values: Values,
+  values: ToolOptions,
   environment: Environment,
 ): S3Settings {
   const [, bucket, prefix] = /^s3:\/\/([\w.-]+)(?:\/(.*))?$/.exec(url) ?? [];
@@ -187,7 +123,7 @@ function s3Of(
   };
 }
 
-function placeOf(values: Values, environment: Environment): Place {
+function placeOf(values: ToolOptions, environment: Environment): Place {
   const text = values.need("--archive");
   const location = text.replace(/(?<=[^/])\/+$/, "");
   const isUrl = /^\w+:\/\//.test(text);
@@ -205,12 +141,16 @@ function placeOf(values: Values, environment: Environment): Place {
 }
 
 function backupOf(
-  values: Values,
+  values: ToolOptions,
   environment: Environment,
   isContinuous: boolean,
 ): BackupOptions {
   return {
-    from: values.endpoint("--from", environment("AIKV_FROM_PASSWORD")),
+    from: parseEndpoint(
+      "--from",
+      values.need("--from"),
+      environment("AIKV_FROM_PASSWORD"),
+    ),
     isContinuous,
     isFull: values.has("--full"),
     intervalMs: values.parse("--interval", durationMs) ?? 2 * UNIT_MS.s,
@@ -221,7 +161,7 @@ function backupOf(
 }
 
 function stagingOf(
-  values: Values,
+  values: ToolOptions,
   environment: Environment,
   nowMs: number,
 ): StagingOptions {
@@ -239,11 +179,11 @@ function stagingOf(
 }
 
 function restoreOf(
-  values: Values,
+  values: ToolOptions,
   environment: Environment,
   nowMs: number,
 ): RestoreOptions {
-  const { rdbFiles } = values;
+  const rdbFiles = values.all("--rdb");
   const other = [...READING, ...POINT, "--users"].find((name) =>
     values.has(name)
   );
@@ -252,7 +192,11 @@ function restoreOf(
   }
   return {
     ...stagingOf(values, environment, nowMs),
-    to: values.endpoint("--to", environment("AIKV_TO_PASSWORD")),
+    to: parseEndpoint(
+      "--to",
+      values.need("--to"),
+      environment("AIKV_TO_PASSWORD"),
+    ),
     rdbFiles,
     isReplacing: values.has("--replace"),
     isForced: values.has("--force"),
@@ -274,7 +218,13 @@ export function parseRequest(
       }`,
     );
   }
-  const values = new Values(command, args);
+  const values = new ToolOptions(args, {
+    names: OPTIONS.get(command)!,
+    flags: FLAGS,
+    repeatable: ["--rdb"],
+    variadic: "--rdb",
+    unknown: (word) => `${command} has no option ${word}`,
+  });
   const [cacert, cert, key] = TLS.map((name) => values.get(name));
   const tls = { cacert, cert, key };
   if (command === "restore") {

@@ -1,6 +1,6 @@
 /** The value of `--time`, in the forms that people, `date` and logs write. */
 
-import { UsageError } from "../follow/mod.ts";
+import { UsageError } from "../../base/tool_options.ts";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;

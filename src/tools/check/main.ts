@@ -9,7 +9,6 @@
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { didYouMean } from "../../base/suggestion.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { Core, LsmCore } from "../../core/mod.ts";
 import { JsonDocuments } from "../../types/json/documents/mod.ts";
@@ -21,6 +20,7 @@ import {
   repairReport,
   repairStore,
 } from "../../persistence/mod.ts";
+import { ToolOptions, UsageError } from "../../base/tool_options.ts";
 
 const DATABASES = 16384;
 const CACHE_BYTES = 1024 * 1024;
@@ -174,24 +174,25 @@ an LSM store. Without an option, nothing is changed.
 
 Exit codes: 0 valid or repaired; 1 corrupt, unreadable, or bad command line`;
 
-const REPAIRS: ReadonlyMap<string, Repair> = new Map([
-  ["--fix", "lossless"],
-  ["--skip-damage", "skip"],
-  ["--cut-off", "cut"],
-]);
+const REPAIRS = ["--fix", "--skip-damage", "--cut-off"];
 
-/** Explains what is wrong with a command line; undefined if nothing is. */
-function usageProblem(
-  paths: readonly string[],
-  lossyRepairs: readonly Repair[],
-): string | undefined {
-  const unknown = paths.find((path) => path.startsWith("--"));
-  if (unknown !== undefined) {
-    const hint = didYouMean(unknown, [...REPAIRS.keys(), "--help"], ". ");
-    return `Unknown option ${unknown}${hint}`;
+/** Throws {@linkcode UsageError}. */
+function parseOptions(
+  args: readonly string[],
+): { paths: readonly string[]; repair: Repair } {
+  const options = new ToolOptions(args, {
+    names: REPAIRS,
+    flags: REPAIRS,
+    repeatable: ["--fix"],
+    hasOperands: true,
+  });
+  const [fixes, skips, cuts] = REPAIRS.map((name) => options.has(name));
+  if (skips && cuts) {
+    throw new UsageError("Use either --skip-damage or --cut-off");
   }
-  if (lossyRepairs.length > 1) return "Use either --skip-damage or --cut-off";
-  return paths.length === 0 ? "A path is missing" : undefined;
+  if (options.operands.length === 0) throw new UsageError("A path is missing");
+  const repair = skips ? "skip" : cuts ? "cut" : fixes ? "lossless" : "none";
+  return { paths: options.operands, repair };
 }
 
 /** Runs `aikv-check` with these arguments, and exits. */
@@ -207,15 +208,15 @@ export async function runCheck(
     print(USAGE);
     platform.exit(EXIT_OK);
   }
-  const paths = args.filter((arg) => !REPAIRS.has(arg));
-  const asked = args.flatMap((arg) => REPAIRS.get(arg) ?? [])
-    .filter((repair) => repair !== "lossless");
-  const problem = usageProblem(paths, asked);
-  if (problem !== undefined) {
-    print(`${problem}\n\n${USAGE}`);
-    platform.exit(EXIT_ENVIRONMENT);
+  let options: ReturnType<typeof parseOptions>;
+  try {
+    options = parseOptions(args);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    print(`${error.message}\n\n${USAGE}`);
+    return platform.exit(EXIT_ENVIRONMENT);
   }
-  const repair = asked[0] ?? (args.includes("--fix") ? "lossless" : "none");
+  const { paths, repair } = options;
   const wasm = platform.readProgramFile("wasm/aikv.wasm");
   const module = await WebAssembly.compile(wasm);
   let isSound = true;

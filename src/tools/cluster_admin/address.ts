@@ -1,7 +1,7 @@
 /** Addresses of nodes, as users write them. */
 
 import { PORT_MAX } from "../../base/address.ts";
-import { UsageError } from "../local_cluster/mod.ts";
+import { UsageError } from "../../base/tool_options.ts";
 
 /** A host name or IP address, and a port for clients. */
 export interface Address {

@@ -11,18 +11,12 @@ import { FileError } from "../../base/file_error.ts";
 import { sleep } from "../../base/sleep.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { absolutePath } from "../../config/mod.ts";
-import {
-  makeOpen,
-  Screen,
-  ServerError,
-  UsageError as PemError,
-} from "../follow/mod.ts";
+import { makeOpen, Screen, ServerError } from "../follow/mod.ts";
 import {
   ClusterFolder,
   ConfigurationError,
   DIRECTORY,
   FolderError,
-  UsageError,
 } from "../local_cluster/mod.ts";
 import { connectLocally, runLocalCluster } from "../local_cluster/main.ts";
 import { apply } from "./apply.ts";
@@ -35,6 +29,7 @@ import { replace } from "./replace.ts";
 import { addShard, rebalance, removeShard } from "./resharding.ts";
 import { rotateSecret } from "./rotate_secret.ts";
 import { status } from "./status.ts";
+import { UsageError } from "../../base/tool_options.ts";
 
 const CHANGES = {
   "apply": apply,
@@ -80,7 +75,7 @@ export async function runCluster(
 
 /** The text for an error that is not a bug; throws any other. */
 function messageOf(error: unknown): string {
-  if (error instanceof UsageError || error instanceof PemError) {
+  if (error instanceof UsageError) {
     return `${error.message}\naikv-cluster --help lists all options.`;
   }
   if (error instanceof FileError) return `${error.path}: ${error.message}`;

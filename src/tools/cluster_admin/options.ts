@@ -1,10 +1,9 @@
 /** The command line of the commands that administer a running cluster. */
 
-import { didYouMean } from "../../base/suggestion.ts";
 import type { TlsPaths } from "../follow/mod.ts";
-import { UsageError } from "../local_cluster/mod.ts";
 import { type Address, addressText, parseAddress } from "./address.ts";
 import type { Login } from "./connections.ts";
+import { ToolOptions, UsageError, yesOrNo } from "../../base/tool_options.ts";
 
 /** Options that say how to log in. A local cluster's directory has all that. */
 const LOGIN = ["user", "tls", "cacert", "cert", "key"];
@@ -39,46 +38,34 @@ export function isCommand(word: string | undefined): word is Command {
 /** A parsed command line. The constructor and the getters throw {@linkcode UsageError}. */
 export class Options {
   readonly command: Command;
-  readonly #values = new Map<string, string[]>();
+  readonly #values: ToolOptions;
 
   constructor(command: Command, args: readonly string[]) {
     this.command = command;
-    const known = COMMANDS[command].map((name) => `--${name}`);
-    for (let index = 0; index < args.length; index++) {
-      const [word, ...rest] = args[index].split("=");
-      if (!known.includes(word)) {
-        // A stray word may be a password.
-        throw new UsageError(
-          word.startsWith("-")
-            ? `${command} has no option ${word}${didYouMean(word, known, ". ")}`
-            : `Argument ${index + 1} of ${command} is not an option`,
-        );
-      }
-      const value = rest.length > 0 ? rest.join("=") : args[++index];
-      if (!value || value.startsWith("--")) {
-        throw new UsageError(`${word} requires a value`);
-      }
-      const name = word.slice(2);
+    this.#values = new ToolOptions(args, {
+      names: COMMANDS[command].map((name) => `--${name}`),
       // As for `start`, the last `--dir` counts.
-      const isRepeatable = name === "dir" || name === "shard" &&
-          OF_SEVERAL_SHARDS.includes(command);
-      if (this.#values.has(name) && !isRepeatable) {
-        throw new UsageError(`${word} is given twice`);
-      }
-      this.#values.set(name, [...this.#values.get(name) ?? [], value]);
-    }
+      repeatable: OF_SEVERAL_SHARDS.includes(command)
+        ? ["--dir", "--shard"]
+        : ["--dir"],
+      // A stray word may be a password.
+      unknown: (word, position) =>
+        word.startsWith("-")
+          ? `${command} has no option ${word}`
+          : `Argument ${position} of ${command} is not an option`,
+    });
   }
 
   /** Whether the command is for a local cluster, as it is without `--node`. */
   get isLocal(): boolean {
-    const hasDirectory = this.#values.has("dir");
+    const hasDirectory = this.#values.has("--dir");
     const isLocal = this.command === "apply"
       ? hasDirectory
-      : !this.#values.has("node");
+      : !this.#values.has("--node");
     if (hasDirectory && !isLocal) {
       throw new UsageError("--dir and --node cannot be combined");
     }
-    const login = LOGIN.find((name) => this.#values.has(name));
+    const login = LOGIN.find((name) => this.#values.has(`--${name}`));
     if (isLocal && login !== undefined) {
       throw new UsageError(
         `--${login} is not for a local cluster, whose directory has the credentials`,
@@ -94,14 +81,12 @@ export class Options {
   }
 
   text(name: string): string | undefined {
-    return this.#values.get(name)?.at(-1);
+    return this.#values.get(`--${name}`);
   }
 
   /** The value of an option that is `yes` or `no`. */
   isYes(name: string, byDefault = "no"): boolean {
-    const text = this.text(name) ?? byDefault;
-    if (text === "yes" || text === "no") return text === "yes";
-    throw new UsageError(`--${name} must be yes or no`);
+    return yesOrNo(`--${name}`, this.text(name) ?? byDefault);
   }
 
   /**
@@ -110,7 +95,7 @@ export class Options {
    */
   addressLists(name: string, named: readonly Address[] = []): Address[][] {
     this.required(name);
-    const lists = this.#values.get(name)!.map((list) =>
+    const lists = this.#values.all(`--${name}`).map((list) =>
       list.split(",").map((text) =>
         named.find((one) => [one.name, addressText(one)].includes(text)) ??
           parseAddress(`--${name}`, text)

@@ -16,8 +16,8 @@ import {
   parseOptions,
   Screen,
   USAGE,
-  UsageError,
 } from "./mod.ts";
+import { UsageError } from "../../base/tool_options.ts";
 
 /** A server may be busy for a while: loading, or a slow command. */
 const SILENCE_MS_MAX = 10_000;

@@ -30,7 +30,7 @@ import type { Screen } from "./screen.ts";
 import { type Info, Server, ServerError } from "./server.ts";
 import { SwitchError, switchOver } from "./switch.ts";
 
-export { parseOptions, USAGE, UsageError } from "./options.ts";
+export { parseOptions, USAGE } from "./options.ts";
 export type { MovingOptions } from "./options.ts";
 export { EXIT } from "./parts.ts";
 export type { MovingParts } from "./parts.ts";

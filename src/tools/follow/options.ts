@@ -1,7 +1,7 @@
 /** Command line of `aikv-follow`. */
 
 import { PORT_MAX } from "../../base/address.ts";
-import { didYouMean } from "../../base/suggestion.ts";
+import { ToolOptions, UsageError } from "../../base/tool_options.ts";
 
 /** A server as its URL names it. */
 export interface Endpoint {
@@ -52,11 +52,6 @@ export interface MovingOptions {
   readonly tls: TlsPaths;
 }
 
-/** The command line cannot be understood; the message says why. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
-}
-
 export const USAGE = `Usage: aikv-follow --from URL --to URL [OPTION]...
 
 Migrates a running server without downtime: makes the target a replica of the
@@ -100,63 +95,34 @@ const URL_PATTERN =
 const PORT_DEFAULT = 6379;
 const HOLD_SECONDS_DEFAULT = 10;
 const HOLD_SECONDS_MAX = 600;
-const FLAGS = [
-  "--switch",
-  "--check",
-  "--until-synced",
-  "--replace",
-  "--force",
-] as const;
-const VALUES = [
-  "--from",
-  "--to",
-  "--hold",
-  "--waive",
-  "--cacert",
-  "--cert",
-  "--key",
-] as const;
-type Flag = typeof FLAGS[number];
-type ValueName = typeof VALUES[number];
+const FLAGS = ["--switch", "--check", "--until-synced", "--replace", "--force"];
+const NAMES = [
+  ...FLAGS,
+  ...["--from", "--to", "--hold", "--waive", "--cacert", "--cert", "--key"],
+];
 
 /** Reads the command line; `environment` holds the passwords that are not in it. */
 export function parseOptions(
   args: readonly string[],
   environment: (name: string) => string | undefined,
 ): MovingOptions {
-  const flags = new Set<Flag>();
-  const values = new Map<ValueName, string>();
-  const waived = new Set<Risk>();
-  for (let index = 0; index < args.length; index++) {
-    const [word, ...rest] = args[index].split("=");
-    const flag = FLAGS.find((one) => one === args[index]);
-    const name = VALUES.find((one) => one === word);
-    if (flag !== undefined) flags.add(flag);
-    else if (name !== undefined) {
-      const value = rest.length > 0 ? rest.join("=") : args[++index];
-      if (value === undefined) throw new UsageError(`${name} requires a value`);
-      if (name === "--waive") waived.add(riskOf(value));
-      else values.set(name, value);
-    } else {
-      const hint = didYouMean(word, [...FLAGS, ...VALUES, "--help"], ". ");
-      // An argument that is unknown may hold a password.
-      throw new UsageError(`Unknown option ${withoutSecrets(word)}${hint}`);
-    }
-  }
-  const endpoint = (name: "--from" | "--to", variable: string) => {
-    const url = values.get(name);
-    if (url === undefined) throw new UsageError(`${name} is missing`);
-    return parseEndpoint(name, url, environment(variable));
-  };
+  const values = new ToolOptions(args, {
+    names: NAMES,
+    flags: FLAGS,
+    repeatable: NAMES,
+  });
+  const waived = new Set(values.all("--waive").map(riskOf));
+  const endpoint = (name: string, variable: string) =>
+    parseEndpoint(name, values.need(name), environment(variable));
   return {
     from: endpoint("--from", "AIKV_FROM_PASSWORD"),
     to: endpoint("--to", "AIKV_TO_PASSWORD"),
-    isSwitching: flags.has("--switch"),
-    isReplacing: flags.has("--replace"),
-    isForced: flags.has("--force"),
+    isSwitching: values.has("--switch"),
+    isReplacing: values.has("--replace"),
+    isForced: values.has("--force"),
     waived,
-    endsInSync: flags.has("--until-synced"),
-    onlyChecks: flags.has("--check"),
+    endsInSync: values.has("--until-synced"),
+    onlyChecks: values.has("--check"),
     holdMs: holdMs(values.get("--hold")),
     tls: {
       cacert: values.get("--cacert"),
@@ -164,10 +130,6 @@ export function parseOptions(
       key: values.get("--key"),
     },
   };
-}
-
-function withoutSecrets(word: string): string {
-  return word.replace(/\/\/.*@/, "//…@");
 }
 
 function riskOf(text: string): Risk {

@@ -17,8 +17,8 @@ import {
   parseOptions,
   run,
   USAGE,
-  UsageError,
 } from "./mod.ts";
+import { UsageError } from "../../base/tool_options.ts";
 
 const SIGINT_COPIES_MS = 500;
 const CONNECT_MS_MAX = 5000;

@@ -18,7 +18,7 @@ export { ConfigurationError } from "./configuration.ts";
 export { ClusterFolder, FolderError, type LocalNode } from "./folder.ts";
 export { type ClientParts, NodeError } from "./node_client.ts";
 export { type FullNodeLine, parseNodeLines } from "./node_lines.ts";
-export { DIRECTORY, parseOptions, USAGE, UsageError } from "./options.ts";
+export { DIRECTORY, parseOptions, USAGE } from "./options.ts";
 export { countOf, takeLast } from "./shares.ts";
 export { statusText, tableOf } from "./status.ts";
 

@@ -9,11 +9,7 @@ import {
 } from "../../config/mod.ts";
 import type { Directive } from "./configuration.ts";
 import { OPTION_TABLE } from "../../types/derived.ts";
-
-/** Command line that cannot be understood; the message says why. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
-}
+import { UsageError, yesOrNo } from "../../base/tool_options.ts";
 
 /** Options of `start` that are not the nodes' own. */
 export interface StartOptions {
@@ -200,9 +196,4 @@ function count(
   throw new UsageError(
     `${name} must be a number from ${least} to ${NODES_MAX}`,
   );
-}
-
-function yesOrNo(name: string, text: string): boolean {
-  if (text === "yes" || text === "no") return text === "yes";
-  throw new UsageError(`${name} must be yes or no`);
 }

@@ -8,7 +8,6 @@ import type { Files } from "../../../base/interfaces.ts";
 import { SLOTS } from "../../../base/key_slot.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { LEDGER_FILE } from "../../../persistence/mod.ts";
-import { UsageError } from "../../follow/mod.ts";
 import type { Archive } from "../archive/archive.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { OWNED, SECONDARY, type Source } from "../archive/plan.ts";
@@ -23,6 +22,7 @@ import {
   SOCKET_FILE,
 } from "./private_server.ts";
 import { type Staged, StagingServer } from "./staging_server.ts";
+import { UsageError } from "../../../base/tool_options.ts";
 
 /** The shortest limit of a Unix socket's path among the systems. */
 const SOCKET_PATH_BYTES_MAX = 103;

@@ -3,8 +3,8 @@
 import { strict as assert } from "node:assert";
 import { parseRequest } from "../../../../src/tools/backup/options.ts";
 import { parsePointMs } from "../../../../src/tools/backup/point_time.ts";
-import { UsageError } from "../../../../src/tools/follow/mod.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { UsageError } from "../../../../src/base/tool_options.ts";
 
 const NOW_MS = Date.UTC(2026, 2, 1, 14, 30);
 

@@ -7,8 +7,8 @@ import {
   type Command,
   Options,
 } from "../../../../src/tools/cluster_admin/options.ts";
-import { UsageError } from "../../../../src/tools/local_cluster/options.ts";
 import { SeededRandom } from "../../../_support/random.ts";
+import { UsageError } from "../../../../src/base/tool_options.ts";
 
 function read(line: string) {
   const [command, ...args] = line.split(" ");

@@ -1,8 +1,6 @@
 import { strict as assert } from "node:assert";
-import {
-  parseOptions,
-  UsageError,
-} from "../../../../src/tools/follow/options.ts";
+import { parseOptions } from "../../../../src/tools/follow/options.ts";
+import { UsageError } from "../../../../src/base/tool_options.ts";
 
 const NO_ENVIRONMENT = () => undefined;
 

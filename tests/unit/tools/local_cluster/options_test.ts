@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import {
   parseOptions,
   type StartOptions,
-  UsageError,
 } from "../../../../src/tools/local_cluster/options.ts";
+import { UsageError } from "../../../../src/base/tool_options.ts";
 
 const NONE: StartOptions = {
   nodes: undefined,
