@@ -117,6 +117,8 @@ export interface Traits {
   /** By default it runs in the shard of its keys, and without keys on the client's node. */
   readonly forwarding: Policy | undefined;
   readonly spanning: SpanningStrategy;
+  /** It names a fieldset of its client's, which travels with it. */
+  readonly usesFieldset: boolean;
   /** Without keys, any node may run it as part of a transaction. */
   readonly runsAnywhere: boolean;
   /** It concerns all shards, but a cross-shard transaction runs it on the client's node. */
@@ -153,6 +155,7 @@ export const DEFAULT_TRAITS: Traits = {
   mayFailInStream: false,
   forwarding: undefined,
   spanning: "gather",
+  usesFieldset: false,
   runsAnywhere: false,
   isLocalInTransaction: false,
   isLocalIfSpanning: false,

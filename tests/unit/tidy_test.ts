@@ -145,6 +145,15 @@ Deno.test("no comment holds a leftover marker", () => {
   assertNone(linesMatching(writtenFiles(), pattern), "Leftover markers");
 });
 
+Deno.test("commands are told apart by their traits, not by their names", () => {
+  const paths = [...sources.keys()].filter((path) =>
+    /^src\/(server|cluster|persistence|replication)\//.test(path)
+  );
+  const pattern =
+    /fullName [!=]== "|\.has\((\w+\.)?fullName\)|\[(\w+\.)?fullName\]/;
+  assertNone(linesMatching(paths, pattern), "Comparison of a command's name");
+});
+
 /** Folders whose comments name the thing they are about. */
 const NAMING_FOLDERS = /^(?:asm|src|console)\//;
 

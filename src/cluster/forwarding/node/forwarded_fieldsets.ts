@@ -14,9 +14,9 @@ import { FIELDSET_ARGUMENT } from "../../../types/hash/fieldsets.ts";
 export function inlineFieldset(
   core: Core,
   { fieldsets }: Client,
-  { fullName }: CommandEntry,
+  { traits }: CommandEntry,
 ): boolean {
-  if (fullName !== "himport|set") return true;
+  if (!traits.usesFieldset) return true;
   const length = core.argLength(FIELDSET_ARGUMENT) >>> 0;
   const fieldset = length > FIELDSETS_BYTES_MAX
     ? undefined

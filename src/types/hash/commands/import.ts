@@ -101,6 +101,7 @@ export const himport: CommandSpec = {
     flags: ["write", "denyoom"],
     keys: [keyAt(2, "OW", "update")],
     arguments: [key("key"), string("fieldset-name"), string("value", MULTIPLE)],
+    traits: { usesFieldset: true },
     handler: setHandler,
   }],
 };
