@@ -9,7 +9,7 @@ export const CHOICES = {
   hasReplicas: [false, true, true],
   engine: ["memory", "lsm"],
   /** `churn` moves all keys and tiny pages out before each command; `tight` has more data than room. */
-  memory: ["ample", "churn", "churn", "tight"],
+  memory: ["ample", "churn", "tight"],
   hasSmallHeap: [false, true],
   hasLowThresholds: [false, true],
   hasLane: [false, true, true],
@@ -27,10 +27,21 @@ export type Configuration = {
   readonly [Name in keyof typeof CHOICES]: typeof CHOICES[Name][number];
 };
 
-export function drawConfiguration(random: SeededRandom): Configuration {
-  return Object.fromEntries(
-    Object.entries(CHOICES).map(([name, all]) => [name, random.pick(all)]),
-  );
+/** The pairs of engine and memory that `drawConfiguration` goes through. */
+export const STRATA = 4;
+
+/** Stratified sampling: any `STRATA` consecutive rounds have both engines, with and without churn. */
+export function drawConfiguration(
+  random: SeededRandom,
+  round: number,
+): Configuration {
+  const drawn = Object.entries(CHOICES)
+    .map(([name, all]) => [name, random.pick(all)]);
+  return {
+    ...Object.fromEntries(drawn),
+    engine: CHOICES.engine[round % 2],
+    memory: round % STRATA < 2 ? "churn" : random.pick(["ample", "tight"]),
+  };
 }
 
 /** `maxmemory` of the LSM engine, or the size of the first tier, when memory is `tight`. */

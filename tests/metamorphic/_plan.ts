@@ -6,6 +6,7 @@ import { type Command, times } from "../unit/types/suite/_fixture.ts";
 import {
   type Configuration,
   drawConfiguration,
+  STRATA,
   TIGHT_BYTES,
 } from "./_configuration.ts";
 import { DIALOGUES } from "./_dialogues.ts";
@@ -34,10 +35,10 @@ export interface Plan {
   readonly steps: readonly Step[];
 }
 
-/** The number of fixed seeds. Consecutive seeds take turns through the topics. */
-export const RUNS = 2 * TOPICS.length;
+/** The number of fixed seeds. Consecutive seeds take turns through the topics, in rounds. */
+export const RUNS = STRATA * TOPICS.length;
 /** A step costs several times as much in a cluster. */
-const STEPS = { cluster: 150, single: 250 };
+const STEPS = { cluster: 100, single: 150 };
 /** A maker whose call is left out draws again, up to so many times. */
 const DRAWS_MAX = 8;
 const BURST_ROUNDS = 3;
@@ -75,9 +76,12 @@ class Planner {
 
   constructor(seed: number) {
     const random = this.random = new SeededRandom(seed).fork();
-    this.configuration = drawConfiguration(random);
+    this.configuration = drawConfiguration(
+      random,
+      Math.floor(seed / TOPICS.length),
+    );
     this.topics = TOPICS.filter((_, index) =>
-      index === seed % TOPICS.length || random.chance(0.2)
+      index === seed % TOPICS.length || random.chance(0.15)
     );
     this.folders = [...new Set(this.topics.flatMap(({ folders }) => folders))];
     // An event that needs a certain configuration has fewer seeds, so it gets more of them.
