@@ -36,7 +36,7 @@ function expectSameEntries(what: string, found: object, expected: object) {
 }
 
 /** The keys that these nodes hold themselves. */
-async function dataOf(
+export async function dataOf(
   nodes: readonly SimulatedServer[],
   keys?: readonly string[],
 ) {
@@ -110,10 +110,15 @@ export async function checkData(
   }
 }
 
-/** @param spanning the keys of the commands that have spanned slots of a cluster */
+/**
+ * @param spanning the keys of the commands that have spanned slots of a cluster
+ * @param before the reference's data when the messages began, and `after` its data now
+ */
 export async function checkMessages(
   [subject, reference]: Clients[],
   spanning: ReadonlySet<string>,
+  before: object,
+  after: object,
 ) {
   const { [INVALIDATIONS]: sent = [], ...found } = await takeMessages(subject);
   const { [INVALIDATIONS]: due = [], ...expected } = await takeMessages(
@@ -130,7 +135,13 @@ export async function checkMessages(
   // A server may invalidate more than it must, and null stands for all keys.
   if (sent.includes(null)) return;
   const missing = new Set(due.flat()).difference(new Set(sent.flat()));
-  expectSame("missing invalidations", [...missing], []);
+  // So may the reference: as in Redis, a module's write invalidates even if it changes nothing.
+  const hasChanged = (key) =>
+    key === null ||
+    DATABASES.some((db) =>
+      !isDeepStrictEqual(before[`${db} ${key}`], after[`${db} ${key}`])
+    );
+  expectSame("missing invalidations", [...missing].filter(hasChanged), []);
 }
 
 export async function checkTransactions(

@@ -13,6 +13,7 @@ import {
   checkMessages,
   checkTransactions,
   DATABASES,
+  dataOf,
   expectSame,
   hasKeyAtDeadline,
 } from "./_checks.ts";
@@ -39,6 +40,8 @@ class Run {
   /** Those of the subject, and those of the reference. */
   #clients: Clients[] = [];
   #expiredUntilMs = START_MS;
+  /** The data since which invalidations are due. */
+  #cached = {};
   readonly #spanningKeys = new Set<string>();
 
   constructor(
@@ -62,6 +65,12 @@ class Run {
       [this.subject, this.reference]
         .map((side) => connect(side, number, this.plan.configuration)),
     );
+    await this.#noteCached();
+  }
+
+  async #noteCached(): Promise<void> {
+    if (this.plan.configuration.tracking === "off") return;
+    this.#cached = await dataOf(this.reference.nodes);
   }
 
   #compare(commands: readonly Command[], [found, expected]: Reply[][]): void {
@@ -136,7 +145,14 @@ class Run {
     await this.#expire();
     await this.subject.finish();
     await this.world.run(QUIET_MS);
-    await checkMessages(this.#clients, this.#spanningKeys);
+    const before = this.#cached;
+    await this.#noteCached();
+    await checkMessages(
+      this.#clients,
+      this.#spanningKeys,
+      before,
+      this.#cached,
+    );
     this.#spanningKeys.clear();
   }
 
