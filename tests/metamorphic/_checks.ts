@@ -169,7 +169,11 @@ export async function checkMemory(
     const field = (name: string) => Number(info.match(`${name}:(\\d+)`)![1]);
     const bytes = field(engine === "lsm" ? "used_memory" : "first_tier_bytes") -
       field("mem_not_counted_for_evict");
-    if (bytes <= TIGHT_BYTES) continue;
+    // A snapshot is loaded in steps of a fixed size, and room is made between them.
+    const { core, replication: { master } } = node.server!;
+    const isSyncing = master !== undefined && master.state !== "connected";
+    const stepBytes = isSyncing ? core.x.memoryBufferMax() : 0;
+    if (bytes <= TIGHT_BYTES + stepBytes) continue;
     throw new Error(
       `memory exceeds its bound: ${node.name} uses ${bytes} bytes\n${
         info.match(/^(mem_|used_memory_dataset:).*[1-9].*/gm).join(" ")
