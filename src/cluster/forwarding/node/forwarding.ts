@@ -377,7 +377,7 @@ export class Forwarding {
       this.#runWhole(state, entry, this.#plan);
       const isMuch = pipeline.count >= FORWARDED_COMMANDS_MAX ||
         pipeline.bytes >= FORWARDED_BYTES_MAX;
-      if (isMuch && !client.isBlocked) state.hold();
+      if (isMuch && client.wait === undefined) state.hold();
       return true;
     }
     if (state.isBusy) return false;
