@@ -37,8 +37,8 @@ export function replaceAndKeepOpen(
     files.syncDirectory(directoryOf(path));
     return file;
   } catch (error) {
-    file.close();
     try {
+      file.close();
       files.remove(temporary);
     } catch {
       // The first failure is the one to report.
