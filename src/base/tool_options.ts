@@ -17,15 +17,12 @@ export interface Grammar {
   readonly repeatable?: readonly string[];
   /** The option that also takes the words after its value. */
   readonly variadic?: string;
-  /** Whether words that do not begin with `--` are operands. */
-  readonly hasOperands?: boolean;
   /** The error for any other word, which has had any password removed. */
   unknown?(word: string, position: number): string;
 }
 
 /** A parsed command line. The constructor and `need` throw {@linkcode UsageError}. */
 export class ToolOptions {
-  readonly operands: string[] = [];
   readonly #values = new Map<string, string[]>();
 
   constructor(args: readonly string[], grammar: Grammar) {
@@ -41,14 +38,9 @@ export class ToolOptions {
       tokens: true,
     });
     let name = "";
-    // A word such as `-abc` has a token for each letter.
-    for (
-      const token of new Map(tokens.map((one) => [one.index, one])).values()
-    ) {
+    for (const token of tokens) {
       const word = args[token.index];
-      if (grammar.hasOperands && !word.startsWith("--")) {
-        this.operands.push(word);
-      } else if (token.kind === "positional" && name === variadic) {
+      if (token.kind === "positional" && name === variadic) {
         this.#values.get(name)!.push(word);
       } else if (token.kind === "option" && names.includes(token.rawName)) {
         name = token.rawName;

@@ -180,19 +180,21 @@ const REPAIRS = ["--fix", "--skip-damage", "--cut-off"];
 function parseOptions(
   args: readonly string[],
 ): { paths: readonly string[]; repair: Repair } {
-  const options = new ToolOptions(args, {
+  // A path may begin with one dash.
+  const isOption = (word: string): boolean => word.startsWith("--");
+  const paths = args.filter((word) => !isOption(word));
+  const options = new ToolOptions(args.filter(isOption), {
     names: REPAIRS,
     flags: REPAIRS,
     repeatable: ["--fix"],
-    hasOperands: true,
   });
   const [fixes, skips, cuts] = REPAIRS.map((name) => options.has(name));
   if (skips && cuts) {
     throw new UsageError("Use either --skip-damage or --cut-off");
   }
-  if (options.operands.length === 0) throw new UsageError("A path is missing");
+  if (paths.length === 0) throw new UsageError("A path is missing");
   const repair = skips ? "skip" : cuts ? "cut" : fixes ? "lossless" : "none";
-  return { paths: options.operands, repair };
+  return { paths, repair };
 }
 
 /** Runs `aikv-check` with these arguments, and exits. */
