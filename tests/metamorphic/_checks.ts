@@ -141,7 +141,10 @@ export async function checkMessages(
     DATABASES.some((db) =>
       !isDeepStrictEqual(before[`${db} ${key}`], after[`${db} ${key}`])
     );
-  expectSame("missing invalidations", [...missing].filter(hasChanged), []);
+  const stale = [...missing].filter(hasChanged);
+  if (stale.length > 0) {
+    throw new Error(`missing invalidations: ${stale.join(" ")}`);
+  }
 }
 
 export async function checkTransactions(

@@ -65,12 +65,7 @@ class Run {
       [this.subject, this.reference]
         .map((side) => connect(side, number, this.plan.configuration)),
     );
-    await this.#noteCached();
-  }
-
-  async #noteCached(): Promise<void> {
-    if (this.plan.configuration.tracking === "off") return;
-    this.#cached = await dataOf(this.reference.nodes);
+    await this.#fillCache();
   }
 
   #compare(commands: readonly Command[], [found, expected]: Reply[][]): void {
@@ -145,21 +140,21 @@ class Run {
     await this.#expire();
     await this.subject.finish();
     await this.world.run(QUIET_MS);
-    const before = this.#cached;
-    await this.#noteCached();
-    await checkMessages(
-      this.#clients,
-      this.#spanningKeys,
-      before,
-      this.#cached,
-    );
+    const now = this.#isTracking ? await dataOf(this.reference.nodes) : {};
+    await checkMessages(this.#clients, this.#spanningKeys, this.#cached, now);
     this.#spanningKeys.clear();
   }
 
   /** The worker reads every key, so that the next write to each is due an invalidation. */
   async #fillCache(): Promise<void> {
-    await this.#checkMessages();
+    if (!this.#isTracking) return;
+    this.#cached = await dataOf(this.reference.nodes);
+    if (this.plan.configuration.tracking === "broadcast") return;
     await this.#pipeline("worker", this.plan.keys.map((key) => ["TYPE", key]));
+  }
+
+  get #isTracking(): boolean {
+    return this.plan.configuration.tracking !== "off";
   }
 
   async #disconnect(): Promise<void> {
@@ -172,7 +167,10 @@ class Run {
     if (event.suits?.(this.plan.configuration) === false) return;
     const run = () => event.run(this.subject, new SeededRandom(number));
     if (!event.disconnects) {
-      if (this.plan.configuration.tracking === "keys") await this.#fillCache();
+      if (this.plan.configuration.tracking === "keys") {
+        await this.#checkMessages();
+        await this.#fillCache();
+      }
       return await run();
     }
     await this.#disconnect();
