@@ -24,17 +24,28 @@ const LONGER: Readonly<Record<string, string>> = {
   AIKV_CRASH_ROUNDS: "10",
 };
 
-const { values, positionals } = parseArgs({
-  args: Deno.args,
-  allowPositionals: true,
-  options: { minutes: { type: "string", default: "60" } },
-});
-const paths = positionals.length > 0 ? positionals : GENERATED;
-const endMs = Date.now() + Number(values.minutes) * 60_000;
-if (Number.isNaN(endMs)) {
-  console.error(`--minutes ${values.minutes}: not a number`);
-  Deno.exit(2);
+function parseOptions(): { minutes: number; paths: string[] } {
+  try {
+    const { values, positionals } = parseArgs({
+      args: Deno.args,
+      allowPositionals: true,
+      options: { minutes: { type: "string", default: "60" } },
+    });
+    const minutes = Number(values.minutes);
+    if (!(minutes > 0)) throw new Error("--minutes must be a positive number");
+    return { minutes, paths: positionals.length > 0 ? positionals : GENERATED };
+  } catch (error) {
+    console.error(
+      `${
+        (error as Error).message
+      }\nUsage: deno task explore [--minutes N] [PATH]...`,
+    );
+    Deno.exit(2);
+  }
 }
+
+const { minutes, paths } = parseOptions();
+const endMs = Date.now() + minutes * 60_000;
 
 for (let round = 1; Date.now() < endMs; round++) {
   const seed = String(crypto.getRandomValues(new Uint32Array(1))[0]);

@@ -4,12 +4,13 @@
  * the seed.
  */
 
+import { wholeNumberIn } from "./scale.ts";
+
 export const SEED_DEFAULT = 20261125;
 
 /** The seed for a test run: `AIKV_TEST_SEED`, or always the same one. */
 export function testSeed(): number {
-  const given = Deno.env.get("AIKV_TEST_SEED");
-  return given ? Number(given) >>> 0 : SEED_DEFAULT;
+  return (wholeNumberIn("AIKV_TEST_SEED", 0) ?? SEED_DEFAULT) >>> 0;
 }
 
 /** A small fast counter-based generator (SplitMix32); not for secrets. */

@@ -13,12 +13,26 @@ export function testScale(given = Deno.env.get("AIKV_TEST_SCALE")): number {
  * @param variable an environment variable that, if it is set, gives the exact number
  */
 export function scaled(count: number, variable?: string): number {
-  const given = variable === undefined ? undefined : Deno.env.get(variable);
-  return given ? Number(given) : Math.ceil(count * testScale());
+  return (variable && wholeNumberIn(variable, 1)) ||
+    Math.ceil(count * testScale());
 }
 
 /** Like {@linkcode scaled}, for a test that tries every n-th case: n shrinks instead. */
 export function scaledStride(stride: number, variable: string): number {
+  return wholeNumberIn(variable, 1) ?? Math.ceil(stride / testScale());
+}
+
+/** The value of an environment variable; undefined if it is not set. A bad one must not pass as no cases. */
+export function wholeNumberIn(
+  variable: string,
+  least: number,
+): number | undefined {
   const given = Deno.env.get(variable);
-  return given ? Number(given) : Math.ceil(stride / testScale());
+  if (!given) return undefined;
+  if (Number.isInteger(Number(given)) && Number(given) >= least) {
+    return Number(given);
+  }
+  throw new RangeError(
+    `${variable} must be a whole number of at least ${least}: ${given}`,
+  );
 }
