@@ -14,6 +14,8 @@ const CASES = {
     "XREADGROUP GROUP g c BLOCK 0 STREAMS a; BLMPOP 0 5 a LEFT",
   "a pop without its direction is a syntax error":
     "ZMPOP 3 a a b; LMPOP 2 a b; BLMPOP 0 2 a b",
+  "a malformed write is queued, and fails in EXEC":
+    "MULTI; ZDIFFSTORE a 3 a b; LMPOP 5 a LEFT; SET b 1; EXEC",
   "a transaction with a refused command is not READONLY":
     "MULTI; SET a 1; GET; EXEC",
   "SORT accepts a GET pattern without a star": "RPUSH a 1; SORT a GET constant",

@@ -47,6 +47,7 @@ import { Spanning, type SpanningParts } from "./spanning.ts";
 import {
   dropTransaction,
   execRefusal,
+  lacksKeys,
   queueRefusal,
   runTransaction,
 } from "./transactions.ts";
@@ -54,8 +55,6 @@ import type { Obstacle } from "../../../commands/wait.ts";
 
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;
-
-const MOVABLE_WRITE = MOVABLE | FLAG_BITS.write;
 
 /** A shard lacks a script that the client's node may have. */
 const UNKNOWN_SCRIPT = "TRYAGAIN NOSCRIPT";
@@ -249,12 +248,11 @@ export class Forwarding {
     const { core } = this.#parts;
     const { removes, script, usesAllKeys } = entry.traits;
     if (usesAllKeys && removes !== undefined) return !client.isClusterTool;
-    // A replica would refuse a script that may write before it reaches a key, and a
-    // malformed write before its handler can say what is wrong.
-    const mayLackKeys = script !== undefined ||
-      (entry.flagBits & MOVABLE_WRITE) === MOVABLE_WRITE;
+    // A replica would refuse a script that may write before it reaches a key.
     const isReplicas = this.#map!.own < 0 && !client.isReadOnly &&
-      mayLackKeys && new FrameRequest(core, entry).keys().length === 0;
+      (script === undefined
+        ? lacksKeys(core, entry)
+        : new FrameRequest(core, entry).keys().length === 0);
     return isReplicas || followsPatterns(core, entry);
   }
 

@@ -17,6 +17,8 @@ import { type QueuedScriptParts, QueuedScripts } from "./queued_scripts.ts";
 import { type RemoteReadParts, trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
 
+const MOVABLE_WRITE = FLAG_BITS.movablekeys | FLAG_BITS.write;
+
 /** Parts of the server that transactions use. */
 export interface TransactionParts extends RemoteReadParts, QueuedScriptParts {
   readonly executor: { discardTransaction(client: Client): void };
@@ -56,10 +58,20 @@ export function queueRefusal(
   const problem = transaction.add(request, map);
   if (problem !== undefined) return problem;
   transaction.isSpanning ||= map.spansShards &&
-    (mayLeaveShard(request) || followsPatterns(core, entry));
+    (mayLeaveShard(request) || followsPatterns(core, entry) ||
+      lacksKeys(core, entry));
   return transaction.isSpanning || runsElsewhere(state, map)
     ? ELSEWHERE
     : undefined;
+}
+
+/**
+ * Whether the command in the current frame is a write whose keys cannot be found. A replica
+ * would refuse it before its handler can say what is wrong.
+ */
+export function lacksKeys(core: Core, entry: CommandEntry): boolean {
+  return (entry.flagBits & MOVABLE_WRITE) === MOVABLE_WRITE &&
+    new FrameRequest(core, entry).keys().length === 0;
 }
 
 /**
