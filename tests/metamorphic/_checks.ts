@@ -8,6 +8,7 @@ import { type Clients, INVALIDATIONS, takeMessages } from "./_clients.ts";
 import { type Configuration, TIGHT_BYTES } from "./_configuration.ts";
 import type { Deployment } from "./_deployment.ts";
 import { eventsOfSpanningKey, mayExceedMemory } from "./_known_limits.ts";
+import type { Run } from "../unit/types/suite/_fixture.ts";
 
 export const DATABASES = ["0", "1"];
 const CONTEXT_CHARACTERS = 160;
@@ -70,17 +71,32 @@ export async function dataOf(
   return data;
 }
 
-/** Whether a key is in the last millisecond of its life. */
-export function hasKeyAtDeadline({ nodes: [node] }: Deployment): boolean {
-  const direct = nodeOf(node);
+function someKey(
+  { nodes: [node] }: Deployment,
+  holds: (run: Run, key: string) => boolean,
+): boolean {
+  const { run } = nodeOf(node);
   node.server!.turns.tick();
   return DATABASES.some((db) => {
-    direct.run("SELECT", db);
-    return direct.run("KEYS", "*").some((key) =>
-      Number(direct.run("PTTL", key)) === 0
-    );
+    run("SELECT", db);
+    return run("KEYS", "*").some((key) => holds(run, key));
   });
 }
+
+/** Whether a key is in the last millisecond of its life. */
+export const hasKeyAtDeadline = (side: Deployment) =>
+  someKey(side, (run, key) => Number(run("PTTL", key)) === 0);
+
+/** Whether a hash or set has elements that have expired, but have not been removed. */
+export const hasExpiredElements = (side: Deployment) =>
+  someKey(side, (run, key) => {
+    const type = run("TYPE", key);
+    if (type !== "hash" && type !== "set") return false;
+    const [count, list] = type === "hash"
+      ? ["HLEN", "HKEYS"]
+      : ["SCARD", "SMEMBERS"];
+    return Number(run(count, key)) !== run(list, key).length;
+  });
 
 /** Compares some keys, or by default all keys, functions and search definitions. */
 export async function checkData(

@@ -25,6 +25,9 @@ export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
     /^SORT.* BY (nosort|#|.* ALPHA)/.test(text) && topics.includes("set"),
   "BLESS SCAN covers one node": ({ text, shards }) =>
     shards > 0 && /^BLESS SCAN/.test(text),
+  "a merge with a wrong number of keys fails on the client's node": (
+    { text, shards, keys },
+  ) => shards > 0 && keys.length === 0 && /^(CMS|TDIGEST)\.MERGE/.test(text),
   "a cluster has no SWAPDB": ({ text, shards }) =>
     shards > 0 && /^SWAPDB/.test(text),
   "a compaction rule stays within a slot": (use) =>

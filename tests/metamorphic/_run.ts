@@ -15,6 +15,7 @@ import {
   DATABASES,
   dataOf,
   expectSame,
+  hasExpiredElements,
   hasKeyAtDeadline,
 } from "./_checks.ts";
 import { type Clients, connect, send } from "./_clients.ts";
@@ -116,9 +117,11 @@ class Run {
   }
 
   /** The clock does not stand still at a deadline: RESTORE drops a key that GET still finds. */
-  #elapse(ms: number): void {
+  async #elapse(ms: number): Promise<void> {
     this.world.wallClockMs += ms;
     while (hasKeyAtDeadline(this.reference)) this.world.wallClockMs++;
+    // As in Redis, HSET and EXISTS show whether they have been removed yet.
+    if (hasExpiredElements(this.reference)) await this.#expire();
   }
 
   /** Removes expired keys, which each server otherwise does at a time of its own. */
@@ -217,7 +220,7 @@ class Run {
     if (name === "populate") await this.#pipeline("admin", commands);
     else if (name === "pipeline") await this.#pipeline("worker", commands);
     else if (name === "block") await this.#block(commands);
-    else if (name === "elapse") this.#elapse(number);
+    else if (name === "elapse") await this.#elapse(number);
     else if (name === "check") {
       await this.#disconnect();
       await this.#checkAndConnect(number);
