@@ -56,13 +56,18 @@ const KINDS_OF: Partial<Record<CommandGroup, string>> = {
   vector_set: "v",
 };
 
-/** The commands that take keys. Scripts are checked for each command they call. */
+/**
+ * The commands that take keys. Scripts are checked for each command they call, and MIGRATE
+ * would only wait for a connection.
+ */
 function withKeys(specs: readonly CommandSpec[], names: string[] = []) {
   const found: { names: string[]; spec: CommandSpec }[] = [];
   for (const spec of specs) {
     const all = [...names, spec.name];
     if (spec.handler !== undefined && hasKeys(spec)) {
-      if (spec.group !== "scripting") found.push({ names: all, spec });
+      if (spec.group !== "scripting" && !spec.traits?.transfersKeys) {
+        found.push({ names: all, spec });
+      }
     }
     found.push(...withKeys(spec.subcommands ?? [], all));
   }
