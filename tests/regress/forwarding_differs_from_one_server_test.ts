@@ -19,6 +19,8 @@ const CASES = {
   "a transaction with a refused command is not READONLY":
     "MULTI; SET a 1; GET; EXEC",
   "SORT accepts a GET pattern without a star": "RPUSH a 1; SORT a GET constant",
+  "SORT with GET # needs the permission for all keys in a transaction too":
+    "ACL SETUSER u on nopass +@all ~a ~b; AUTH u x; MULTI; SORT a GET #; SET b 1; EXEC",
   "ZMOVE from one end is notified as a pop":
     "ZADD a 1 x 2 y 3 z 4 w; ZMOVE a b MIN; ZMOVE a b MAX COUNT 2; ZRANGE a 0 -1",
   "COPY and RENAME carry the BLESS flag":

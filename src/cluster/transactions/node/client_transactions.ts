@@ -17,7 +17,7 @@ import {
   type Outcome,
 } from "../statements/context.ts";
 import { execute, probe } from "../statements/execute.ts";
-import { sortPatternsOf } from "../statements/gather.ts";
+import { sortLookupsOf } from "../statements/gather.ts";
 import { errorReply } from "../statements/resp.ts";
 import { Waiter, type Waiters } from "../waiters.ts";
 import { RelayedScript, type RelayedScriptParts } from "./relayed_script.ts";
@@ -114,7 +114,7 @@ export class ClientTransactions {
     statement: Statement,
     entry: CommandEntry,
   ): string | undefined {
-    const option = sortPatternsOf(entry.traits, statement.args).at(0)?.[0];
+    const option = sortLookupsOf(entry.traits, statement.args).at(0)?.[0];
     if (option === undefined) return undefined;
     if (this.#parts.access.mayReadAllKeys(client, entry)) return undefined;
     return `ERR ${option.toUpperCase()} option of SORT denied due to insufficient ACL permissions.`;

@@ -180,6 +180,14 @@ const SORT_OPTIONS: Readonly<Record<string, number>> = {
 
 /** The patterns of SORT's BY and GET that a cluster confines to the slot of the key. */
 export function sortPatternsOf(
+  traits: Traits,
+  args: readonly string[],
+): [option: string, pattern: string][] {
+  return sortLookupsOf(traits, args).filter(([, pattern]) => pattern !== "#");
+}
+
+/** Those patterns and `GET #`, which all need the permission to read every key. */
+export function sortLookupsOf(
   { followsPatterns }: Traits,
   args: readonly string[],
 ): [option: string, pattern: string][] {
@@ -187,9 +195,8 @@ export function sortPatternsOf(
   if (!followsPatterns) return patterns;
   for (let at = 2; at + 1 < args.length; at++) {
     const option = args[at].toLowerCase();
-    const isPattern = option === "get"
-      ? args[at + 1] !== "#"
-      : option === "by" && args[at + 1].includes("*");
+    const isPattern = option === "get" ||
+      option === "by" && args[at + 1].includes("*");
     if (isPattern) patterns.push([option, args[at + 1]]);
     if (Object.hasOwn(SORT_OPTIONS, option)) at += SORT_OPTIONS[option];
   }
