@@ -50,7 +50,7 @@ const FILTERS: readonly (readonly [RegExp, Filter])[] = [
   [/^([hsz]?scan|bless\|scan|dump)$/, length],
   // The order of hash tables, of shards, or of documents with equal scores.
   [/^(spop|vlinks|pubsub\|.*channels|ts\.query.*)$/, unordered],
-  [/^ft\.(search|aggregate|tagvals|_list)$/, unordered],
+  [/^ft\.(search|aggregate|tagvals|syndump|_list)$/, unordered],
   // Sizes, layouts and statistics.
   [/^(object\|(encoding|refcount)|json\.debug)$/, length],
   [/^ft\.(info|profile|hybrid)$/, success],
