@@ -17,6 +17,8 @@ export interface Grammar {
   readonly repeatable?: readonly string[];
   /** The option that also takes the words after its value. */
   readonly variadic?: string;
+  /** Whether a value that begins with `--` counts as a missing one. */
+  readonly refusesDashedValues?: boolean;
   /** The error for any other word, which has had any password removed. */
   unknown?(word: string, position: number): string;
 }
@@ -44,7 +46,7 @@ export class ToolOptions {
         this.#values.get(name)!.push(word);
       } else if (token.kind === "option" && names.includes(token.rawName)) {
         name = token.rawName;
-        const value = valueOf(token, flags.includes(name));
+        const value = valueOf(name, token.value, grammar);
         if (this.has(name) && !repeatable.includes(name)) {
           throw new UsageError(`${name} is given twice`);
         }
@@ -88,17 +90,17 @@ export function yesOrNo(name: string, text: string): boolean {
 }
 
 function valueOf(
-  { rawName, value, inlineValue }: {
-    rawName: string;
-    value?: string;
-    inlineValue?: boolean;
-  },
-  isFlag: boolean,
+  name: string,
+  value: string | undefined,
+  grammar: Grammar,
 ): string {
-  if (isFlag && value === undefined) return "yes";
-  if (isFlag) throw new UsageError(`${rawName} takes no value`);
-  if (value && (inlineValue || !value.startsWith("--"))) return value;
-  throw new UsageError(`${rawName} requires a value`);
+  if (grammar.flags?.includes(name)) {
+    if (value === undefined) return "yes";
+    throw new UsageError(`${name} takes no value`);
+  }
+  const isOption = grammar.refusesDashedValues && value?.startsWith("--");
+  if (value && !isOption) return value;
+  throw new UsageError(`${name} requires a value`);
 }
 
 function unknown(grammar: Grammar, word: string, position: number): UsageError {

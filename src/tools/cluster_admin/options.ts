@@ -48,6 +48,7 @@ export class Options {
       repeatable: OF_SEVERAL_SHARDS.includes(command)
         ? ["--dir", "--shard"]
         : ["--dir"],
+      refusesDashedValues: true,
       // A stray word may be a password.
       unknown: (word, position) =>
         word.startsWith("-")
