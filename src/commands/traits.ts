@@ -1,7 +1,7 @@
 /**
  * How the server treats a command, beyond the flags that Redis defines. A spec lists the
  * traits that differ from the defaults, and a subcommand also has those of its container.
- * Code outside a command's own file asks for a trait, and never compares names.
+ * Code outside a command's own file should ask for a trait instead of comparing names.
  */
 
 import type { ArgumentView } from "./argument_view.ts";

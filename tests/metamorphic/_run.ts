@@ -120,7 +120,7 @@ class Run {
   async #elapse(ms: number): Promise<void> {
     this.world.wallClockMs += ms;
     while (hasKeyAtDeadline(this.reference)) this.world.wallClockMs++;
-    // As in Redis, HSET and EXISTS show whether they have been removed yet.
+    // As in Redis, HSET and EXISTS show whether expired elements have been removed yet.
     if (hasExpiredElements(this.reference)) await this.#expire();
   }
 
