@@ -119,6 +119,9 @@ export class MoveTasks {
       case "resumed":
         return this.become(step.move, "following");
       case "retried":
+        // Once the store has been asked, its answer decides. The target may hear that
+        // answer first, and then closes the connection.
+        if (this.get(step.move)?.state === "giving") return;
         return this.retry(step.move, step.reason);
       case "ended":
         return step.outcome === "not-owned"

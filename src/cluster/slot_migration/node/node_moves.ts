@@ -179,12 +179,7 @@ export class NodeMoves implements MoveControl {
       case "dropped":
         return this.#endArrivals(step.slots, "failed");
       case "retried":
-        // It tries several times a second, for as long as it takes.
-        if (this.#tasks.get(step.move)?.problem === step.reason) break;
-        log.cluster.notice(
-          `Slot migration ${step.move} will be retried: ${step.reason}`,
-        );
-        break;
+        return this.#noteRetry(step);
       case "ended":
         log.cluster.notice(
           `Slot migration ${step.move} ended: ${step.outcome}`,
@@ -196,6 +191,16 @@ export class NodeMoves implements MoveControl {
       this.#orders.stepDown();
       for (const move of [...this.#onEnded.keys()]) this.#tellEnd(move);
     }
+  }
+
+  #noteRetry(step: Extract<MoveStep, { readonly kind: "retried" }>): void {
+    const problem = this.#tasks.get(step.move)?.problem;
+    this.#tasks.follow(step);
+    // It tries several times a second, for as long as it takes.
+    if (this.#tasks.get(step.move)?.problem === problem) return;
+    this.#parts.log.cluster.notice(
+      `Slot migration ${step.move} will be retried: ${step.reason}`,
+    );
   }
 
   #tellEnd(move: string): void {
