@@ -1,6 +1,6 @@
 /** All forms of the benchmark of every command, and the commands that it leaves out. */
 
-import { COMMANDS } from "../src/commands/table.ts";
+import { COMMANDS } from "../src/composition/command_table.ts";
 import { commandNames, type Form } from "./_command_form.ts";
 import { COLLECTION_FORMS } from "./_command_forms_collections.ts";
 import { MODULE_FORMS } from "./_command_forms_modules.ts";

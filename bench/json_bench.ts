@@ -6,7 +6,7 @@ import {
   compilePath,
   JsonDocuments,
   type JsonObject,
-} from "../src/types/json/documents/mod.ts";
+} from "../src/json/mod.ts";
 
 const TEXT =
   '{"name":"Noise-cancelling Bluetooth headphones","price":99.98,"stock":25,"colors":["black","silver"],"connection":{"wireless":true,"type":"Bluetooth"}}';

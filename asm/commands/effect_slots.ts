@@ -2,7 +2,7 @@
  * Effects of some slots only: of all that is written, what concerns the keys that move
  * to another node of a cluster.
  *
- * The keys of an effect are of one slot (src/commands/effects_by_slot.ts), so its first
+ * The keys of an effect are of one slot (src/framework/effects_by_slot.ts), so its first
  * one is looked at. Where that stands, the host says for each command, in a table of a
  * byte an id: its place among the arguments, or one of these.
  */

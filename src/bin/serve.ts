@@ -13,7 +13,7 @@ import { fileErrorText } from "../base/file_error.ts";
 import type { HttpTrust, Network } from "../base/interfaces.ts";
 import type { Platform, Sockets } from "../base/platform.ts";
 import { AIKV_VERSION } from "../base/version.ts";
-import { COMMAND_TABLE, commandTable } from "../commands/table.ts";
+import { COMMAND_TABLE, commandTable } from "../composition/command_table.ts";
 import {
   absolutePath,
   Config,
@@ -21,14 +21,14 @@ import {
   startUp,
 } from "../config/mod.ts";
 import { Core } from "../core/mod.ts";
-import { MetricsPort } from "../monitoring/prometheus/mod.ts";
+import { MetricsPort } from "../admin/prometheus/mod.ts";
 import { Log } from "../monitoring/log/log.ts";
 import { userContext } from "../server/execution/access.ts";
 import { ServerLifecycle } from "../server/lifecycle.ts";
 import { hostsOf } from "../server/clients/listen_targets.ts";
 import { EarlyClients } from "../server/clients/early_clients.ts";
 import { Listeners } from "../server/clients/listeners.ts";
-import { ConsoleServer } from "../server/console/console_server.ts";
+import { ConsoleServer } from "../admin/console/console_server.ts";
 import {
   ensureMemoryLimit,
   LsmEngine,
@@ -371,7 +371,7 @@ function hasTelemetry(): boolean {
 
 async function sendTelemetry(server: Server): Promise<void> {
   // Most servers need none of it.
-  const { startTelemetry } = await import("../monitoring/otel/mod.ts");
+  const { startTelemetry } = await import("../admin/otel/mod.ts");
   startTelemetry(server);
 }
 

@@ -1,6 +1,6 @@
 /**
  * Positions in the stream of effects up to which somebody has it for certain: a
- * disk, a replica. Replies wait for them (src/persistence/node/reply_gate.ts).
+ * disk, a replica. Replies wait for them (src/server/clients/reply_gate.ts).
  */
 
 /** One that confirms positions. */

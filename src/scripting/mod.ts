@@ -1,6 +1,6 @@
 /**
  * Scripts and functions: Lua with what Redis adds to it, knowing nothing of
- * commands. The server gives it a host that runs them (src/server/scripts/scripting.ts).
+ * commands. The server gives it a host that runs them (src/scripting/node/scripting.ts).
  *
  * @module
  */

@@ -2,8 +2,8 @@
 
 import type { Clock } from "../base/interfaces.ts";
 import { ARGUMENTS_MAX } from "../base/limits.ts";
-import { humanBytes } from "../commands/server/_info_text.ts";
-import { limitWarning } from "../commands/server/memory_doctor.ts";
+import { humanBytes } from "../framework/info_text.ts";
+import { limitWarning } from "../admin/commands/memory_doctor.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import {
@@ -21,7 +21,7 @@ import type { ClientEviction } from "./clients/client_eviction.ts";
 import { ensureMemoryLimit } from "../persistence/node/lsm_engine.ts";
 import type { Access } from "./execution/access.ts";
 import type { CommandSizes } from "./execution/command_sizes.ts";
-import type { JsonDocuments } from "../types/json/documents/mod.ts";
+import type { JsonDocuments } from "../json/mod.ts";
 import { JSON_OPTIONS } from "../types/json/options.ts";
 import { DATA_TYPES } from "../types/registry.ts";
 

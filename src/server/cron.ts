@@ -6,12 +6,12 @@
 
 import type { Clock } from "../base/interfaces.ts";
 import { FREE_BATCH, RESIZE_BATCH, SLICE_MS } from "../base/limits.ts";
-import type { Client } from "../commands/client.ts";
-import type { DebugSwitches } from "../commands/services.ts";
+import type { Client } from "../framework/client.ts";
+import type { DebugSwitches } from "../framework/services.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import type { Effects } from "../effects/mod.ts";
-import type { JsonDocuments } from "../types/json/documents/mod.ts";
+import type { JsonDocuments } from "../json/mod.ts";
 import {
   evict,
   type EvictionResult,
@@ -35,8 +35,8 @@ import { Defragmenter, type DefragmenterParts } from "./defragmenter.ts";
 import type { Pause } from "./execution/pause.ts";
 import type { Turns } from "./execution/turns.ts";
 import type { MemoryRelease } from "./memory_release.ts";
-import type { Migrations } from "./migrate_command/migrations.ts";
-import type { Scripting } from "./scripts/scripting.ts";
+import type { Migrations } from "../migrate/node/migrations.ts";
+import type { Scripting } from "../scripting/node/scripting.ts";
 
 /** Rates are sampled ten times a second, as in Redis. */
 const SAMPLE_MS = 100;

@@ -4,7 +4,7 @@ import { EXIT_BUG, EXIT_ENVIRONMENT, EXIT_OK } from "../base/exit_code.ts";
 import type { Clock, Files, Random } from "../base/interfaces.ts";
 import { randomId } from "../base/random_id.ts";
 import { AIKV_VERSION } from "../base/version.ts";
-import type { Lifecycle, ShutdownOptions } from "../commands/services.ts";
+import type { Lifecycle, ShutdownOptions } from "../framework/services.ts";
 import type { Config } from "../config/mod.ts";
 import type { Log } from "../monitoring/log/log.ts";
 import type { LateReplicas } from "../replication/node/catch_up.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { ReleasePages } from "../base/interfaces.ts";
-import type { MemoryReleaseControl } from "../commands/services.ts";
+import type { MemoryReleaseControl } from "../framework/services.ts";
 import { type Core, type DecayingHeap, releaseDue } from "../core/mod.ts";
 
 /** An age that makes every dirty page due. */

@@ -8,8 +8,8 @@ import type {
   ReleasePages,
 } from "../base/interfaces.ts";
 import { JSON_HEAP_SHARE, OUTPUT_STALL_BYTES } from "../base/limits.ts";
-import type { Client } from "../commands/client.ts";
-import type { CommandTable } from "../commands/entries.ts";
+import type { Client } from "../framework/client.ts";
+import type { CommandTable } from "../framework/entries.ts";
 import type {
   DebugSwitches,
   Lifecycle,
@@ -17,11 +17,11 @@ import type {
   ProcessFigures,
   ServerFigures,
   Services,
-} from "../commands/services.ts";
+} from "../framework/services.ts";
 import type { Config } from "../config/mod.ts";
 import type { Core } from "../core/mod.ts";
 import { Effects } from "../effects/mod.ts";
-import { JsonDocuments } from "../types/json/documents/mod.ts";
+import { JsonDocuments } from "../json/mod.ts";
 import {
   type EvictionResult,
   Keyspace,
@@ -59,9 +59,9 @@ import { TransactionLedger } from "../persistence/mod.ts";
 import { AppendOnly } from "../persistence/node/append_only.ts";
 import type { LsmEngine } from "../persistence/node/lsm_engine.ts";
 import { ServerPersistence } from "../persistence/node/persistence.ts";
-import { ReplyGate } from "../persistence/node/reply_gate.ts";
+import { ReplyGate } from "./clients/reply_gate.ts";
 import { Access } from "./execution/access.ts";
-import { Apply } from "./execution/apply.ts";
+import { Apply } from "../persistence/node/apply.ts";
 import { Dispatcher } from "./execution/dispatch.ts";
 import { CommandExecutor } from "./execution/executor.ts";
 import { HeapDemand } from "./execution/heap_demand.ts";
@@ -83,8 +83,8 @@ import type { Forwarding } from "../cluster/forwarding/node/forwarding.ts";
 import { Replication } from "../replication/node/replication.ts";
 import type { ClusterNode } from "../cluster/node/cluster_node.ts";
 import { Search } from "../search/node/search.ts";
-import { Migrations } from "./migrate_command/migrations.ts";
-import { Scripting } from "./scripts/scripting.ts";
+import { Migrations } from "../migrate/node/migrations.ts";
+import { Scripting } from "../scripting/node/scripting.ts";
 import { TYPE_TABLE } from "../types/derived.ts";
 
 /** The world that a server is put into. */

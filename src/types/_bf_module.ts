@@ -1,6 +1,6 @@
 /** The description and the helpers that the types of Redis's `bf` module (RedisBloom) share. */
 
-import { type Call, WRONG } from "../commands/call.ts";
+import { type Call, WRONG } from "../framework/call.ts";
 import type { RedisModule } from "../keyspace/mod.ts";
 import type { DataType } from "./data_type.ts";
 

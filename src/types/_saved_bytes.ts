@@ -1,6 +1,6 @@
 /** Sizes in an RDB file before compression, for `DEBUG OBJECT`. */
 
-import type { Call } from "../commands/call.ts";
+import type { Call } from "../framework/call.ts";
 
 /** The size of a string, which may be saved as an integer. */
 export function stringSavedBytes(

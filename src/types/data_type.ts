@@ -5,12 +5,12 @@
  *
  * The identity of a type and its support by other servers are in `TypeTraits`
  * (src/keyspace/type_traits.ts); its commands, groups and ACL categories are in
- * `CommandOwner` (src/commands/entries.ts).
+ * `CommandOwner` (src/framework/entries.ts).
  */
 
-import type { Call } from "../commands/call.ts";
-import type { CommandOwner } from "../commands/entries.ts";
-import type { CommandSpec } from "../commands/spec.ts";
+import type { Call } from "../framework/call.ts";
+import type { CommandOwner } from "../framework/entries.ts";
+import type { CommandSpec } from "../framework/spec.ts";
 import type { Config, Option } from "../config/mod.ts";
 import type { Exports } from "../core/mod.ts";
 import type { EffectArgument } from "../effects/mod.ts";

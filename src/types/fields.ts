@@ -2,7 +2,7 @@
 
 import { ClientError } from "../base/client_error.ts";
 import type { Core } from "../core/mod.ts";
-import type { JsonDocuments } from "./json/documents/mod.ts";
+import type { JsonDocuments } from "../json/mod.ts";
 
 /**
  * The contents of a field. Strings are byte strings, and are all that a hash has. A JSON

@@ -7,8 +7,8 @@
  */
 
 import { Catalogue, User } from "../../src/acl/mod.ts";
-import { FLAG_BITS } from "../../src/commands/entries.ts";
-import { COMMAND_TABLE } from "../../src/commands/table.ts";
+import { FLAG_BITS } from "../../src/framework/entries.ts";
+import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
 import {
   bytesToLatin1,
   REFERENCE_VERSION,
@@ -16,7 +16,7 @@ import {
 } from "../_support/mod.ts";
 import { inCommonWords } from "./_newer.ts";
 import { DATA_TYPES } from "../../src/types/registry.ts";
-import { ACL_CATEGORIES } from "../../src/commands/spec.ts";
+import { ACL_CATEGORIES } from "../../src/framework/spec.ts";
 
 const CATALOGUE = new Catalogue(
   COMMAND_TABLE.entries,

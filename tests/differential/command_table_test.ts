@@ -6,8 +6,8 @@
  */
 
 import assert from "node:assert/strict";
-import { type CommandEntry, visibleFlags } from "../../src/commands/entries.ts";
-import { getKeys, legacyKeyRange } from "../../src/commands/key_positions.ts";
+import { type CommandEntry, visibleFlags } from "../../src/framework/entries.ts";
+import { getKeys, legacyKeyRange } from "../../src/framework/key_positions.ts";
 import {
   type ArgumentSpec,
   type CommandSpec,
@@ -15,8 +15,8 @@ import {
   type KeyFlag,
   keyRange,
   type KeySpec,
-} from "../../src/commands/spec.ts";
-import { COMMAND_TABLE } from "../../src/commands/table.ts";
+} from "../../src/framework/spec.ts";
+import { COMMAND_TABLE } from "../../src/composition/command_table.ts";
 import {
   type PlainValue,
   redisBinary,

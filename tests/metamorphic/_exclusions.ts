@@ -1,6 +1,6 @@
 /** The commands that are no part of a workload, with the reasons. Every other one is. */
 
-import type { CommandEntry } from "../../src/commands/entries.ts";
+import type { CommandEntry } from "../../src/framework/entries.ts";
 
 /** Commands by reason. The name of a container covers its subcommands. */
 export const EXCLUDED: Readonly<Record<string, string>> = {

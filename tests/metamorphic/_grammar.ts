@@ -1,7 +1,7 @@
 /** Random calls of any command, made from the argument specs in the command table. */
 
-import type { CommandEntry } from "../../src/commands/entries.ts";
-import type { ArgumentSpec } from "../../src/commands/spec.ts";
+import type { CommandEntry } from "../../src/framework/entries.ts";
+import type { ArgumentSpec } from "../../src/framework/spec.ts";
 import { randomCondition } from "../property/_search_queries.ts";
 import { type Draw, times } from "../unit/types/suite/_fixture.ts";
 

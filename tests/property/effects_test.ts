@@ -6,7 +6,7 @@
 import { strict as assert } from "node:assert";
 import { SeededRandom, testSeed } from "../_support/mod.ts";
 import { Feed, type Sink } from "../../src/effects/mod.ts";
-import { Apply } from "../../src/server/execution/apply.ts";
+import { Apply } from "../../src/persistence/node/apply.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";
 import { operations } from "./_operations.ts";

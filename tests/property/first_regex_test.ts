@@ -4,9 +4,9 @@ import { strict as assert } from "node:assert";
 import {
   firstRegex,
   mayMatchDifferently,
-} from "../../src/types/json/documents/path/first_regex.ts";
-import { isMatch } from "../../src/types/json/documents/path/regex.ts";
-import { JsonWork } from "../../src/types/json/documents/work.ts";
+} from "../../src/json/path/first_regex.ts";
+import { isMatch } from "../../src/json/path/regex.ts";
+import { JsonWork } from "../../src/json/work.ts";
 import { operations, withSeed } from "./_operations.ts";
 
 const PIECES = [

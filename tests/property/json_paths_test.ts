@@ -12,8 +12,8 @@ import {
   JsonPathError,
   JsonWork,
   keysTo,
-} from "../../src/types/json/documents/mod.ts";
-import { parseJson } from "../../src/types/json/documents/parse.ts";
+} from "../../src/json/mod.ts";
+import { parseJson } from "../../src/json/parse.ts";
 import { utf8 } from "../unit/types/json/documents/_space.ts";
 import { scaled } from "../_support/scale.ts";
 

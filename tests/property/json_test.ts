@@ -17,12 +17,12 @@ import {
   type JsonValue,
   keysTo,
   valueBytes,
-} from "../../src/types/json/documents/mod.ts";
+} from "../../src/json/mod.ts";
 import {
   parseJson,
   parseJsonChecked,
-} from "../../src/types/json/documents/parse.ts";
-import { JsonWriter } from "../../src/types/json/documents/serialize.ts";
+} from "../../src/json/parse.ts";
+import { JsonWriter } from "../../src/json/serialize.ts";
 
 const writer = new JsonWriter();
 const decoder = new TextDecoder();

@@ -5,13 +5,13 @@
  */
 
 import assert from "node:assert/strict";
-import { hasKeys } from "../../src/commands/key_positions.ts";
+import { hasKeys } from "../../src/framework/key_positions.ts";
 import type {
   ArgumentSpec,
   CommandGroup,
   CommandSpec,
-} from "../../src/commands/spec.ts";
-import { COMMANDS } from "../../src/commands/table.ts";
+} from "../../src/framework/spec.ts";
+import { COMMANDS } from "../../src/composition/command_table.ts";
 import { scaled, SeededRandom, testSeed } from "../_support/mod.ts";
 import { TestServer } from "../unit/commands/server_harness.ts";
 import { DirectClient } from "./_direct_client.ts";

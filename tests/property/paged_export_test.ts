@@ -1,7 +1,7 @@
 /** Paged values leave a server in snapshots, full syncs, slot migrations and payloads. */
 
 import assert from "node:assert/strict";
-import { commandTable } from "../../src/commands/table.ts";
+import { commandTable } from "../../src/composition/command_table.ts";
 import { concatenated } from "../../src/base/byte_string.ts";
 import { type RdbForm, UnfitKey } from "../../src/persistence/mod.ts";
 import {

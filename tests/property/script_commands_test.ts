@@ -1,7 +1,7 @@
 /** That tests with random commands know all there are. */
 
 import { strict as assert } from "node:assert";
-import { COMMANDS } from "../../src/commands/table.ts";
+import { COMMANDS } from "../../src/composition/command_table.ts";
 import { scaled, SeededRandom } from "../_support/mod.ts";
 import { randomCommand } from "./_script_commands.ts";
 

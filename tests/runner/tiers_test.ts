@@ -98,11 +98,11 @@ const THROUGH_A_SERVER = {
   "src/pubsub/": "unit/commands/pubsub",
   "src/server/changes/": "unit/types/list/list_blocking",
   "src/persistence/snapshots/": "unit/persistence/node/save",
-  "src/server/migrate_command/": "unit/commands/migrate",
+  "src/migrate/node/": "unit/commands/migrate",
   "src/replication/node/": "smoke/replication",
-  "src/server/scripts/": "unit/commands/scripting",
+  "src/scripting/node/": "unit/commands/scripting",
   "src/persistence/rdb/": "unit/persistence/rdb/load",
-  "src/monitoring/otel/": "smoke/monitoring",
+  "src/admin/otel/": "smoke/monitoring",
   "src/cluster/queries/": "unit/types/time_series/multi/cluster",
 };
 

@@ -13,7 +13,7 @@ import {
   numberOf,
 } from "./joined_replies.ts";
 import { type Group, type Plan, UNSERVED } from "./plan.ts";
-import { ReplyError } from "./reply_scanner.ts";
+import { ReplyError } from "../../base/reply_scanner.ts";
 import { cursorOf, marksOf, placeOf, type ScanPlace } from "./scan_cursor.ts";
 
 /** A shard that has slots, and so may have data. */

@@ -2,8 +2,8 @@
 
 import { strict as assert } from "node:assert";
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
-import { elementsOf, ReplyError } from "./reply_scanner.ts";
-import type { Joining } from "../../commands/forwarding_policy.ts";
+import { elementsOf, ReplyError } from "../../base/reply_scanner.ts";
+import type { Joining } from "../../framework/forwarding_policy.ts";
 
 const MINUS = 0x2d;
 const BULK_ERROR = 0x21;

@@ -3,8 +3,8 @@
  * command, its keys, and which shard has which slot, and from nothing else.
  */
 
-import type { Policy } from "../../commands/forwarding_policy.ts";
-import type { Traits } from "../../commands/traits.ts";
+import type { Policy } from "../../framework/forwarding_policy.ts";
+import type { Traits } from "../../framework/traits.ts";
 
 /** A command with its arguments; 0 is its name. */
 export interface Request {

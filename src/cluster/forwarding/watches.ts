@@ -8,7 +8,7 @@ import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { frameOf } from "../bus/frame_writer.ts";
 import { ErrandLost, type ErrandParts } from "./errands.ts";
 import { type Order, Pipeline } from "./pipeline.ts";
-import type { Traits } from "../../commands/traits.ts";
+import type { Traits } from "../../framework/traits.ts";
 
 const CHECK = concatenated(
   ["MULTI", "UNWATCH", "EXEC"].map((name) => frameOf([name])),

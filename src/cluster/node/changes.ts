@@ -29,7 +29,7 @@ import {
   clusterKey,
   nodeKey,
 } from "../topology/store_keys.ts";
-import type { ClusterHealth } from "../../commands/services/cluster.ts";
+import type { ClusterHealth } from "../../framework/services/cluster.ts";
 import type { Identity } from "./identity.ts";
 import type { Membership } from "./membership.ts";
 import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";

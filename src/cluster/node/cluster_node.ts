@@ -17,14 +17,14 @@ import type { Approach } from "../topology/endpoints.ts";
 import { ReadyReplies, type ReadyReply } from "../topology/ready_replies.ts";
 import { nodeText } from "../topology/texts.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
-import type { Call } from "../../commands/call.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandTable } from "../../commands/entries.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandTable } from "../../framework/entries.ts";
 import type {
   ClusterControl,
   LsmControl,
   MeetingPlace,
-} from "../../commands/services.ts";
+} from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";

@@ -6,7 +6,7 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { ownedSlotsOf } from "../topology/slots.ts";
+import { ownedSlotsOf } from "../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
 
 /** A deleted slot is listed for so long at most. */

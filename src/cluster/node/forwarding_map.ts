@@ -3,7 +3,7 @@
 import { ClusterMap, type MappedShard } from "../forwarding/cluster_map.ts";
 import { NOBODY } from "../forwarding/plan.ts";
 import { parseFormats } from "../topology/formats.ts";
-import { SLOT_COUNT } from "../topology/slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "../topology/view.ts";
 
 /** See the top of the file. */

@@ -3,7 +3,7 @@
 import { hostOf } from "../../base/address.ts";
 import type { Identity } from "../bus/greeting.ts";
 import type { Links } from "../bus/links.ts";
-import type { MeetingPlace } from "../../commands/services.ts";
+import type { MeetingPlace } from "../../framework/services.ts";
 import type { ClusterPort, NodeAddress } from "../bus/node/cluster_port.ts";
 import type { Acquaintance } from "./changes.ts";
 

@@ -7,7 +7,7 @@ import type { Link } from "../bus/link.ts";
 import type { Store } from "../metadata_store/store.ts";
 import type { LinkFacts } from "../topology/replies.ts";
 import type { ClusterView } from "../topology/view.ts";
-import type { MeetingPlace } from "../../commands/services.ts";
+import type { MeetingPlace } from "../../framework/services.ts";
 import { type BusyNodesParts, hearBusyNodes } from "../bus/node/busy_nodes.ts";
 import {
   ClusterPort,

@@ -15,7 +15,7 @@ import type { ClusterView } from "../topology/view.ts";
 import type {
   ClusterHealth,
   StoreState,
-} from "../../commands/services/cluster.ts";
+} from "../../framework/services/cluster.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 

@@ -4,14 +4,14 @@
  * look at costs a checksum of its keys and a look into a table.
  */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-} from "../../commands/entries.ts";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import { getKeys } from "../../commands/key_positions.ts";
+} from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys } from "../../framework/key_positions.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Approach } from "../topology/endpoints.ts";
@@ -23,7 +23,7 @@ import {
   scriptRefusal,
   type SlottedKey,
 } from "../topology/route.ts";
-import { SLOT_COUNT } from "../topology/slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../topology/view.ts";
 import {
   READ_ONLY,
@@ -37,7 +37,7 @@ import {
 } from "../forwarding/node/script_scope.ts";
 import { isWatchCheck } from "../forwarding/watches.ts";
 import { SlotHolds } from "../slot_migration/node/slot_holds.ts";
-import type { Traits } from "../../commands/traits.ts";
+import type { Traits } from "../../framework/traits.ts";
 
 const WRITE = FLAG_BITS.write;
 const ASKING = FLAG_BITS.asking;

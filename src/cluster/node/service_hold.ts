@@ -5,7 +5,7 @@
  */
 
 import type { Executable } from "../election/events.ts";
-import type { PauseMode } from "../../commands/services.ts";
+import type { PauseMode } from "../../framework/services.ts";
 import type { NodeHealth } from "./node_health.ts";
 
 /** Parts of the server that hold clients up. */

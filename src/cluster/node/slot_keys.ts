@@ -1,7 +1,7 @@
 /** Keys by their slots, as the commands of a cluster's node ask for them. */
 
 import { fromBytes } from "../../base/byte_string.ts";
-import type { SlotKeys } from "../../commands/services.ts";
+import type { SlotKeys } from "../../framework/services.ts";
 import type { Keyspace, SlotRemoval } from "../../keyspace/mod.ts";
 
 /** Parts of the server that have keys. */

@@ -3,10 +3,10 @@
  * `cluster-slot-stats-enabled` is on. Operators find slots by it that should move.
  */
 
-import { SLOT_COUNT } from "../topology/slots.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import type { SlotFigures } from "../../commands/services.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import type { SlotFigures } from "../../framework/services.ts";
 import { type Config, SlotStatistic } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { requestBytes } from "../../server/execution/request_bytes.ts";

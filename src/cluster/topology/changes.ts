@@ -7,7 +7,7 @@
 import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
 import { withOwners, withShard } from "./edits.ts";
 import { forget, replicate, replicateNobody } from "./members.ts";
-import type { SlotRange } from "./slots.ts";
+import type { SlotRange } from "../../base/slot_ranges.ts";
 import type { Standing } from "./standing.ts";
 
 /** CLUSTER ADDSLOTS, DELSLOTS and their kin. */

@@ -19,7 +19,7 @@ import {
   SLOT_COUNT,
   type SlotOwners,
   type SlotRange,
-} from "./slots.ts";
+} from "../../base/slot_ranges.ts";
 
 /** A replication group: one of its nodes leads. */
 export interface Shard {

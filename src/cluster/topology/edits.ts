@@ -1,7 +1,7 @@
 /** Parts of a document replaced by others, and all that follows from that. */
 
 import type { ClusterDocument, Shard } from "./document.ts";
-import { ownedSlotsOf } from "./slots.ts";
+import { ownedSlotsOf } from "../../base/slot_ranges.ts";
 
 /**
  * The same with other owners. Slots that have changed hands are open no longer; a shard

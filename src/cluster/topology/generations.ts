@@ -14,7 +14,7 @@ import {
 } from "./document.ts";
 import { withOwners, withShard } from "./edits.ts";
 import { withoutNode } from "./members.ts";
-import { SLOT_COUNT } from "./slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 
 /** The node to which a slot is being moved key by key, if it is. */
 export function migrationTarget(

@@ -1,7 +1,7 @@
 /** A view as text: CLUSTER NODES, REPLICAS and INFO, in Redis's formats. */
 
 import { type Approach, portOf } from "./endpoints.ts";
-import { rangesText } from "./slots.ts";
+import { rangesText } from "../../base/slot_ranges.ts";
 import { UNKNOWN_FACTS } from "./node_facts.ts";
 import type { ClusterView, Health, NodeView, ShardView } from "./view.ts";
 

@@ -12,7 +12,7 @@ import {
   ownedSlotsOf,
   SLOT_COUNT,
   type SlotRange,
-} from "./slots.ts";
+} from "../../base/slot_ranges.ts";
 
 /**
  * Whether others can tell that a node runs: `failed` after it has been `suspected`

@@ -4,7 +4,7 @@
  * has lost its replicas. All nodes draw the same conclusions, so that one moves at a time.
  */
 
-import { SLOT_COUNT } from "./slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "./view.ts";
 
 /** The shard that has taken the last slots of a node's own since an earlier view. */

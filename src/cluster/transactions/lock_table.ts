@@ -5,7 +5,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { SLOT_COUNT } from "../topology/slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { LockMode, LockSet } from "./messages.ts";
 
 /** Counts locks by slot and mode. */

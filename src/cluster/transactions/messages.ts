@@ -4,7 +4,7 @@
  * byte strings.
  */
 
-import { SLOT_COUNT } from "../topology/slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import {
   type Codec,
   flag,

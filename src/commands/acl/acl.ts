@@ -1,8 +1,8 @@
 /** The container of the ACL subcommands. */
 
-import type { Call } from "../call.ts";
-import { replyHelp } from "../help.ts";
-import type { CommandSpec } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { aclLoad, aclSave } from "./file.ts";
 import { aclLog } from "./log.ts";
 import { aclCat, aclDryrun, aclGenpass } from "./tools.ts";

@@ -1,7 +1,7 @@
 /** The file of users. */
 
-import type { Call } from "../call.ts";
-import type { CommandSpec } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 
 const NO_FILE =
   "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration.";

@@ -1,11 +1,11 @@
 /** Commands that help to write rules. */
 
 import { lowerCase } from "../../base/byte_string.ts";
-import type { Call } from "../call.ts";
-import type { CommandEntry } from "../entries.ts";
-import * as errors from "../errors.ts";
-import { replyUnknownSubcommand } from "../help.ts";
-import { type CommandSpec, integer, OPTIONAL, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
+import { replyUnknownSubcommand } from "../../framework/help.ts";
+import { type CommandSpec, integer, OPTIONAL, string } from "../../framework/spec.ts";
 
 const GENPASS_BITS_DEFAULT = 256;
 const GENPASS_BITS_MAX = 4096;

@@ -11,9 +11,9 @@ import {
   userFlags,
 } from "../../acl/mod.ts";
 import type { Reply } from "../../core/mod.ts";
-import type { Call } from "../call.ts";
-import { type CommandSpec, MULTIPLE, string } from "../spec.ts";
-import { secretsFrom } from "../secrets.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, MULTIPLE, string } from "../../framework/spec.ts";
+import { secretsFrom } from "../../framework/secrets.ts";
 
 /** `ACL DELUSER` */
 export const aclDeluser: CommandSpec = {

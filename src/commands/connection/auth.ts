@@ -1,13 +1,13 @@
 /** Beginning, resetting and ending a connection. */
 
 import { DEFAULT_USER } from "../../acl/mod.ts";
-import type { Call } from "../call.ts";
-import { block, type CommandSpec, integer, OPTIONAL, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { block, type CommandSpec, integer, OPTIONAL, string } from "../../framework/spec.ts";
 import { REDIS_VERSION, SERVER_NAME } from "../../base/version.ts";
-import * as errors from "../errors.ts";
+import * as errors from "../../framework/errors.ts";
 import { replyModules } from "../server/_modules.ts";
 import { isClientName, NAME_ERROR } from "./client_name.ts";
-import { secretOptions, secretsFrom } from "../secrets.ts";
+import { secretOptions, secretsFrom } from "../../framework/secrets.ts";
 
 const WRONG_PASSWORD =
   "WRONGPASS invalid username-password pair or user is disabled.";

@@ -1,8 +1,8 @@
 /** The container of the CLIENT subcommands. */
 
-import type { Call } from "../call.ts";
-import { replyHelp } from "../help.ts";
-import type { CommandSpec } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { clientCapa, clientImportSource } from "./client_capa.ts";
 import { clientKill, clientUnblock } from "./client_kill.ts";
 import { clientId, clientInfo, clientList } from "./client_list.ts";

@@ -1,10 +1,10 @@
 /** Choosing among clients: the filters of CLIENT LIST and CLIENT KILL, each of which must match. */
 
-import type { Call } from "../call.ts";
-import type { Client } from "../client.ts";
-import * as errors from "../errors.ts";
-import { type ArgumentSpec, integer, oneOf, string, token } from "../spec.ts";
-import { clientTypeOf, flagsOf } from "./client_info.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import * as errors from "../../framework/errors.ts";
+import { type ArgumentSpec, integer, oneOf, string, token } from "../../framework/spec.ts";
+import { clientTypeOf, flagsOf } from "../../framework/client_info.ts";
 
 type Test = (client: Client) => boolean;
 

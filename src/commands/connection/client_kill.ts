@@ -1,7 +1,7 @@
 /** Ending connections and blocked calls of others. */
 
-import type { Call } from "../call.ts";
-import { replyUnknownSubcommand } from "../help.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyUnknownSubcommand } from "../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -10,8 +10,8 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../spec.ts";
-import type { Client } from "../client.ts";
+} from "../../framework/spec.ts";
+import type { Client } from "../../framework/client.ts";
 import {
   chooseClients,
   NEWER_FILTERS,

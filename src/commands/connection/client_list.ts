@@ -1,14 +1,14 @@
 /** Listing the clients that are connected. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, integer, oneOf, string, token } from "../spec.ts";
-import type { Client } from "../client.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, integer, oneOf, string, token } from "../../framework/spec.ts";
+import type { Client } from "../../framework/client.ts";
 import {
   chooseClients,
   NEWER_FILTERS,
   NEWER_FILTERS_HISTORY,
 } from "./client_filter.ts";
-import { clientInfoLine } from "./client_info.ts";
+import { clientInfoLine } from "../../framework/client_info.ts";
 
 /** `CLIENT ID` */
 export const clientId: CommandSpec = {

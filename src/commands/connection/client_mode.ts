@@ -1,8 +1,8 @@
 /** Switches of the own connection. */
 
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
-import { type CommandSpec, oneOf, token } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { type CommandSpec, oneOf, token } from "../../framework/spec.ts";
 
 /** `CLIENT REPLY` */
 export const clientReply: CommandSpec = {

@@ -1,7 +1,7 @@
 /** Names that a connection gives itself. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, oneOf, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, oneOf, string } from "../../framework/spec.ts";
 
 export const NAME_ERROR =
   "ERR Client names cannot contain spaces, newlines or special characters.";

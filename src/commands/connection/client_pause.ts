@@ -1,8 +1,8 @@
 /** Holding back commands of all clients. */
 
-import type { Call } from "../call.ts";
-import { replyUnknownSubcommand } from "../help.ts";
-import { type CommandSpec, integer, oneOf, token } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyUnknownSubcommand } from "../../framework/help.ts";
+import { type CommandSpec, integer, oneOf, token } from "../../framework/spec.ts";
 
 /** `CLIENT PAUSE` */
 export const clientPause: CommandSpec = {

@@ -1,8 +1,8 @@
 /** Client-side caching: which keys a client wants to be told of. */
 
-import type { Call } from "../call.ts";
-import type { TrackingOptions } from "../services.ts";
-import * as errors from "../errors.ts";
+import type { Call } from "../../framework/call.ts";
+import type { TrackingOptions } from "../../framework/services.ts";
+import * as errors from "../../framework/errors.ts";
 import {
   type CommandFlag,
   type CommandSpec,
@@ -11,7 +11,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 import { untilNul } from "../../base/byte_string.ts";
 
 const FLAGS: readonly CommandFlag[] = ["noscript", "loading", "stale"];

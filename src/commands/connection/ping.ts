@@ -1,9 +1,9 @@
 /** Liveness and the choice of a database. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, integer, OPTIONAL, string } from "../spec.ts";
-import * as errors from "../errors.ts";
-import { databasesAt } from "../database_positions.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, integer, OPTIONAL, string } from "../../framework/spec.ts";
+import * as errors from "../../framework/errors.ts";
+import { databasesAt } from "../../framework/database_positions.ts";
 
 /** The range of C's int, which Redis keeps a database's number in. */
 const INT_MIN = -2147483648;

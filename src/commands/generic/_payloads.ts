@@ -10,7 +10,7 @@ import {
 import { RecordSegments } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { eachElement } from "../../types/list/elements.ts";
-import type { Call } from "../call.ts";
+import type { Call } from "../../framework/call.ts";
 
 const VERSION_BYTES = 2;
 const FOOTER_BYTES = VERSION_BYTES + 8;

@@ -1,7 +1,7 @@
 /** Patterns of SORT's BY and GET: from an element to a value of another key. */
 
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { Call } from "../call.ts";
+import type { Call } from "../../framework/call.ts";
 import {
   FIELD_EXPIRED,
   FIELD_FOUND,

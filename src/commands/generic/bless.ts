@@ -1,12 +1,12 @@
 /** Keys that eviction passes over. */
 
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { readScanCursor } from "../_scan_options.ts";
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
-import { replyHelp } from "../help.ts";
-import { type CommandSpec, integer, key, keyAt, token } from "../spec.ts";
-import { NOTHING } from "../translation.ts";
+import { readScanCursor } from "../../framework/scan_options.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { type CommandSpec, integer, key, keyAt, token } from "../../framework/spec.ts";
+import { NOTHING } from "../../framework/translation.ts";
 
 const blessClear: CommandSpec = {
   name: "clear",

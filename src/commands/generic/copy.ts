@@ -1,8 +1,8 @@
 /** Copying and moving keys between names and databases. */
 
-import { needRounded } from "../_integers.ts";
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
+import { needRounded } from "../../framework/integers.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -10,13 +10,13 @@ import {
   keyAt,
   OPTIONAL,
   token,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 import { typeOfEntry } from "../../types/derived.ts";
 import {
   databasesAfter,
   databasesAt,
   withOwnDatabase,
-} from "../database_positions.ts";
+} from "../../framework/database_positions.ts";
 
 const INT32_MIN = -(2 ** 31);
 const INT32_MAX = 2 ** 31 - 1;

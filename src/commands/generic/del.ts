@@ -1,8 +1,8 @@
 /** Removing keys, counting them, marking them as used. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, key, keyRange, MULTIPLE } from "../spec.ts";
-import { inGroups } from "../forwarding_policy.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, key, keyRange, MULTIPLE } from "../../framework/spec.ts";
+import { inGroups } from "../../framework/forwarding_policy.ts";
 
 /** `DEL` */
 export const del: CommandSpec = {

@@ -1,11 +1,11 @@
 /** Values as bytes: DUMP, and payloads for other servers. */
 
 import type { Pieces } from "../../base/pieces.ts";
-import type { Call } from "../call.ts";
-import type { Services } from "../services.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Services } from "../../framework/services.ts";
 import { type Core, FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { type CommandSpec, key, keyAt } from "../spec.ts";
+import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { isHash } from "../../types/hash/tag.ts";
 
 /** The largest paged value that is serialized for a replica: the default limit of a bulk string. */

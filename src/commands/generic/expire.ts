@@ -1,9 +1,9 @@
 /** Setting and removing the time a key expires. */
 
 import { INT64_MAX, INT64_MIN } from "../../base/int64.ts";
-import { bigNowMs } from "../_integers.ts";
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
+import { bigNowMs } from "../../framework/integers.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -12,7 +12,7 @@ import {
   oneOf,
   token,
   unixTime,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 
 const CONDITION = oneOf("condition", [
   token("nx", "NX"),

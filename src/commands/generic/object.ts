@@ -1,8 +1,8 @@
 /** Looking inside the representation of a value. */
 
-import type { Call } from "../call.ts";
-import { replyHelp } from "../help.ts";
-import { type CommandSpec, key, keyAt } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { ENCODING_INT } from "../../core/mod.ts";
 import { typeOfEntry } from "../../types/derived.ts";
 import { isString } from "../../types/string/tag.ts";

@@ -1,9 +1,9 @@
 /** Giving a key another name. */
 
 import { typeOfEntry } from "../../types/derived.ts";
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
-import { type CommandSpec, key, keyAt } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 
 /** `RENAME` */
 export const rename: CommandSpec = {

@@ -3,13 +3,13 @@
 import { toText } from "../../base/byte_string.ts";
 import { RDB_MODULE_2 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import type { JsonValue } from "../../types/json/documents/mod.ts";
+import type { JsonValue } from "../../json/mod.ts";
 import { checkList } from "../../types/list/elements.ts";
-import { allOrNone, allOrNoneIfScarce } from "../_all_or_none.ts";
-import { bigNowMs, needRounded } from "../_integers.ts";
-import { wholeValueBytesMax } from "../_whole_values.ts";
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
+import { allOrNone, allOrNoneIfScarce } from "../../framework/all_or_none.ts";
+import { bigNowMs, needRounded } from "../../framework/integers.ts";
+import { wholeValueBytesMax } from "../../framework/whole_values.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -18,7 +18,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 import { argumentPayload, type Payload, withListPayload } from "./_payloads.ts";
 
 /** Bytes of a key that the log shows when its payload is refused. */

@@ -8,12 +8,12 @@ import {
   readScanOptions,
   SCAN_TYPE,
   type ScanOptions,
-} from "../_scan_options.ts";
-import type { Call } from "../call.ts";
-import type { LsmControl } from "../services.ts";
-import { type CommandSpec, integer, pattern, string } from "../spec.ts";
+} from "../../framework/scan_options.ts";
+import type { Call } from "../../framework/call.ts";
+import type { LsmControl } from "../../framework/services.ts";
+import { type CommandSpec, integer, pattern, string } from "../../framework/spec.ts";
 import { typeNamed } from "../../types/derived.ts";
-import { everywhere } from "../forwarding_policy.ts";
+import { everywhere } from "../../framework/forwarding_policy.ts";
 
 /** `SCAN` */
 export const scan: CommandSpec = {

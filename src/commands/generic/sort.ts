@@ -7,11 +7,11 @@ import {
   SORT_DESCENDING,
 } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
-import { allOrNone } from "../_all_or_none.ts";
-import { needRounded } from "../_integers.ts";
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
-import { optionPositions } from "../key_positions.ts";
+import { allOrNone } from "../../framework/all_or_none.ts";
+import { needRounded } from "../../framework/integers.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { optionPositions } from "../../framework/key_positions.ts";
 import {
   type ArgumentSpec,
   type ArgumentView,
@@ -26,7 +26,7 @@ import {
   OPTIONAL,
   pattern,
   token,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 import {
   findSortValue,
   readSortPattern,

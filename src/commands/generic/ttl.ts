@@ -1,8 +1,8 @@
 /** Reading the time a key expires. */
 
-import { bigNowMs } from "../_integers.ts";
-import type { Call } from "../call.ts";
-import { type CommandSpec, key, keyAt } from "../spec.ts";
+import { bigNowMs } from "../../framework/integers.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 
 /** `TTL` */
 export const ttl: CommandSpec = {

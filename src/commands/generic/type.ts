@@ -1,7 +1,7 @@
 /** The type of a value. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, key, keyAt } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { typeOfEntry } from "../../types/derived.ts";
 
 /** `TYPE` */

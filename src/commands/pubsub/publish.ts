@@ -1,7 +1,7 @@
 /** Sending messages. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, keyAt, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, keyAt, string } from "../../framework/spec.ts";
 
 /** `PUBLISH` */
 export const publish: CommandSpec = {

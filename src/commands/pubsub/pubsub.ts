@@ -1,14 +1,14 @@
 /** Channels and patterns that are subscribed to. */
 
-import type { Call } from "../call.ts";
-import { replyHelp, replyUnknownSubcommand } from "../help.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
 import {
   type CommandFlag,
   type CommandSpec,
   OPTIONAL,
   pattern,
   string,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 
 const FLAGS: readonly CommandFlag[] = ["pubsub", "loading", "stale"];
 const ANY_NUMBER = { optional: true, multiple: true };

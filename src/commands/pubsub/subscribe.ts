@@ -4,7 +4,7 @@
  */
 
 import type { SubscriptionKind } from "../../pubsub/mod.ts";
-import type { Call } from "../call.ts";
+import type { Call } from "../../framework/call.ts";
 import {
   type CommandFlag,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   MULTIPLE,
   pattern,
   string,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 
 const FLAGS: readonly CommandFlag[] = [
   "pubsub",

@@ -1,10 +1,10 @@
 /** The command table, asked by clients. */
 
-import type { Call } from "../call.ts";
-import type { CommandEntry } from "../entries.ts";
-import * as errors from "../errors.ts";
-import { replyHelp } from "../help.ts";
-import { type CommandSpec, oneOf, pattern, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { type CommandSpec, oneOf, pattern, string } from "../../framework/spec.ts";
 import { commandDocs, commandInfo, replyInfo } from "./command_info.ts";
 import { commandGetkeys, commandGetkeysandflags } from "./command_keys.ts";
 

@@ -1,12 +1,12 @@
 /** Details of single commands. */
 
-import type { Call } from "../call.ts";
+import type { Call } from "../../framework/call.ts";
 import type { Reply } from "../../core/mod.ts";
 import {
   type CommandEntry,
   type CommandTable,
   visibleFlags,
-} from "../entries.ts";
+} from "../../framework/entries.ts";
 import {
   type ArgumentSpec,
   type BeginSearch,
@@ -14,7 +14,7 @@ import {
   type FindKeys,
   type KeySpec,
   string,
-} from "../spec.ts";
+} from "../../framework/spec.ts";
 
 /** `COMMAND INFO` */
 export const commandInfo: CommandSpec = {

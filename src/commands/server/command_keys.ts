@@ -1,10 +1,10 @@
 /** The keys of a call. */
 
 import { lowerCase } from "../../base/byte_string.ts";
-import type { Call } from "../call.ts";
-import { FrameArguments } from "../frame_arguments.ts";
-import { getKeys, hasKeys } from "../key_positions.ts";
-import { type CommandSpec, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys, hasKeys } from "../../framework/key_positions.ts";
+import { type CommandSpec, string } from "../../framework/spec.ts";
 
 /** `COMMAND GETKEYS` */
 export const commandGetkeys: CommandSpec = {

@@ -1,7 +1,7 @@
 /** Whole databases. */
 
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
 import {
   type CommandSpec,
   type HistoryEntry,
@@ -9,9 +9,9 @@ import {
   oneOf,
   OPTIONAL,
   token,
-} from "../spec.ts";
-import { allDatabases, databasesAt } from "../database_positions.ts";
-import { everywhere } from "../forwarding_policy.ts";
+} from "../../framework/spec.ts";
+import { allDatabases, databasesAt } from "../../framework/database_positions.ts";
+import { everywhere } from "../../framework/forwarding_policy.ts";
 
 const FLUSH_MODE = oneOf("flush-type", [
   token("async", "ASYNC", { since: "4.0.0" }),

@@ -1,7 +1,7 @@
 /** INFO: key space, and what a sample of the keys that expire tells. */
 
 import type { Core } from "../../core/mod.ts";
-import type { Services } from "../services.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** The parts of the server that `# Keyspace` reports on. */
 export type KeyspaceSources = Pick<

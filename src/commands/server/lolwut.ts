@@ -2,7 +2,7 @@
 
 import { REDIS_VERSION } from "../../base/version.ts";
 import type { Random } from "../../base/interfaces.ts";
-import type { Call } from "../call.ts";
+import type { Call } from "../../framework/call.ts";
 
 const COLUMNS_MAX = 1000;
 const ROWS_MAX = 1000;

@@ -1,7 +1,7 @@
 /** Small facts about the server. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, integer } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, integer } from "../../framework/spec.ts";
 import { lolwutHandler } from "./lolwut.ts";
 
 /** `TIME` */

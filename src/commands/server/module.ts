@@ -1,8 +1,8 @@
 /** Modules: AiKv loads none, but has built in what some of them offer. */
 
-import type { Call } from "../call.ts";
-import { replyHelp } from "../help.ts";
-import { block, type CommandSpec, string } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { block, type CommandSpec, string } from "../../framework/spec.ts";
 import { replyModules } from "./_modules.ts";
 import { BUILT_IN_MODULES } from "../../types/derived.ts";
 

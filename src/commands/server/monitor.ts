@@ -1,7 +1,7 @@
 /** A live stream of all commands. */
 
-import type { Call } from "../call.ts";
-import type { CommandSpec } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 
 /** `MONITOR` */
 export const monitor: CommandSpec = {

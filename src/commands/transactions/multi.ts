@@ -1,9 +1,9 @@
 /** Queueing commands and running them as one. */
 
-import type { Call } from "../call.ts";
-import * as errors from "../errors.ts";
-import { queuedRequests } from "../cluster/queued_requests.ts";
-import type { CommandSpec } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { queuedRequests } from "../../cluster/commands/queued_requests.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 
 /** `MULTI` */
 export const multi: CommandSpec = {

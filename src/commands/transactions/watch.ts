@@ -1,7 +1,7 @@
 /** Optimistic locking of keys for a transaction. */
 
-import type { Call } from "../call.ts";
-import { type CommandSpec, key, keyRange, MULTIPLE } from "../spec.ts";
+import type { Call } from "../../framework/call.ts";
+import { type CommandSpec, key, keyRange, MULTIPLE } from "../../framework/spec.ts";
 
 /** `WATCH` */
 export const watch: CommandSpec = {

@@ -4,9 +4,9 @@
  */
 
 import type { Clock, Files } from "../../base/interfaces.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import type { AofControl, Lifecycle } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import type { AofControl, Lifecycle } from "../../framework/services.ts";
 import type { Config, ConfigValues } from "../../config/mod.ts";
 import type { Core, Reply } from "../../core/mod.ts";
 import type { Confirmations, Effects } from "../../effects/mod.ts";

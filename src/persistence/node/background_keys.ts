@@ -4,8 +4,8 @@
  * request and reply.
  */
 
-import type { Call } from "../../commands/call.ts";
-import * as errors from "../../commands/errors.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import {
   UnfinishedCommand,

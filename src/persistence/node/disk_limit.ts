@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { LsmFigures } from "../../commands/services.ts";
+import type { LsmFigures } from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import { type Core, EVICT_LFU, EVICT_LRU } from "../../core/mod.ts";
 import {

@@ -4,7 +4,7 @@
  * runs, and those that need a device are read in parallel.
  */
 
-import type { ArgumentSpec, CommandSpec } from "../../commands/spec.ts";
+import type { ArgumentSpec, CommandSpec } from "../../framework/spec.ts";
 import type { Core } from "../../core/mod.ts";
 import { FetchWouldBlock, isFetchFailure } from "../../keyspace/mod.ts";
 import type { KeyStore } from "../mod.ts";

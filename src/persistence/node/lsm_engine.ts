@@ -5,8 +5,8 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { Client } from "../../commands/client.ts";
-import type { Lifecycle } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import type { Lifecycle } from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import {
   COLD_EVICT_DONE as EVICTED,
@@ -16,7 +16,7 @@ import {
   EVICT_LRU as LRU,
   EVICT_RANDOM as RANDOM,
 } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { JsonDocuments } from "../../json/mod.ts";
 import type {
   ColdKeys,
   EvictionResult,
@@ -52,7 +52,7 @@ import {
 } from "./memory_budget.ts";
 import { Prefetch, type PrefetchParts } from "./prefetch.ts";
 import { WriteThrottle } from "./write_throttle.ts";
-import { WaitQueue } from "../../commands/wait.ts";
+import { WaitQueue } from "../../framework/wait.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
 const SLACK_BYTES = 1024 * 1024;

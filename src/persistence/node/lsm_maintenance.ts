@@ -6,10 +6,10 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { FREE_BATCH } from "../../base/limits.ts";
-import type { Call } from "../../commands/call.ts";
-import type { LsmControl, LsmFigures } from "../../commands/services.ts";
+import type { Call } from "../../framework/call.ts";
+import type { LsmControl, LsmFigures } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { JsonDocuments } from "../../json/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type {

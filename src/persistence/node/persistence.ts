@@ -8,7 +8,7 @@ import type {
   Persistence,
   PersistenceFigures,
   ReloadOptions,
-} from "../../commands/services.ts";
+} from "../../framework/services.ts";
 import {
   type BaseFile,
   type BaseOptions,

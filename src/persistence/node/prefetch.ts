@@ -5,10 +5,10 @@
  * that a command declares are prefetched before it runs.
  */
 
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import { getKeys, hasKeys } from "../../commands/key_positions.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import type { Core } from "../../core/mod.ts";
 import type { KeyStore } from "../mod.ts";
 import { probeElements } from "./element_probes.ts";

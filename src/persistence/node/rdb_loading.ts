@@ -6,10 +6,10 @@
 import { toText } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Clock, Files } from "../../base/interfaces.ts";
-import type { PersistenceFigures } from "../../commands/services.ts";
+import type { PersistenceFigures } from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { JsonDocuments } from "../../json/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import {
   type CatalogKeeper,

@@ -5,7 +5,7 @@
 
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Clock } from "../../base/interfaces.ts";
-import type { PersistenceFigures } from "../../commands/services.ts";
+import type { PersistenceFigures } from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";

@@ -6,7 +6,7 @@
 import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
-import type { JsonDocuments } from "../../types/json/documents/mod.ts";
+import type { JsonDocuments } from "../../json/mod.ts";
 import {
   BackgroundExport,
   BackgroundSave,

@@ -4,14 +4,14 @@
  * backlog from the offset that the program has stored, within `archive-buffer-size`.
  */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type {
   ArchiveCheckpoint,
   ArchiveControl,
   ArchiveFigures,
   ArchivePosition,
   ArchiveRead,
-} from "../../commands/services.ts";
+} from "../../framework/services.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Config } from "../../config/mod.ts";
 import { type KeyStore, TableTransfer } from "../../persistence/mod.ts";

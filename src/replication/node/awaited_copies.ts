@@ -1,7 +1,7 @@
 /** Clients that wait until others have what they wrote: WAIT and WAITAOF. */
 
-import type { Client } from "../../commands/client.ts";
-import type { Blocked } from "../../commands/wait.ts";
+import type { Client } from "../../framework/client.ts";
+import type { Blocked } from "../../framework/wait.ts";
 
 /** A command that waits, and when that is over. */
 interface Wait {

@@ -12,13 +12,13 @@ import {
   STREAM_SLICE_MS,
   STREAM_STEP_BYTES,
 } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import { quoteArgument } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { ReplicationStream } from "../protocol/mod.ts";
 import { QueryBuffer } from "../../server/clients/query_buffer.ts";
-import { Apply, type ApplyParts } from "../../server/execution/apply.ts";
-import type { Obstacle } from "../../commands/wait.ts";
+import { Apply, type ApplyParts } from "../../persistence/node/apply.ts";
+import type { Obstacle } from "../../framework/wait.ts";
 
 /** Bytes before a failed command that the log shows. */
 const LATEST_BYTES = 256;

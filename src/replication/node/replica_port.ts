@@ -1,5 +1,5 @@
 import { hostOf } from "../../base/address.ts";
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type { ReplicaPort } from "../protocol/mod.ts";
 
 /** A client's connection as a master sends data on it. */

@@ -6,13 +6,13 @@
 import { toText } from "../../base/byte_string.ts";
 import type { Clock, Files, Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
-import type { Call } from "../../commands/call.ts";
-import type { Client } from "../../commands/client.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
 import type {
   ReplicationControl,
   StreamFigures,
   SyncRequest,
-} from "../../commands/services.ts";
+} from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import { type Core, FEATURE_STREAM_8_8 } from "../../core/mod.ts";
 import type { Effects, TimedConfirmations } from "../../effects/mod.ts";

@@ -3,8 +3,8 @@
  * during a slot migration two shards have the same keys.
  */
 
-import type { SlotChange } from "../../commands/services.ts";
-import { rangesText } from "../../cluster/topology/slots.ts";
+import type { SlotChange } from "../../framework/services.ts";
+import { rangesText } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import { SLOTS } from "../../base/key_slot.ts";
 

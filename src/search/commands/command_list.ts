@@ -1,8 +1,8 @@
 /** The `FT.*` commands. */
 
-import type { CommandOwner } from "../../commands/entries.ts";
-import type { CommandSpec } from "../../commands/spec.ts";
-import { SEARCH_MODULE } from "../catalog/module.ts";
+import type { CommandOwner } from "../../framework/entries.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
+import { SEARCH_MODULE } from "../../types/suggestions/search_module.ts";
 import { DEFINING_COMMANDS } from "./defining/mod.ts";
 import { QUERYING_COMMANDS } from "./querying/mod.ts";
 import { ftExplain, ftExplaincli } from "./text/explain.ts";

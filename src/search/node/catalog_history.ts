@@ -1,6 +1,6 @@
 /** The recent catalogs of a cluster, for backups: its replication streams have no definitions. */
 
-import type { DatedCatalog } from "../../commands/services/search.ts";
+import type { DatedCatalog } from "../../framework/services/search.ts";
 import type { Command } from "../catalog/catalog.ts";
 
 const CATALOGS_MAX = 32;

@@ -13,8 +13,8 @@ import {
 } from "../../cluster/topology/formats.ts";
 import { searchKey } from "../../cluster/topology/store_keys.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
-import type { Call } from "../../commands/call.ts";
-import type { CatalogChange } from "../../commands/services/search.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CatalogChange } from "../../framework/services/search.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import {
   type Catalog,

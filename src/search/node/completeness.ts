@@ -1,7 +1,7 @@
 /** Refuses commands whose result would be wrong because their index lacks keys. */
 
-import type { ObserverFailure } from "../../commands/services.ts";
-import type { SearchIndex } from "../../commands/services/search.ts";
+import type { ObserverFailure } from "../../framework/services.ts";
+import type { SearchIndex } from "../../framework/services/search.ts";
 import { SearchError } from "../model/errors.ts";
 
 const ERRORS: Readonly<Record<ObserverFailure, string>> = {

@@ -1,7 +1,7 @@
 /** `FT.DROPINDEX … DD` on a server that is not in a cluster. */
 
-import type { Call } from "../../commands/call.ts";
-import type { SearchIndex } from "../../commands/services/search.ts";
+import type { Call } from "../../framework/call.ts";
+import type { SearchIndex } from "../../framework/services/search.ts";
 import { checkComplete } from "./completeness.ts";
 
 /** Deletes the keys of an index, each with an effect of its own: a replica's index may lack some. */

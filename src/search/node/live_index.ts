@@ -6,8 +6,8 @@ import type {
   KeySubscription,
   ObserverControl,
   ObserverState,
-} from "../../commands/services.ts";
-import type { SearchIndex } from "../../commands/services/search.ts";
+} from "../../framework/services.ts";
+import type { SearchIndex } from "../../framework/services/search.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
 import type { Pieces } from "../../base/pieces.ts";

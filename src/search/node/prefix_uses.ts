@@ -4,10 +4,10 @@
  */
 
 import { type PrefixUse, READ, WRITE } from "../../acl/mod.ts";
-import type { Call } from "../../commands/call.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import type { TextArguments } from "../../commands/spec.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import type { TextArguments } from "../../framework/spec.ts";
 import { type Catalog, findIndex, STRING_BYTES } from "../catalog/catalog.ts";
 import { isClientError } from "../catalog/errors.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";

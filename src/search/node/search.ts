@@ -5,19 +5,19 @@ import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
 import type {
   ShardsNode,
   ShardsParts,
-} from "../../cluster/queries/shard_queries.ts";
+} from "../../cluster/node/shard_queries.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
-import type { Call } from "../../commands/call.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
+import type { Call } from "../../framework/call.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 import type {
   CatalogChange,
   DatedCatalog,
   SearchControl,
   SearchIndex,
   WorkOptions,
-} from "../../commands/services/search.ts";
-import type { TextArguments } from "../../commands/spec.ts";
-import { NOTHING } from "../../commands/translation.ts";
+} from "../../framework/services/search.ts";
+import type { TextArguments } from "../../framework/spec.ts";
+import { NOTHING } from "../../framework/translation.ts";
 import type { Config } from "../../config/mod.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";

@@ -6,8 +6,8 @@ import {
   ShardQueries,
   type ShardsNode,
   type ShardsParts,
-} from "../../cluster/queries/shard_queries.ts";
-import type { Client } from "../../commands/client.ts";
+} from "../../cluster/node/shard_queries.ts";
+import type { Client } from "../../framework/client.ts";
 
 /** `DEL` commands that are under way at once, and the keys of each. */
 const DELETIONS_MAX = 16;

@@ -2,12 +2,12 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { SLICE_MS } from "../../base/limits.ts";
-import { TIMED_OUT } from "../../cluster/queries/shard_queries.ts";
-import type { Call } from "../../commands/call.ts";
+import { TIMED_OUT } from "../../cluster/node/shard_queries.ts";
+import type { Call } from "../../framework/call.ts";
 import type {
   SearchIndex,
   WorkOptions,
-} from "../../commands/services/search.ts";
+} from "../../framework/services/search.ts";
 import { isFetchFailure } from "../../keyspace/mod.ts";
 import {
   UnfinishedCommand,

@@ -6,7 +6,7 @@ import type { TermPattern } from "../model/query.ts";
 import type { TextField } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
 import { type StopWords, stopWordsOf } from "../text/stop_words.ts";
-import { normalize, Words } from "../text/words.ts";
+import { normalize, Words } from "../../base/words.ts";
 import { parseAttributes } from "./attributes.ts";
 import { errorAt, type Lexer, type Token, unescaped } from "./lexer.ts";
 import { QUERY_DEPTH_MAX } from "./limits.ts";

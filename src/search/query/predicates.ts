@@ -5,7 +5,7 @@ import { SearchError } from "../model/errors.ts";
 import type { GeoNode, TermPattern } from "../model/query.ts";
 import type { GeoField, NumericField, Schema } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
-import { foldCase } from "../text/words.ts";
+import { foldCase } from "../../base/words.ts";
 import { errorAt, type Token, unescaped } from "./lexer.ts";
 import { EMPTY_NOT_INDEXED, type Operands } from "./operands.ts";
 import type { Syntax } from "./syntax.ts";

@@ -17,7 +17,7 @@ import { isLanguage, stemmerOf } from "./stemmer.ts";
 import { stopWordsOf } from "./stop_words.ts";
 import type { Synonyms } from "./synonyms.ts";
 import { TextTerms } from "./text_terms.ts";
-import { foldCase } from "./words.ts";
+import { foldCase } from "../../base/words.ts";
 
 /** Returns a key's values for a hash field or a JSONPath; none if the key lacks it. */
 export type ValueReader = (selector: string) => readonly FieldValue[];

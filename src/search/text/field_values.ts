@@ -7,7 +7,7 @@ import type { Field, TagField, VectorField } from "../model/schema.ts";
 import { componentBytes, DOCUMENT_VECTORS_MAX } from "../vector/mod.ts";
 import { INDEXED_BYTES_MAX, INDEXED_ITEMS_MAX } from "./limits.ts";
 import { parseNumber } from "./numbers.ts";
-import { foldCase } from "./words.ts";
+import { foldCase } from "../../base/words.ts";
 
 /** The latitudes that a geohash can hold. */
 const LATITUDE_MAX = 85.05112878;

@@ -17,7 +17,7 @@ import {
 } from "./summary.ts";
 import type { Synonyms } from "./synonyms.ts";
 import { TextTerms } from "./text_terms.ts";
-import { Words } from "./words.ts";
+import { Words } from "../../base/words.ts";
 
 /** Prefixes, wildcards and other patterns, each of which is tried on every word. */
 const HIGHLIGHTED_PATTERNS_MAX = 64;

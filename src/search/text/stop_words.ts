@@ -1,7 +1,7 @@
 /** The words that an index skips, in documents and in queries. */
 
 import type { Schema } from "../model/schema.ts";
-import { foldCase } from "./words.ts";
+import { foldCase } from "../../base/words.ts";
 
 /** The size of the Bloom filter, a power of two. */
 const FILTER_SLOTS = 1024;

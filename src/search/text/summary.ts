@@ -1,6 +1,6 @@
 /** Marks the matches in a text, and cuts out the fragments around them. */
 
-import { isSeparator } from "./words.ts";
+import { isSeparator } from "../../base/words.ts";
 
 /** Matches that are at most this many words apart share a fragment. */
 const FRAGMENT_GAP_MAX = 8;

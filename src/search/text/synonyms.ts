@@ -1,6 +1,6 @@
 /** Groups of words that match each other. */
 
-import { normalize } from "./words.ts";
+import { normalize } from "../../base/words.ts";
 
 /** The IDs of each normalized word's groups. */
 export type Synonyms = ReadonlyMap<string, readonly string[]>;

@@ -6,7 +6,7 @@ import type { DocumentSize } from "./field_values.ts";
 import type { Stemmer } from "./stemmer.ts";
 import type { StopWords } from "./stop_words.ts";
 import type { Synonyms } from "./synonyms.ts";
-import { Words } from "./words.ts";
+import { Words } from "../../base/words.ts";
 
 /** Shorter words are indexed without a stem. */
 const STEMMED_BYTES_MIN = 4;

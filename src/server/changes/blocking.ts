@@ -7,15 +7,15 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
-import type { Call } from "../../commands/call.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import * as errors from "../../commands/errors.ts";
-import type { Blocking, BlockOptions } from "../../commands/services.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
+import type { Blocking, BlockOptions } from "../../framework/services.ts";
 import type { Core, Reply } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { TouchedKeys, TouchedListener } from "./touched.ts";
-import type { Blocked, Deadline, WaitReason } from "../../commands/wait.ts";
+import type { Blocked, Deadline, WaitReason } from "../../framework/wait.ts";
 
 const UNBLOCKED = {
   error: "UNBLOCKED client unblocked via CLIENT UNBLOCK",

@@ -14,14 +14,14 @@ import {
   TRACKING_EVICTED_MAX,
   TRACKING_STALE_IDS_MAX,
 } from "../../base/limits.ts";
-import type { Client, TrackingState } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import { getKeys } from "../../commands/key_positions.ts";
+import type { Client, TrackingState } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys } from "../../framework/key_positions.ts";
 import type {
   TrackingControl,
   TrackingOptions,
-} from "../../commands/services.ts";
+} from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { TouchedKeys, TouchedListener } from "./touched.ts";

@@ -4,8 +4,8 @@
  */
 
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
-import type { Client, WatchedKey } from "../../commands/client.ts";
-import type { WatchControl } from "../../commands/services.ts";
+import type { Client, WatchedKey } from "../../framework/client.ts";
+import type { WatchControl } from "../../framework/services.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { TouchedKeys, TouchedListener } from "./touched.ts";

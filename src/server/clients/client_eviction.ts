@@ -14,8 +14,8 @@ import {
   EVICTION_CLASS_LOG_MAX,
   EVICTION_CLASS_LOG_MIN,
 } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
-import { clientInfoLine } from "../../commands/connection/client_info.ts";
+import type { Client } from "../../framework/client.ts";
+import { clientInfoLine } from "../../framework/client_info.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";

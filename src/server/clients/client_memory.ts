@@ -1,6 +1,6 @@
 /** Memory that the server keeps for a client besides its buffers. */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type { Exports } from "../../core/mod.ts";
 
 /** Bytes that a connection costs besides its buffers, about. */

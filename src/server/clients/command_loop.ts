@@ -11,7 +11,7 @@ import {
   READ_BYTES_MAX,
   SHORT_TURN_BYTES_MAX,
 } from "../../base/limits.ts";
-import type { Client, QueuedCommand } from "../../commands/client.ts";
+import type { Client, QueuedCommand } from "../../framework/client.ts";
 import {
   type Core,
   NEXT_LARGE_REPLY as LARGE_REPLY,

@@ -10,7 +10,7 @@ import {
   type DirectPort,
   type QueuedCommand,
   type ReplyBuffers,
-} from "../../commands/client.ts";
+} from "../../framework/client.ts";
 import { CONNECTION_BYTES, keptBytes, retainedBytes } from "./client_memory.ts";
 import { CommandLoop } from "./command_loop.ts";
 import type { ConnectionParts, Owner } from "./connection_parts.ts";

@@ -1,7 +1,7 @@
 /** Everything that a connection needs of the server around it. */
 
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";

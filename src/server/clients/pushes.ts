@@ -9,7 +9,7 @@
  */
 
 import { PUSH_CHECK_BYTES } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type { Core } from "../../core/mod.ts";
 
 /** The connection that the messages go to. */

@@ -3,8 +3,8 @@
 import { directPortOf } from "../../base/address.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
 import { UNAUTHENTICATED_OUTPUT_BYTES } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
-import type { ClientRegistry } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import type { ClientRegistry } from "../../framework/services.ts";
 import type { OutputBufferLimit } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 import type { Stream } from "../../base/interfaces.ts";

@@ -1,6 +1,6 @@
 /** Buffers of replies as `CLIENT LIST` tells of them, in the terms of Redis. */
 
-import type { ReplyBuffers } from "../../commands/client.ts";
+import type { ReplyBuffers } from "../../framework/client.ts";
 
 /** Replies up to here are counted as one buffer, as Redis's first 16 KiB are. */
 export const REPLY_BUFFER_BYTES = 16384;

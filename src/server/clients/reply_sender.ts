@@ -14,7 +14,7 @@ import {
   SEND_DIRECT_BYTES_MAX,
 } from "../../base/limits.ts";
 import { OutputLimitCheck } from "../../base/output_limit.ts";
-import type { Client, ReplyBuffers } from "../../commands/client.ts";
+import type { Client, ReplyBuffers } from "../../framework/client.ts";
 import { type Core, OUTPUT_OVER_LIMIT, SEND_FAILED } from "../../core/mod.ts";
 import { blockBytes } from "./client_memory.ts";
 import type {

@@ -6,9 +6,9 @@
  */
 
 import { RETAINED_NAME_BYTES } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
-import { OUT_OF_MEMORY } from "../../commands/errors.ts";
+import type { Client } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import { OUT_OF_MEMORY } from "../../framework/errors.ts";
 import type { Core } from "../../core/mod.ts";
 import { retainedBytes } from "./client_memory.ts";
 

@@ -2,12 +2,12 @@
  * A command that has begun and ends later, whatever becomes of its client meanwhile.
  */
 
-import type { Call } from "../../commands/call.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import * as errors from "../../commands/errors.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
 import type { Core } from "../../core/mod.ts";
-import type { Working } from "../../commands/wait.ts";
+import type { Working } from "../../framework/wait.ts";
 
 const WORKING: Working = { state: "working", reason: "work" };
 

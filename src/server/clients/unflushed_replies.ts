@@ -4,7 +4,7 @@
  * gate asks for them before it discards any, so no path has to register its own (R12).
  */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type { Connection } from "./connection.ts";
 
 /** Parts of the server that {@linkcode UnflushedReplies} uses. */

@@ -3,10 +3,10 @@
  * and runs it again after the read (docs/internals/decisions/0064-reads-that-do-not-block.md).
  */
 
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import type { Services } from "../../commands/services.ts";
-import { type Obstacle, until } from "../../commands/wait.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import type { Services } from "../../framework/services.ts";
+import { type Obstacle, until } from "../../framework/wait.ts";
 
 /** A command is abandoned at most this often: enough for the paths through a few trees. */
 const ATTEMPTS_MAX = 16;

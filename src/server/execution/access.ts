@@ -34,19 +34,19 @@ import {
 } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { getChannels } from "../../commands/channel_positions.ts";
-import type { Client } from "../../commands/client.ts";
-import { getDatabases } from "../../commands/database_positions.ts";
-import { clientInfoLine } from "../../commands/connection/client_info.ts";
+import { getChannels } from "../../framework/channel_positions.ts";
+import type { Client } from "../../framework/client.ts";
+import { getDatabases } from "../../framework/database_positions.ts";
+import { clientInfoLine } from "../../framework/client_info.ts";
 import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-} from "../../commands/entries.ts";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import { getKeys, hasKeys } from "../../commands/key_positions.ts";
-import type { AccessControl } from "../../commands/services.ts";
-import type { KeyFlag, TextArguments } from "../../commands/spec.ts";
+} from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys, hasKeys } from "../../framework/key_positions.ts";
+import type { AccessControl } from "../../framework/services.ts";
+import type { KeyFlag, TextArguments } from "../../framework/spec.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";

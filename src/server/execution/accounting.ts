@@ -3,9 +3,9 @@
  * and who is told of it by MONITOR.
  */
 
-import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
-import type { Services } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import type { Services } from "../../framework/services.ts";
 import type { Trace } from "../../monitoring/stats/trace.ts";
 import type { CommandSizes } from "./command_sizes.ts";
 import type { CpuTime } from "./cpu_time.ts";

@@ -1,8 +1,8 @@
 /** Notes commands that are large, or have large replies, for COMMANDLOG. */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
+import type { Client } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type {

@@ -9,11 +9,11 @@ import {
   SHORT_TURN_BYTES_MAX,
   TIMED_ONE_IN,
 } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
-import type { Services } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import type { Services } from "../../framework/services.ts";
 import type { Turns } from "./turns.ts";
-import type { ScriptNaming } from "../../commands/traits.ts";
+import type { ScriptNaming } from "../../framework/traits.ts";
 
 const FAST = FLAG_BITS.fast;
 

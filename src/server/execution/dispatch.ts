@@ -4,15 +4,15 @@
  */
 
 import { strict as assert } from "node:assert";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import type { Client } from "../../commands/client.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import type { Client } from "../../framework/client.ts";
 import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-} from "../../commands/entries.ts";
-import * as errors from "../../commands/errors.ts";
-import type { Services } from "../../commands/services.ts";
+} from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
+import type { Services } from "../../framework/services.ts";
 import type { CommandExecutor } from "./executor.ts";
 import type { MemoryCheck } from "./memory_check.ts";
 import type { Pause } from "./pause.ts";
@@ -20,7 +20,7 @@ import { AFTER_FAILOVER, ELSEWHERE, type Refusals } from "./refusals.ts";
 import { type RejectionParts, Rejections } from "./rejections.ts";
 import { advanceReplyMode } from "./reply_mode.ts";
 import { queueCommand } from "./transaction_queue.ts";
-import { type Obstacle, until } from "../../commands/wait.ts";
+import { type Obstacle, until } from "../../framework/wait.ts";
 
 const WRITE = FLAG_BITS.write;
 const READONLY = FLAG_BITS.readonly;

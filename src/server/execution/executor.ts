@@ -3,10 +3,10 @@
  * tracking: a client's own, and those of transactions, scripts and logs.
  */
 
-import { Call } from "../../commands/call.ts";
-import type { Client } from "../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
-import type { Executor, Services } from "../../commands/services.ts";
+import { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import type { Executor, Services } from "../../framework/services.ts";
 import type { Reply } from "../../core/mod.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import { Accounting, type AccountingParts } from "./accounting.ts";

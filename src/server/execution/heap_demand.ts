@@ -1,13 +1,13 @@
 /** How much of V8's heap commands need for what they keep of their arguments. */
 
 import { HEAP_BYTES_AN_ARGUMENT, MANY_ARGUMENTS } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-} from "../../commands/entries.ts";
-import { OUT_OF_MEMORY } from "../../commands/errors.ts";
+} from "../../framework/entries.ts";
+import { OUT_OF_MEMORY } from "../../framework/errors.ts";
 import type { Core } from "../../core/mod.ts";
 import type { HeapRoom } from "./heap_room.ts";
 

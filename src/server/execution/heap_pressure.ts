@@ -5,8 +5,8 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { Client } from "../../commands/client.ts";
-import { humanBytes } from "../../commands/server/_info_text.ts";
+import type { Client } from "../../framework/client.ts";
+import { humanBytes } from "../../framework/info_text.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { evictBytes, type Keyspace } from "../../keyspace/mod.ts";

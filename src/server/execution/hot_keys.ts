@@ -8,11 +8,11 @@
 import type { Clock, Random } from "../../base/interfaces.ts";
 import { HOT_KEY_BYTES_MAX } from "../../base/limits.ts";
 import type { ProcessFigures } from "../../base/platform.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import { FrameArguments } from "../../commands/frame_arguments.ts";
-import { getKeys } from "../../commands/key_positions.ts";
-import type { HotKeysControl } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys } from "../../framework/key_positions.ts";
+import type { HotKeysControl } from "../../framework/services.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import {

@@ -3,11 +3,11 @@
  * effects recorded, and again if memory ran out and some could be freed.
  */
 
-import type { Call } from "../../commands/call.ts";
-import { propagate } from "../../commands/propagation.ts";
-import { type CommandEntry, FLAG_BITS } from "../../commands/entries.ts";
-import * as errors from "../../commands/errors.ts";
-import type { Services } from "../../commands/services.ts";
+import type { Call } from "../../framework/call.ts";
+import { propagate } from "../../framework/propagation.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
+import type { Services } from "../../framework/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import {
   FetchWouldBlock,

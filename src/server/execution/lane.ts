@@ -4,8 +4,8 @@
  */
 
 import { LANE_SLOWLOG_MIN_MICROSECONDS } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry, CommandTable } from "../../commands/entries.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import {
   type Core,

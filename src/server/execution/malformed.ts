@@ -1,8 +1,8 @@
 /** Commands with an unknown subcommand or a wrong number of arguments. */
 
 import { upperCase } from "../../base/byte_string.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import * as errors from "../../commands/errors.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
 import type { Core } from "../../core/mod.ts";
 import { shownArgument } from "./unknown_command.ts";
 

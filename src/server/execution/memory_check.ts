@@ -1,7 +1,7 @@
 /** Memory before a command: evicting what `maxmemory` asks for, and the system's limit. */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { humanBytes } from "../../commands/server/_info_text.ts";
+import { humanBytes } from "../../framework/info_text.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
 import {

@@ -1,7 +1,7 @@
 /** MONITOR: every command, as text, to the clients that asked for it. */
 
-import type { Client } from "../../commands/client.ts";
-import type { MonitorControl } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import type { MonitorControl } from "../../framework/services.ts";
 import { quoteArgument } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 

@@ -4,7 +4,7 @@ import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-} from "../../commands/entries.ts";
+} from "../../framework/entries.ts";
 import {
   type Core,
   KERNEL_NONE,

@@ -5,14 +5,14 @@
  * its own, and the strictest of them counts.
  */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type {
   CommandPause,
   PauseControl,
   PauseMode,
   PausePurpose,
-} from "../../commands/services.ts";
-import { WaitQueue } from "../../commands/wait.ts";
+} from "../../framework/services.ts";
+import { WaitQueue } from "../../framework/wait.ts";
 
 /** The stricter ones first. */
 const MODES: readonly PauseMode[] = ["all", "data", "write"];

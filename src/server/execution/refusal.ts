@@ -1,7 +1,7 @@
 /** The form of one reason why a command may not run; refusals.ts lists them all. */
 
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 
 /** Rights of the script that calls a command. */
 export interface ScriptRights {

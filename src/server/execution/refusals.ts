@@ -4,13 +4,13 @@
  * of the server closes the fast lane, too, which looks for none of them.
  */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import {
   BITS_MAX,
   type CommandEntry,
   FLAG_BITS,
-} from "../../commands/entries.ts";
-import * as errors from "../../commands/errors.ts";
+} from "../../framework/entries.ts";
+import * as errors from "../../framework/errors.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { isArityWrong, unknownSubcommand } from "./malformed.ts";
@@ -25,7 +25,7 @@ import {
   isForStore,
   isUnacknowledgeable,
   type ReplicaWriteParts,
-} from "./replica_writes.ts";
+} from "../../replication/node/replica_writes.ts";
 
 export type { ScriptRights };
 

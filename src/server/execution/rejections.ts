@@ -1,10 +1,10 @@
 /** Error replies for requests that are not run: refused, unknown or malformed. */
 
-import type { Call } from "../../commands/call.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import { execAbort } from "../../commands/errors.ts";
-import type { Services } from "../../commands/services.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import { execAbort } from "../../framework/errors.ts";
+import type { Services } from "../../framework/services.ts";
 import type { Tracking } from "../changes/tracking.ts";
 import type { Monitors } from "./monitor.ts";
 import { advanceReplyMode, applyReplyMode } from "./reply_mode.ts";

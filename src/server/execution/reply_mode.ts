@@ -1,6 +1,6 @@
 /** CLIENT REPLY: which of a client's replies are discarded. */
 
-import type { Client } from "../../commands/client.ts";
+import type { Client } from "../../framework/client.ts";
 import type { Core } from "../../core/mod.ts";
 
 /** Before a reply: deselects the output if the reply is to be discarded. */

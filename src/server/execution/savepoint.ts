@@ -7,7 +7,7 @@
  * its savepoint opens the undo log, and ends it.
  */
 
-import type { Services } from "../../commands/services.ts";
+import type { Services } from "../../framework/services.ts";
 import type { Outcomes } from "../changes/outcomes.ts";
 
 /** Parts of the server that a savepoint uses. */

@@ -3,7 +3,7 @@
  */
 
 import { lowerCase, untilNul } from "../../base/byte_string.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 import type { Config } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { LoggedArguments } from "../../monitoring/stats/command_log.ts";

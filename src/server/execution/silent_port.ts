@@ -1,4 +1,4 @@
-import type { ClientPort } from "../../commands/client.ts";
+import type { ClientPort } from "../../framework/client.ts";
 import type { Core } from "../../core/mod.ts";
 
 /** The port of a client without a socket, such as that of a script or a log. */

@@ -1,7 +1,7 @@
 /** Time that is set forward, for tests of what expires. */
 
 import type { AdjustableClock } from "../../base/interfaces.ts";
-import type { ClientRegistry } from "../../commands/services.ts";
+import type { ClientRegistry } from "../../framework/services.ts";
 
 /** Parts of the server that go by the wall clock. */
 export interface TimeTravelParts {

@@ -1,9 +1,9 @@
 /** The commands that a client has queued since MULTI. */
 
-import type { Client } from "../../commands/client.ts";
-import type { CommandEntry } from "../../commands/entries.ts";
-import { databaseBehind } from "../../commands/database_positions.ts";
-import type { Services } from "../../commands/services.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import { databaseBehind } from "../../framework/database_positions.ts";
+import type { Services } from "../../framework/services.ts";
 
 /** A command that could not be queued makes EXEC fail. */
 export function flagTransaction(client: Client): void {

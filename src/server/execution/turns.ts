@@ -10,8 +10,8 @@ import {
   TIMED_ONE_IN,
   TIMED_TURNS_MAX,
 } from "../../base/limits.ts";
-import type { Client } from "../../commands/client.ts";
-import type { CommandTable } from "../../commands/entries.ts";
+import type { Client } from "../../framework/client.ts";
+import type { CommandTable } from "../../framework/entries.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Effects } from "../../effects/mod.ts";
 import type {

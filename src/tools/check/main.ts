@@ -11,7 +11,7 @@ import { fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { Core, LsmCore } from "../../core/mod.ts";
-import { JsonDocuments } from "../../types/json/documents/mod.ts";
+import { JsonDocuments } from "../../json/mod.ts";
 import {
   AofChecker,
   checkStore,

@@ -1,6 +1,6 @@
 /** Diagnoses a cluster: what is wrong, and what to do about it. */
 
-import { rangesText } from "../../cluster/topology/slots.ts";
+import { rangesText } from "../../base/slot_ranges.ts";
 import { uncovered } from "./balance.ts";
 import type { Census } from "./discovery.ts";
 import { chooseMasters } from "./masters.ts";

@@ -4,7 +4,7 @@
  */
 
 import { isIP } from "node:net";
-import { rangesText, type SlotRange } from "../../cluster/topology/slots.ts";
+import { rangesText, type SlotRange } from "../../base/slot_ranges.ts";
 import { countOf, takeLast } from "../local_cluster/mod.ts";
 import { planTransfers, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";

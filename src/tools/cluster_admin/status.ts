@@ -1,6 +1,6 @@
 /** `aikv-cluster status`: a table of the nodes, followed by what is wrong and what to do. */
 
-import { rangesText } from "../../cluster/topology/slots.ts";
+import { rangesText } from "../../base/slot_ranges.ts";
 import { type ClientParts, statusText, tableOf } from "../local_cluster/mod.ts";
 import { type Census, takeCensus } from "./discovery.ts";
 import { diagnose, type Finding, releaseOf } from "./findings.ts";

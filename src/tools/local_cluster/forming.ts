@@ -5,7 +5,7 @@
  */
 
 import { busPortOf } from "../../base/address.ts";
-import { SLOT_COUNT } from "../../cluster/topology/slots.ts";
+import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { LocalNode } from "./folder.ts";
 import { type ClientParts, NodeClient } from "./node_client.ts";
 import { parseNodeLines } from "./node_lines.ts";

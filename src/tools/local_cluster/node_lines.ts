@@ -1,6 +1,6 @@
 /** Parses the reply of `CLUSTER NODES`. */
 
-import type { SlotRange } from "../../cluster/topology/slots.ts";
+import type { SlotRange } from "../../base/slot_ranges.ts";
 
 /** A node as another one knows it. */
 export interface NodeLine {

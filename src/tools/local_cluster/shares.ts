@@ -1,6 +1,6 @@
 /** Slots for masters that have none or few, from those that have most. */
 
-import { SLOT_COUNT, type SlotRange } from "../../cluster/topology/slots.ts";
+import { SLOT_COUNT, type SlotRange } from "../../base/slot_ranges.ts";
 import type { NodeLine } from "./node_lines.ts";
 
 /** Slots that one master is to get from another. */

@@ -1,6 +1,6 @@
 /** The commands on arrays. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { ardel, ardelrange } from "./commands/delete.ts";
 import {
   arget,

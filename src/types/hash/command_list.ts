@@ -1,6 +1,6 @@
 /** The commands on hashes. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import {
   hexpire,
   hexpireat,

@@ -1,6 +1,6 @@
 /** The figures of `DEBUG OBJECT` for hashes. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import { ENCODING_LISTPACK, ENCODING_LISTPACK_EX } from "../../core/mod.ts";
 import { lengthSavedBytes, stringSavedBytes } from "../_saved_bytes.ts";
 

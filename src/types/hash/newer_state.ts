@@ -1,6 +1,6 @@
 /** Sends a Redis replica the TTLs of a hash's fields. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import type { EffectArgument } from "../../effects/mod.ts";
 
 /** Redis and Valkey have the same command for these, but not the same payload. */

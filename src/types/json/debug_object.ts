@@ -1,6 +1,6 @@
 /** The figures of `DEBUG OBJECT` for JSON documents. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import { lengthSavedBytes } from "../_saved_bytes.ts";
 
 /** A module's value: the module's id, an opcode, the text and an end mark. */

@@ -16,7 +16,7 @@ import {
   type JsonValue,
   type JsonWork,
   toDouble,
-} from "./documents/mod.ts";
+} from "../../json/mod.ts";
 
 /** The type of the keys that these functions read. */
 export const JSON_TAG: number = TYPE_JSON;

@@ -1,6 +1,6 @@
 /** The commands on lists. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { blmpop, blpop, brpop } from "./commands/block.ts";
 import { linsert, lrem, lset } from "./commands/edit.ts";
 import { blmove, brpoplpush, lmove, rpoplpush } from "./commands/move.ts";

@@ -1,6 +1,6 @@
 /** The figures of `DEBUG OBJECT` for lists. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import { ENCODING_LISTPACK } from "../../core/mod.ts";
 
 /** C's `%.2f`, which rounds what lies in the middle (odd eighths) to even. */

@@ -1,6 +1,6 @@
 /** Reads lists, for code outside this folder. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import { TYPE_LIST } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 

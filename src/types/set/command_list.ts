@@ -1,6 +1,6 @@
 /** The commands on sets. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { saddex } from "./commands/addex.ts";
 import {
   sdiff,

@@ -1,6 +1,6 @@
 /** The figures of `DEBUG OBJECT` for sets. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import { ENCODING_INTSET } from "../../core/mod.ts";
 import { lengthSavedBytes, stringSavedBytes } from "../_saved_bytes.ts";
 

@@ -1,6 +1,6 @@
 /** The commands on streams. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { xadd, xtrim } from "./commands/add.ts";
 import { xautoclaim, xclaim } from "./commands/claim.ts";
 import { xackdel, xdelex } from "./commands/delete.ts";

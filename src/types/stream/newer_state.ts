@@ -1,8 +1,8 @@
 /** Sends a Redis 8.8 replica the parts of a stream that older versions lack. */
 
-import type { Call } from "../../commands/call.ts";
-import { restoreOf } from "../../commands/effects_by_slot.ts";
-import { tellNewerRedis } from "../../commands/translation.ts";
+import type { Call } from "../../framework/call.ts";
+import { restoreOf } from "../../framework/effects_by_slot.ts";
+import { tellNewerRedis } from "../../framework/translation.ts";
 import { FEATURE_STREAM_8_8, FORM_REDIS_8_8 } from "../../core/mod.ts";
 import type { EffectArgument } from "../../effects/mod.ts";
 

@@ -1,6 +1,6 @@
 /** The commands on strings, bitmaps and HyperLogLogs. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { bitfield, bitfieldRo } from "./bitmap/bitfield.ts";
 import { bitop } from "./bitmap/bitop.ts";
 import { bitcount, bitpos, getbit, setbit } from "./bitmap/bits.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Core } from "../../core/mod.ts";
-import { foldCase } from "../../search/text/words.ts";
+import { foldCase } from "../../base/words.ts";
 
 /** The score of a text that equals the prefix. */
 const EXACT_SCORE = 2 ** 31;

@@ -1,7 +1,7 @@
 /** Suggestion dictionaries: scored strings that complete a prefix. */
 
 import { TYPE_SUGGESTIONS } from "../../core/mod.ts";
-import { SEARCH_MODULE } from "../../search/catalog/module.ts";
+import { SEARCH_MODULE } from "./search_module.ts";
 import type { DataType } from "../data_type.ts";
 import {
   ftSugadd,

@@ -1,6 +1,6 @@
 /** Reading the arguments of time series commands, whose options may stand anywhere. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 
 /** The index of the first argument from `first` up to `end` that is a lower-case word, or -1. */
 export function findWord(

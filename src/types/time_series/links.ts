@@ -4,9 +4,9 @@
  * links without any work, and restoring it under the same name mends them.
  */
 
-import { allOrNone } from "../../commands/_all_or_none.ts";
-import { type Call } from "../../commands/call.ts";
-import { FLAG_BITS } from "../../commands/entries.ts";
+import { allOrNone } from "../../framework/all_or_none.ts";
+import { type Call } from "../../framework/call.ts";
+import { FLAG_BITS } from "../../framework/entries.ts";
 import { type Exports, TYPE_TIME_SERIES } from "../../core/mod.ts";
 import { TEXT_HEADER_BYTES, textLength } from "./settings.ts";
 

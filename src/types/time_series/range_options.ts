@@ -1,8 +1,8 @@
 /** The arguments of range queries. Unknown words are skipped, as in Redis. */
 
 import { INT64_MAX } from "../../base/int64.ts";
-import type { Call } from "../../commands/call.ts";
-import { wrongArityOf } from "../../commands/errors.ts";
+import type { Call } from "../../framework/call.ts";
+import { wrongArityOf } from "../../framework/errors.ts";
 import {
   TS_AGGREGATORS_MAX,
   TS_FILTER_TIMESTAMPS_MAX,

@@ -1,7 +1,7 @@
 /** Reading the samples of a series, and replying with them. */
 
-import { writeLongReply } from "../../commands/_long_reply.ts";
-import type { Call } from "../../commands/call.ts";
+import { writeLongReply } from "../../framework/long_reply.ts";
+import type { Call } from "../../framework/call.ts";
 import { type Exports, TS_EMPTY_VALUES_MAX } from "../../core/mod.ts";
 import { aggregatorNumber } from "./aggregators.ts";
 import { sourceOf } from "./links.ts";

@@ -1,6 +1,6 @@
 /** The settings and labels of a series in the core. */
 
-import type { Call } from "../../commands/call.ts";
+import type { Call } from "../../framework/call.ts";
 import {
   type Core,
   type Exports,

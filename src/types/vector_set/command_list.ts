@@ -1,6 +1,6 @@
 /** The commands on vector sets. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { vadd } from "./commands/add.ts";
 import { vgetattr, vsetattr } from "./commands/attributes.ts";
 import { vismember, vrandmember, vrange, vrem } from "./commands/elements.ts";

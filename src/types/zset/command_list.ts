@@ -1,6 +1,6 @@
 /** The commands on sorted sets and geospatial indexes. */
 
-import type { CommandSpec } from "../../commands/spec.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
 import { zadd, zincrby } from "./commands/add.ts";
 import {
   zdiff,

@@ -2,16 +2,16 @@
 
 import { strict as assert } from "node:assert";
 import { fromBytes, toBytes } from "../../../src/base/byte_string.ts";
-import { CommandTable } from "../../../src/commands/entries.ts";
+import { CommandTable } from "../../../src/framework/entries.ts";
 import type {
   KeyObserver,
   KeySelection,
   KeySubscription,
   ObserverState,
   Services,
-} from "../../../src/commands/services.ts";
-import type { CommandSpec } from "../../../src/commands/spec.ts";
-import { COMMAND_OWNERS, COMMANDS } from "../../../src/commands/table.ts";
+} from "../../../src/framework/services.ts";
+import type { CommandSpec } from "../../../src/framework/spec.ts";
+import { COMMAND_OWNERS, COMMANDS } from "../../../src/composition/command_table.ts";
 import { TYPE_HASH, TYPE_JSON } from "../../../src/core/mod.ts";
 import type { SimulatedServer, World } from "./mod.ts";
 

@@ -27,7 +27,7 @@ import type { SimulatedStore } from "./store.ts";
 import { startHeartbeatThread } from "./thread.ts";
 import { Actor, ProcessEnded, type VirtualTime } from "./time.ts";
 import { OPTION_TABLE } from "../../../src/types/derived.ts";
-import { commandTable } from "../../../src/commands/table.ts";
+import { commandTable } from "../../../src/composition/command_table.ts";
 
 const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */

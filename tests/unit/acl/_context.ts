@@ -6,8 +6,8 @@ import {
   type UserContext,
   Users,
 } from "../../../src/acl/mod.ts";
-import { FLAG_BITS } from "../../../src/commands/entries.ts";
-import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import { FLAG_BITS } from "../../../src/framework/entries.ts";
+import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
 
 const CATEGORY_BITS = Object.fromEntries(COMMAND_TABLE.categoryBits);
 

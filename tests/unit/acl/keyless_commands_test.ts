@@ -5,9 +5,9 @@
  */
 
 import assert from "node:assert/strict";
-import { ACL_BITS } from "../../../src/commands/entries.ts";
-import { hasKeys } from "../../../src/commands/key_positions.ts";
-import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import { ACL_BITS } from "../../../src/framework/entries.ts";
+import { hasKeys } from "../../../src/framework/key_positions.ts";
+import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
 import {
   simulate,
   type SimulatedServer,

@@ -1,8 +1,8 @@
 /** Users who may use some databases only, with the facts of Valkey 9.1. */
 
 import assert from "node:assert/strict";
-import type { ArgumentSpec } from "../../../src/commands/spec.ts";
-import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import type { ArgumentSpec } from "../../../src/framework/spec.ts";
+import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { checkFacts } from "./reply_facts.ts";
 import { type TestClient, TestServer } from "./server_harness.ts";

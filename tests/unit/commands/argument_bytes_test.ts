@@ -5,7 +5,7 @@ import { toBytes } from "../../../src/base/byte_string.ts";
 import {
   shortIntegerAt,
   wordAt,
-} from "../../../src/commands/argument_bytes.ts";
+} from "../../../src/framework/argument_bytes.ts";
 
 /** Reads a text that stands between other bytes. */
 function read<Value>(

@@ -1,8 +1,8 @@
 /** Which arguments are channels. */
 
 import assert from "node:assert/strict";
-import { getChannels } from "../../../src/commands/channel_positions.ts";
-import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import { getChannels } from "../../../src/framework/channel_positions.ts";
+import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
 
 function channelsOf(fullName: string, length: number): string {
   return getChannels(COMMAND_TABLE.find(fullName)!, length)

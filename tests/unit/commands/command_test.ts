@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { commandTable } from "../../../src/commands/table.ts";
+import { commandTable } from "../../../src/composition/command_table.ts";
 
 const table = commandTable();
 

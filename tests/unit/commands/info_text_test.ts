@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   humanBytes,
   safeName,
-} from "../../../src/commands/server/_info_text.ts";
+} from "../../../src/framework/info_text.ts";
 
 Deno.test("bytes are shown as Redis shows them", () => {
   const texts: [number, string][] = [

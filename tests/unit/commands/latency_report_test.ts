@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { latencyGraphText } from "../../../src/commands/server/latency_graph.ts";
+import { latencyGraphText } from "../../../src/admin/commands/latency_graph.ts";
 
 function graph(
   samples: readonly (readonly [time: number, milliseconds: number])[],

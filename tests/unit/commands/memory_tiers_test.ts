@@ -1,8 +1,8 @@
 /** The two tiers in INFO, MEMORY, DEBUG and the metrics. */
 
 import { strict as assert } from "node:assert";
-import { addOwnMetrics } from "../../../src/monitoring/prometheus/own_metrics.ts";
-import { MetricsText } from "../../../src/monitoring/prometheus/text.ts";
+import { addOwnMetrics } from "../../../src/admin/prometheus/own_metrics.ts";
+import { MetricsText } from "../../../src/monitoring/metrics_text.ts";
 import {
   simulate,
   type SimulatedServer,

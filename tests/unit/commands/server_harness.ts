@@ -16,7 +16,7 @@ import { DenoFiles } from "../../../src/platform/deno/files.ts";
 import { Server, type ServerParts } from "../../../src/server/server.ts";
 import { MemoryNetwork } from "./memory_network.ts";
 import { OPTION_TABLE } from "../../../src/types/derived.ts";
-import { commandTable } from "../../../src/commands/table.ts";
+import { commandTable } from "../../../src/composition/command_table.ts";
 
 /** What one outermost command, transaction or script propagated. */
 export interface Batch {

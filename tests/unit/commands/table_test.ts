@@ -5,12 +5,12 @@ import {
   CommandTable,
   FLAG_BITS,
   visibleFlags,
-} from "../../../src/commands/entries.ts";
+} from "../../../src/framework/entries.ts";
 import {
   getKeys,
   hasKeys,
   legacyKeyRange,
-} from "../../../src/commands/key_positions.ts";
+} from "../../../src/framework/key_positions.ts";
 import {
   type ArgumentSpec,
   COMMAND_FLAGS,
@@ -20,8 +20,8 @@ import {
   keyAt,
   type KeySpec,
   token,
-} from "../../../src/commands/spec.ts";
-import { COMMAND_TABLE, COMMANDS } from "../../../src/commands/table.ts";
+} from "../../../src/framework/spec.ts";
+import { COMMAND_TABLE, COMMANDS } from "../../../src/composition/command_table.ts";
 
 const VERSION = /^\d+\.\d+\.\d+$/;
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { COMMAND_OWNERS, COMMAND_TABLE } from "../../../src/commands/table.ts";
-import { GENERAL_GROUPS } from "../../../src/commands/spec.ts";
+import { COMMAND_OWNERS, COMMAND_TABLE } from "../../../src/composition/command_table.ts";
+import { GENERAL_GROUPS } from "../../../src/framework/spec.ts";
 
 const DOCUMENT = new URL(
   "../../../docs/reference/commands.md",

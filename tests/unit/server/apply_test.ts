@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { Feed, type Sink } from "../../../src/effects/mod.ts";
-import { Apply } from "../../../src/server/execution/apply.ts";
+import { Apply } from "../../../src/persistence/node/apply.ts";
 import { type TestClient, TestServer } from "../commands/server_harness.ts";
 
 /** A server whose effects another one follows, as soon as `pass` is called. */

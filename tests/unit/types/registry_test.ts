@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
-import { BITS_MAX, CommandTable } from "../../../src/commands/entries.ts";
-import type { CommandSpec } from "../../../src/commands/spec.ts";
-import { COMMAND_TABLE } from "../../../src/commands/table.ts";
+import { BITS_MAX, CommandTable } from "../../../src/framework/entries.ts";
+import type { CommandSpec } from "../../../src/framework/spec.ts";
+import { COMMAND_TABLE } from "../../../src/composition/command_table.ts";
 import { bundledModuleLine } from "../../../src/config/bundled_modules.ts";
 import { OptionTable } from "../../../src/config/mod.ts";
 import type { Core } from "../../../src/core/mod.ts";

@@ -5,12 +5,12 @@
  * slot already knows the interests.
  */
 
-import type { Call } from "../../../commands/call.ts";
-import type { Client } from "../../../commands/client.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { Client } from "../../../framework/client.ts";
 import type {
   EventsControl,
   WholeKeyspace,
-} from "../../../commands/services/cluster.ts";
+} from "../../../framework/services/cluster.ts";
 import type { Config } from "../../../config/mod.ts";
 import {
   Notifications,

@@ -1,11 +1,11 @@
 /** INFO keyspace for the whole cluster, from the masters of the other shards. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   keyspaceLines,
   type KeyspaceSources,
 } from "../../../commands/server/info_keyspace.ts";
-import type { WholeKeyspace } from "../../../commands/services/cluster.ts";
+import type { WholeKeyspace } from "../../../framework/services/cluster.ts";
 import {
   UnfinishedCommand,
   type UnfinishedParts,

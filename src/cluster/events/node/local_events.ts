@@ -6,7 +6,7 @@
 
 import { toBytes } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { EventClass, EventListener } from "../../../keyspace/mod.ts";
 import type { EventSource, PubSub } from "../../../pubsub/mod.ts";
 import type {
@@ -15,7 +15,7 @@ import type {
 } from "../../../server/changes/touched.ts";
 import type { Tracking } from "../../../server/changes/tracking.ts";
 import type { Links } from "../../bus/links.ts";
-import { SLOT_COUNT } from "../../topology/slots.ts";
+import { SLOT_COUNT } from "../../../base/slot_ranges.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { FEED_FLOWS } from "../frame_stream.ts";
 import {

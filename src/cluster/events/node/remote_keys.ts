@@ -5,9 +5,9 @@
  * behind that reply, and any other enters this node's tracking table.
  */
 
-import type { Client } from "../../../commands/client.ts";
+import type { Client } from "../../../framework/client.ts";
 import type { Tracking } from "../../../server/changes/tracking.ts";
-import { SLOT_COUNT } from "../../topology/slots.ts";
+import { SLOT_COUNT } from "../../../base/slot_ranges.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import type { Feed } from "../feed.ts";
 import { slotOfName } from "./local_events.ts";

@@ -8,9 +8,9 @@ import type { TransactionPlan } from "../plan.ts";
 import { Scatter, type ScatterOwner } from "../scatter.ts";
 import type { RemoteWatches } from "../watches.ts";
 import type { Running } from "../../transactions/node/client_transactions.ts";
-import type { Client, ForwardedCommands } from "../../../commands/client.ts";
+import type { Client, ForwardedCommands } from "../../../framework/client.ts";
 import type { Core } from "../../../core/mod.ts";
-import type { Blocked, Wait } from "../../../commands/wait.ts";
+import type { Blocked, Wait } from "../../../framework/wait.ts";
 
 /** More bytes of replies do not wait for others. */
 const GATHERED_BYTES_MAX = 16 * 1024;

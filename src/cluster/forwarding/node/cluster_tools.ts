@@ -4,7 +4,7 @@
  * adds up what each node reports.
  */
 
-import type { Client } from "../../../commands/client.ts";
+import type { Client } from "../../../framework/client.ts";
 
 /** Commands that the tool sends before CLUSTER NODES. */
 const OPENING: ReadonlySet<string> = new Set(["auth", "info"]);

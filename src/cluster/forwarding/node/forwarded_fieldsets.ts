@@ -5,8 +5,8 @@
  */
 
 import { FIELDSETS_BYTES_MAX } from "../../../base/limits.ts";
-import type { Client } from "../../../commands/client.ts";
-import type { CommandEntry } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { FIELDSET_ARGUMENT } from "../../../types/hash/fieldsets.ts";
 

@@ -24,8 +24,8 @@ import {
 import type { Persona } from "../session.ts";
 import { Sessions } from "../sessions.ts";
 import type { Links } from "../../bus/links.ts";
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { SCRIPT_LOCKED } from "../../../server/execution/refusal.ts";
 import { ELSEWHERE } from "../../../server/execution/refusals.ts";
@@ -51,7 +51,7 @@ import {
   queueRefusal,
   runTransaction,
 } from "./transactions.ts";
-import type { Obstacle } from "../../../commands/wait.ts";
+import type { Obstacle } from "../../../framework/wait.ts";
 
 const { blocking: BLOCKING, readonly: READONLY, movablekeys: MOVABLE } =
   FLAG_BITS;

@@ -3,18 +3,18 @@
 import { pooledBytes } from "../../../base/byte_pool.ts";
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
-import { elementsOf } from "../reply_scanner.ts";
+import { elementsOf } from "../../../base/reply_scanner.ts";
 import {
   ARRAY,
   BULK,
   writeHeader,
   writeLineEnd,
 } from "../../bus/frame_writer.ts";
-import type { CommandEntry } from "../../../commands/entries.ts";
-import { FrameArguments } from "../../../commands/frame_arguments.ts";
-import { getKeys } from "../../../commands/key_positions.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
+import { FrameArguments } from "../../../framework/frame_arguments.ts";
+import { getKeys } from "../../../framework/key_positions.ts";
 import type { Core } from "../../../core/mod.ts";
-import type { Traits } from "../../../commands/traits.ts";
+import type { Traits } from "../../../framework/traits.ts";
 
 /** See the top of the file. Valid as long as the frame is. */
 export class FrameRequest implements Request {

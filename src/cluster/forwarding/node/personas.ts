@@ -11,7 +11,7 @@ import {
   userWithRights,
 } from "../../../acl/mod.ts";
 import type { Persona } from "../session.ts";
-import type { Client } from "../../../commands/client.ts";
+import type { Client } from "../../../framework/client.ts";
 
 const NO_TOUCH = "T";
 

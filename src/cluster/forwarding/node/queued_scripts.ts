@@ -4,8 +4,8 @@
  * recover from NOSCRIPT. So the client's node learns each script, and passes it on.
  */
 
-import type { Client } from "../../../commands/client.ts";
-import type { CommandEntry, CommandTable } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import type { CommandEntry, CommandTable } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { frameOf } from "../../bus/frame_writer.ts";
 import { frameArguments, frameBytes } from "./frame_request.ts";

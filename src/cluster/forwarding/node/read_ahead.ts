@@ -10,12 +10,12 @@ import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
 } from "../../../base/limits.ts";
-import type { Client } from "../../../commands/client.ts";
+import type { Client } from "../../../framework/client.ts";
 import {
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
-} from "../../../commands/entries.ts";
+} from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { isArityWrong } from "../../../server/execution/malformed.ts";
 import type { ClusterMap } from "../cluster_map.ts";

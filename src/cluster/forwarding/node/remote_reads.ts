@@ -3,8 +3,8 @@
  * owners (decision 0077), or invalidated right behind the reply.
  */
 
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { FrameRequest } from "./frame_request.ts";
 

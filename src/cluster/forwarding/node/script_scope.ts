@@ -4,7 +4,7 @@
  */
 
 import type { ClusterView } from "../../topology/view.ts";
-import type { CommandEntry } from "../../../commands/entries.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { sortPatternsOf } from "../../transactions/statements/gather.ts";
 import { FrameRequest, frameTexts } from "./frame_request.ts";

@@ -3,9 +3,9 @@
 import type { Clock } from "../../../base/interfaces.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
-import { execAbort, OUT_OF_MEMORY } from "../../../commands/errors.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
 import { NO_TOUCH, type Statement } from "../../transactions/messages.ts";
 import type {
@@ -25,7 +25,7 @@ import type { ClientCommands } from "./client_commands.ts";
 import { frameTexts } from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { TransactionParts } from "./transactions.ts";
-import { allDatabases } from "../../../commands/database_positions.ts";
+import { allDatabases } from "../../../framework/database_positions.ts";
 
 /** Parts of the server that spanning commands use. */
 export interface SpanningParts extends TransactionParts {

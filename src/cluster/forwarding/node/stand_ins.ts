@@ -8,7 +8,7 @@ import type { UserContext } from "../../../acl/mod.ts";
 import { COMMAND_FLOWS, type Persona, type WaitRest } from "../session.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
-import type { Client } from "../../../commands/client.ts";
+import type { Client } from "../../../framework/client.ts";
 import type { Clock, Stream } from "../../../base/interfaces.ts";
 import type { Core } from "../../../core/mod.ts";
 import { FlowStream } from "./flow_stream.ts";

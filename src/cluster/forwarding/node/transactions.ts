@@ -6,8 +6,8 @@
 import { concatenated, toBytes } from "../../../base/byte_string.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { TransactionPlan } from "../plan.ts";
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { ELSEWHERE } from "../../../server/execution/refusals.ts";
 import type { ClientCommands } from "./client_commands.ts";

@@ -16,7 +16,7 @@ import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { Attempt } from "../messages.ts";
 import type { Core } from "../../../core/mod.ts";
 import { QueryBuffer } from "../../../server/clients/query_buffer.ts";
-import { Apply, type ApplyParts } from "../../../server/execution/apply.ts";
+import { Apply, type ApplyParts } from "../../../persistence/node/apply.ts";
 import { MARK_NOTE } from "./copy_stream.ts";
 
 /** Parts of the server that executing such a stream uses. */

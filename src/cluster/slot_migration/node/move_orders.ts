@@ -7,7 +7,7 @@
 
 import type { Logs } from "../../../monitoring/log/log.ts";
 import { inTime } from "../../metadata_store/confirmation.ts";
-import { parseRanges, rangesText } from "../../topology/slots.ts";
+import { parseRanges, rangesText } from "../../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import {
   type MoveTasks,

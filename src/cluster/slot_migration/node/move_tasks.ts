@@ -5,8 +5,8 @@ import {
   parseRanges,
   rangesText,
   type SlotRange,
-} from "../../topology/slots.ts";
-import type { MoveState, MoveTask } from "../../../commands/services.ts";
+} from "../../../base/slot_ranges.ts";
+import type { MoveState, MoveTask } from "../../../framework/services.ts";
 import type { MoveAction } from "../events.ts";
 
 /** Steps that people are told of. */

@@ -12,10 +12,10 @@ import {
   inTime,
   UNCONFIRMED_CHANGE,
 } from "../../metadata_store/confirmation.ts";
-import type { SlotRange } from "../../topology/slots.ts";
+import type { SlotRange } from "../../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
-import type { Call } from "../../../commands/call.ts";
-import type { MoveControl, MoveTask } from "../../../commands/services.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { MoveControl, MoveTask } from "../../../framework/services.ts";
 import {
   UnfinishedCommand,
   type UnfinishedParts,

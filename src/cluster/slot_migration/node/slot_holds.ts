@@ -4,10 +4,10 @@
  * handed over.
  */
 
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { SLOT_COUNT } from "../../../core/mod.ts";
-import { WaitQueue } from "../../../commands/wait.ts";
+import { WaitQueue } from "../../../framework/wait.ts";
 
 const WRITES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 

@@ -2,12 +2,12 @@
 
 import type { Random } from "../../../base/interfaces.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
-import { execAbort, OUT_OF_MEMORY } from "../../../commands/errors.ts";
-import { getKeys } from "../../../commands/key_positions.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
+import { getKeys } from "../../../framework/key_positions.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { DetachedExecutor } from "../../../server/scripts/detached_executor.ts";
+import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { MAY_BLOCK, type Statement } from "../messages.ts";

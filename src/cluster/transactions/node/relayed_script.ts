@@ -6,8 +6,8 @@
 
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Clock } from "../../../base/interfaces.ts";
-import { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import {
@@ -29,9 +29,9 @@ import type {
 import type {
   DetachedExecutor,
   DetachedParts,
-} from "../../../server/scripts/detached_executor.ts";
-import { replyScriptError } from "../../../server/scripts/script_reply.ts";
-import type { FoundScript } from "../../../server/scripts/script_run.ts";
+} from "../../../scripting/node/detached_executor.ts";
+import { replyScriptError } from "../../../scripting/node/script_reply.ts";
+import type { FoundScript } from "../../../scripting/node/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
 import { withFieldset } from "./statement_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";

@@ -1,7 +1,7 @@
 /** A participant's end of a channel, with the blocked clients that have come through it. */
 
-import type { Client } from "../../../commands/client.ts";
-import type { BlockOptions } from "../../../commands/services.ts";
+import type { Client } from "../../../framework/client.ts";
+import type { BlockOptions } from "../../../framework/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
 import type { CommitWaits } from "../../../server/clients/connection_parts.ts";
 import type { Port } from "../channels.ts";

@@ -8,12 +8,12 @@
 
 import type { Clock } from "../../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
-import type { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
+import type { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { SlotKeys } from "../../../keyspace/mod.ts";
 import { LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
-import { type Postponed, WaitQueue } from "../../../commands/wait.ts";
+import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 

@@ -1,6 +1,6 @@
 /** HIMPORT in cross-shard transactions: each HIMPORT SET carries its fieldset to the shard. */
 
-import type { Client } from "../../../commands/client.ts";
+import type { Client } from "../../../framework/client.ts";
 import { FIELDSET_ARGUMENT, Fieldsets } from "../../../types/hash/fieldsets.ts";
 import type { Statement } from "../messages.ts";
 

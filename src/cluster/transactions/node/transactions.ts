@@ -7,7 +7,7 @@ import { sleep } from "../../../base/sleep.ts";
 import type { Random } from "../../../base/interfaces.ts";
 import { randomId } from "../../../base/random_id.ts";
 import type { Keyspace } from "../../../keyspace/mod.ts";
-import { DetachedExecutor } from "../../../server/scripts/detached_executor.ts";
+import { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import type { Links } from "../../bus/links.ts";
 import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { ClusterView } from "../../topology/view.ts";

@@ -6,25 +6,25 @@
 
 import { lowerCase } from "../../../base/byte_string.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
-import type { Call } from "../../../commands/call.ts";
-import { Client } from "../../../commands/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../commands/entries.ts";
-import { OUT_OF_MEMORY } from "../../../commands/errors.ts";
-import type { BlockOptions } from "../../../commands/services.ts";
+import type { Call } from "../../../framework/call.ts";
+import { Client } from "../../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
+import type { BlockOptions } from "../../../framework/services.ts";
 import { FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { almighty } from "../../../server/execution/apply.ts";
+import { almighty } from "../../../persistence/node/apply.ts";
 import type { HeapRoom } from "../../../server/execution/heap_room.ts";
 import type { MemoryCheck } from "../../../server/execution/memory_check.ts";
 import type { Refusals } from "../../../server/execution/refusals.ts";
 import type {
   DetachedExecutor,
   DetachedParts,
-} from "../../../server/scripts/detached_executor.ts";
+} from "../../../scripting/node/detached_executor.ts";
 import {
   ScriptUndo,
   type ScriptUndoParts,
-} from "../../../server/scripts/script_undo.ts";
+} from "../../../scripting/node/script_undo.ts";
 import { Refusal, Retry, TOO_LARGE } from "../errors.ts";
 import {
   ALLOWS_OOM,

@@ -11,7 +11,7 @@ import {
   type Statement,
 } from "../messages.ts";
 import type { Piece, Transaction } from "../transaction.ts";
-import type { Traits } from "../../../commands/traits.ts";
+import type { Traits } from "../../../framework/traits.ts";
 
 /** An argument that is a key, with the flags of its key spec. */
 export interface KeyReference {

@@ -16,7 +16,7 @@ import {
 import { moveInLists, moveInSets, moveInSortedSets } from "./moves.ts";
 import { popFirst, readStreams } from "./pops.ts";
 import { type Split, splitPlainly, writeAllOrNone } from "./split.ts";
-import type { SpanningStrategy } from "../../../commands/traits.ts";
+import type { SpanningStrategy } from "../../../framework/traits.ts";
 
 /** Runs a statement whose keys are in several shards, in rounds of its own. */
 type Strategy = (

@@ -10,7 +10,7 @@ import { DISCARD, QUIET, type Result, type Statement } from "../messages.ts";
 import type { Piece } from "../transaction.ts";
 import { type Context, derived, type Key, type Outcome } from "./context.ts";
 import { bulkOf, errorReply, isError, lineOf, stringsOf } from "./resp.ts";
-import type { Traits } from "../../../commands/traits.ts";
+import type { Traits } from "../../../framework/traits.ts";
 
 const EVALUATED = DISCARD | QUIET;
 

@@ -1,7 +1,7 @@
 /** The common parts of the commands that change the catalog. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { CommandSpec, Handler } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { CommandSpec, Handler } from "../../../framework/spec.ts";
 import { STRING_BYTES } from "../../catalog/catalog.ts";
 import { type Change, tooLarge } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";

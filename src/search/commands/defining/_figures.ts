@@ -1,8 +1,8 @@
 /** The statistics of an index, which the shards of a cluster add up. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { ObserverFailure } from "../../../commands/services.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { ObserverFailure } from "../../../framework/services.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { Failures } from "../../catalog/index_state.ts";
 import type { IndexStatistics } from "../../engine/mod.ts";
 

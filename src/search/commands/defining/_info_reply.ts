@@ -1,7 +1,7 @@
 /** The reply of `FT.INFO`. Clients read it by position, so the order is that of RediSearch 2.10. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { Reply } from "../../../core/mod.ts";
 import { INDEX_CURSORS_MAX } from "../../aggregate/cursors.ts";
 import type { Failures } from "../../catalog/index_state.ts";

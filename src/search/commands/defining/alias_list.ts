@@ -1,7 +1,7 @@
 /** Listing the aliases of an index. */
 
-import type { Call } from "../../../commands/call.ts";
-import { type CommandSpec, string } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import { type CommandSpec, string } from "../../../framework/spec.ts";
 import { UNKNOWN_INDEX } from "../../catalog/changes.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";

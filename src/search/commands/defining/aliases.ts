@@ -1,6 +1,6 @@
 /** Other names for indexes. */
 
-import { type CommandSpec, string } from "../../../commands/spec.ts";
+import { type CommandSpec, string } from "../../../framework/spec.ts";
 import { addAlias, deleteAlias, updateAlias } from "../../catalog/changes.ts";
 import { ADDING, applying, REMOVING } from "./_changes.ts";
 

@@ -1,8 +1,8 @@
 /** `FT.CONFIG`: the `search-*` options under the names that RediSearch has for them. */
 
 import { upperCase } from "../../../base/byte_string.ts";
-import type { Call } from "../../../commands/call.ts";
-import { type CommandSpec, string } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import { type CommandSpec, string } from "../../../framework/spec.ts";
 import {
   option as kinds,
   SEARCH_OPTION_NAMES,

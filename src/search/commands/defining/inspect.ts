@@ -1,8 +1,8 @@
 /** Listing indexes, and what they hold. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
-import { type CommandSpec, string } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
+import { type CommandSpec, string } from "../../../framework/spec.ts";
 import { catalogCommands } from "../../catalog/catalog.ts";
 import {
   UNKNOWN_INDEX,

@@ -1,6 +1,6 @@
 /** The commands that define and inspect indexes. */
 
-import type { CommandSpec } from "../../../commands/spec.ts";
+import type { CommandSpec } from "../../../framework/spec.ts";
 import { ftAliaslist } from "./alias_list.ts";
 import { ftAliasadd, ftAliasdel, ftAliasupdate } from "./aliases.ts";
 import { ftConfig } from "./config.ts";

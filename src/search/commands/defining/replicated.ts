@@ -1,6 +1,6 @@
 /** The commands in which RediSearch replicates definitions. They do nothing if that has been done. */
 
-import type { CommandSpec } from "../../../commands/spec.ts";
+import type { CommandSpec } from "../../../framework/spec.ts";
 import { type Catalog, findIndex } from "../../catalog/catalog.ts";
 import {
   addAlias,

@@ -1,6 +1,6 @@
 /** Synonym groups, and the dictionaries of the spell check. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   type Handler,
@@ -8,7 +8,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import type { Catalog } from "../../catalog/catalog.ts";
 import {
   addWords,

@@ -1,7 +1,7 @@
 /** One query on one node: its matches, its access to documents, and its memory. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import {
   Budget,
   QUERY_BYTES_MAX,

@@ -1,6 +1,6 @@
 /** The arguments, plan and reply of `FT.HYBRID`. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   arrangeClauseOf,
   type Clause,

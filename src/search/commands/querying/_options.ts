@@ -1,8 +1,8 @@
 /** The options that the querying commands share. */
 
 import { lowerCase, upperCase } from "../../../base/byte_string.ts";
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { SearchOptions } from "../../catalog/options.ts";
 import { type Scorer, SCORERS } from "../../engine/mod.ts";
 import { excerpt } from "../../expression/value.ts";

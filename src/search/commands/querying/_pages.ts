@@ -1,7 +1,7 @@
 /** Replies with a query's rows: all at once, or page by page as a cursor. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import type { Cursor } from "../../aggregate/cursors.ts";
 import { readInto } from "../../aggregate/pipeline.ts";
 import type { Row, Rows } from "../../aggregate/rows.ts";

@@ -1,6 +1,6 @@
 /** The parts that the replies of queries share. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { Reply } from "../../../core/mod.ts";
 import type { Row } from "../../aggregate/rows.ts";
 import { textOf, type Value } from "../../expression/value.ts";

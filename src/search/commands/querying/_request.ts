@@ -1,7 +1,7 @@
 /** A parsed query, in the form that `_run.ts` executes on one node or on a cluster. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import { divide } from "../../aggregate/distribution.ts";
 import { pipe } from "../../aggregate/pipeline.ts";
 import type { Row, Rows } from "../../aggregate/rows.ts";

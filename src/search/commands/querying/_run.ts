@@ -3,7 +3,7 @@
  * arguments again, and replies with lines of JSON: a `Summary`, and then its rows.
  */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { decodeRow, encodeRow } from "../../aggregate/distribution.ts";
 import type { Budget } from "../../aggregate/memory.ts";
 import { paced, type Row, type Rows } from "../../aggregate/rows.ts";

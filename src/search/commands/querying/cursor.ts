@@ -1,12 +1,12 @@
 /** `FT.CURSOR`: further pages of an aggregation. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import type { Cursor } from "../../aggregate/cursors.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";

@@ -1,6 +1,6 @@
 /** The commands that query an index. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -11,7 +11,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import { cursor } from "./cursor.ts";

@@ -6,7 +6,7 @@ import type { QueryNode, TermNode } from "../../model/query.ts";
 import type { Work } from "../../model/work.ts";
 import { checkPatternLength } from "../../query/operands.ts";
 import { isWithinDistance } from "../../text/patterns.ts";
-import { foldCase } from "../../text/words.ts";
+import { foldCase } from "../../../base/words.ts";
 import { childrenOf } from "../querying/_query_nodes.ts";
 
 const WORDS_MAX = 256;

@@ -1,12 +1,12 @@
 /** `FT.EXPLAIN` and `FT.EXPLAINCLI`: a query as it has been understood. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";

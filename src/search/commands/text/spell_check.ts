@@ -1,7 +1,7 @@
 /** `FT.SPELLCHECK`, and the internal command by which it asks the shards of a cluster. */
 
-import type { Call } from "../../../commands/call.ts";
-import type { SearchIndex } from "../../../commands/services/search.ts";
+import type { Call } from "../../../framework/call.ts";
+import type { SearchIndex } from "../../../framework/services/search.ts";
 import {
   block,
   type CommandSpec,
@@ -11,7 +11,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";

@@ -11,7 +11,7 @@ import type {
   KeySelection,
   KeySubscription,
   ObserverControl,
-} from "../../../commands/services.ts";
+} from "../../../framework/services.ts";
 import { OBSERVED_HEAD_BYTES, OBSERVED_UNDONE } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { KeyStore, ObserverStates } from "../../../persistence/mod.ts";

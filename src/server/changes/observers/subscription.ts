@@ -10,7 +10,7 @@ import type {
   KeyObserver,
   KeySelection,
   ObserverFailure,
-} from "../../../commands/services.ts";
+} from "../../../framework/services.ts";
 import { type Core, RESET_NONE, RESET_RESCAN } from "../../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../../keyspace/mod.ts";
 import type { Logs } from "../../../monitoring/log/log.ts";

@@ -11,7 +11,7 @@
  */
 
 import { SLOTS } from "../../../base/key_slot.ts";
-import { parseRanges } from "../../../cluster/topology/slots.ts";
+import { parseRanges } from "../../../base/slot_ranges.ts";
 import { count } from "../../follow/mod.ts";
 import type { Slots, SnapshotName } from "./objects.ts";
 import type { Track } from "./timeline.ts";

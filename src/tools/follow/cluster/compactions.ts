@@ -4,7 +4,7 @@ import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import type { Part } from "../../../cluster/bus/frame_writer.ts";
-import { elementsOf } from "../../../cluster/forwarding/reply_scanner.ts";
+import { elementsOf } from "../../../base/reply_scanner.ts";
 import { count } from "../_words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { type Found, risk } from "../finding.ts";

@@ -1,8 +1,8 @@
 /** Parts that commands of arrays have in common. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import { TYPE_ARRAY } from "../../../core/mod.ts";
 
 export const INVALID_INDEX = "ERR invalid array index";

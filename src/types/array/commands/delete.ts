@@ -1,7 +1,7 @@
 /** Deleting values of arrays. An array of which none is left is deleted, too. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -9,7 +9,7 @@ import {
   key,
   keyAt,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { deleteValues, needIndexes } from "./_array.ts";
 
 /** `ARDEL` */

@@ -1,8 +1,8 @@
 /** Reading arrays by index. */
 
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -11,7 +11,7 @@ import {
   MULTIPLE,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { needIndexes, needIndexesAt } from "./_array.ts";
 import { TYPE_ARRAY } from "../../../core/mod.ts";
 

@@ -13,8 +13,8 @@ import {
   GREP_VALUES,
   TYPE_ARRAY,
 } from "../../../core/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -25,7 +25,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { replyMark } from "../../string/commands/_values.ts";
 import { INVALID_INDEX } from "./_array.ts";
 import { compilePosix, invalid, RegexError } from "./_regex.ts";

@@ -1,6 +1,6 @@
 /** Putting values into arrays one behind the other: at a cursor that each array has. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
@@ -8,7 +8,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { changeArray, INVALID_INDEX } from "./_array.ts";
 import { TYPE_ARRAY } from "../../../core/mod.ts";
 

@@ -17,9 +17,9 @@ import {
   isLessLongDouble,
   type LongDouble,
 } from "../../../base/long_double.ts";
-import { longDoubleAt } from "../../../commands/_long_double.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { longDoubleAt } from "../../../framework/long_double.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -29,7 +29,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { needIndexesAt } from "./_array.ts";
 
 /** `AROP` */

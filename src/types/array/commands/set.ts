@@ -1,7 +1,7 @@
 /** Putting values into arrays by index. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -10,7 +10,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { changeArray, needIndexes, needIndexesAt } from "./_array.ts";
 import { TYPE_ARRAY } from "../../../core/mod.ts";
 

@@ -1,6 +1,6 @@
 /** Finding and creating filters, and the memory that they may take. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   BLOOM_BAD_HEADER,
   BLOOM_DONE,

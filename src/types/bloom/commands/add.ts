@@ -1,8 +1,8 @@
 /** `BF.ADD`, `BF.MADD` and `BF.INSERT`: adding items, to a new filter if there is none. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -13,7 +13,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   BLOOM_DONE,
   BLOOM_FULL,

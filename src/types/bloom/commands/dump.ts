@@ -1,13 +1,13 @@
 /** `BF.SCANDUMP` and `BF.LOADCHUNK`: copying a filter as a header and chunks of its bits. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   BLOOM_BAD_OFFSET,
   BLOOM_CHUNK_TOO_LONG,

@@ -1,7 +1,7 @@
 /** Looking up items in a filter, and describing the filter. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -11,7 +11,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_BLOOM } from "../../../core/mod.ts";
 import { lookupIfOf } from "../../_bf_module.ts";
 import { decodeHeader, headerBytesOf } from "../header.ts";

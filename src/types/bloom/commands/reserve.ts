@@ -1,7 +1,7 @@
 /** `BF.RESERVE`: creating an empty filter. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -10,7 +10,7 @@ import {
   keyAt,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { BLOOM_DONE, TYPE_BLOOM } from "../../../core/mod.ts";
 import { indexOfWord, ITEM_EXISTS } from "../../_bf_module.ts";
 import { CAPACITY_MAX, EXPANSION_MAX, isErrorRate } from "../options.ts";

@@ -1,6 +1,6 @@
 /** Finding sketches. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { TYPE_COUNT_MIN } from "../../../core/mod.ts";
 import { needFound } from "../../_bf_module.ts";
 

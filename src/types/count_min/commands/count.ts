@@ -1,8 +1,8 @@
 /** `CMS.INCRBY`, `CMS.QUERY` and `CMS.INFO`: counting items, and reading the counts. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -11,7 +11,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { COUNT_MIN_NO_MEMORY } from "../../../core/mod.ts";
 import { CMS, needSketch, needSketchToWrite } from "./_sketches.ts";
 

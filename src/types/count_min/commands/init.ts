@@ -1,13 +1,13 @@
 /** `CMS.INITBYDIM` and `CMS.INITBYPROB`: creating an empty sketch. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
   integer,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   COUNT_MIN_COUNTER_BYTES,
   COUNT_MIN_COUNTERS_MAX,

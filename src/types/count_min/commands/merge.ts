@@ -1,13 +1,13 @@
 /** `CMS.MERGE`: replacing a sketch with a weighted sum of sketches. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   COUNT_MIN_DONE,
   COUNT_MIN_OVERFLOW,

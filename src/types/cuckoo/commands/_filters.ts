@@ -1,6 +1,6 @@
 /** Finding and creating filters. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   CUCKOO_DONE,
   CUCKOO_NO_MEMORY,

@@ -1,14 +1,14 @@
 /** `CF.DEL` and `CF.COMPACT`: deleting an item, and freeing the sub-filters that are no longer needed. */
 
 import { strict as assert } from "node:assert";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   CUCKOO_DONE,
   CUCKOO_UNCHANGED,

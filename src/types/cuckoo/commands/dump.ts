@@ -1,13 +1,13 @@
 /** `CF.SCANDUMP` and `CF.LOADCHUNK`: copying a filter as a header and chunks of its slots. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   CUCKOO_DONE,
   CUCKOO_HEADER_BYTES,

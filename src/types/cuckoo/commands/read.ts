@@ -1,13 +1,13 @@
 /** Looking up items in a filter, and describing the filter. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_CUCKOO } from "../../../core/mod.ts";
 import { lookupIfOf } from "../../_bf_module.ts";
 import { headerOf } from "../header.ts";

@@ -1,13 +1,13 @@
 /** `CF.RESERVE`: creating an empty filter. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   CUCKOO_BUCKET_SIZE_MAX,
   CUCKOO_EXPANSION_MAX,

@@ -3,8 +3,8 @@
  * has it, and SEXPIRE with MEMBERS.
  */
 
-import { roundedInteger } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
+import { roundedInteger } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { FieldList } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
 

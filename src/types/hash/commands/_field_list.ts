@@ -1,14 +1,14 @@
 /** `FIELDS numfields field [field ...]`, as the commands on expiries of fields have it. */
 
-import { roundedInteger } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
+import { roundedInteger } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type ArgumentSpec,
   block,
   integer,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { kindOf } from "./_kinds.ts";
 
 /** How `COMMAND DOCS` describes it. */

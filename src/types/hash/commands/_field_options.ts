@@ -3,9 +3,9 @@
  * the fields.
  */
 
-import { roundedInteger } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { roundedInteger } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type ArgumentSpec,
   integer,
@@ -13,7 +13,7 @@ import {
   OPTIONAL,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import type { FieldList } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
 import { readFieldTime } from "./_field_time.ts";

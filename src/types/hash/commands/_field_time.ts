@@ -1,8 +1,8 @@
 /** Times at which fields expire, as arguments give them. */
 
-import { needRounded } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 
 /** No field expires later than this (Redis: HFE_MAX_ABS_TIME_MSEC). */
 const TIME_MS_MAX = 2 ** 46 - 1;

@@ -4,8 +4,8 @@ import { FIELD_ABSENT, FIELD_EXPIRED, FIELD_FOUND } from "../../../core/mod.ts";
 import {
   allOrNone,
   allOrNoneIfScarce,
-} from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
+} from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
 import { type FieldList, indexesOf } from "./_field_list.ts";
 import { kindOf } from "./_kinds.ts";
 

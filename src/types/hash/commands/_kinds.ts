@@ -1,13 +1,13 @@
 /** Fields of hashes and members of sets: they expire alike, and commands on that differ in words. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type ArgumentSpec,
   block,
   integer,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { MEMBERS } from "../../set/members_kind.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
 

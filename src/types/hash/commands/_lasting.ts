@@ -1,6 +1,6 @@
 /** Sets of which no member has ever had an expiry: they have no place for one. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { type FieldList, indexesOf } from "./_field_list.ts";
 import { isSet } from "../../set/tag.ts";
 

@@ -1,7 +1,7 @@
 /** Effects of storing fields and members with options. */
 
 import type { EffectArgument } from "../../../effects/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { FieldOptions } from "./_field_options.ts";
 import { kindOf } from "./_kinds.ts";
 

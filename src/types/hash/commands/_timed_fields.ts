@@ -5,7 +5,7 @@ import {
   EXPIRE_DONE,
   EXPIRE_OUT_OF_MEMORY,
 } from "../../../core/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { deleteIfEmpty, notifyFields } from "./_fields.ts";
 import { kindOf } from "./_kinds.ts";
 

@@ -11,8 +11,8 @@ import {
   TYPE_HASH,
 } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { allOrNoneIfScarce } from "../../../commands/_all_or_none.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { allOrNoneIfScarce } from "../../../framework/all_or_none.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
@@ -22,7 +22,7 @@ import {
   OPTIONAL,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   type ConditionedFields,
   readConditionedFields,

@@ -1,14 +1,14 @@
 /** Reading fields of hashes. */
 
 import { REPLY_FIELDS, REPLY_VALUES, TYPE_HASH } from "../../../core/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { FIELD_EXPIRED, FIELD_FOUND, findField } from "./_fields.ts";
 
 /** `HGET` */

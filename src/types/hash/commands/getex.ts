@@ -5,8 +5,8 @@ import {
   EXPIRE_OUT_OF_MEMORY,
   TYPE_HASH,
 } from "../../../core/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { type CommandSpec, key, keyAt } from "../../../commands/spec.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
 import {
   type FieldList,
   FIELDS_ARGUMENT,

@@ -1,16 +1,16 @@
 /** HIMPORT: creating many hashes whose field names are sent once. */
 
 import { FIELDSETS_BYTES_MAX } from "../../../base/limits.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { replyHelp } from "../../../commands/help.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { replyHelp } from "../../../framework/help.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
 import {

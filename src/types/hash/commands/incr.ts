@@ -5,9 +5,9 @@ import {
   HASH_ADD_OVERFLOW,
   TYPE_HASH,
 } from "../../../core/mod.ts";
-import { longDoubleAt, needSum } from "../../../commands/_long_double.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { longDoubleAt, needSum } from "../../../framework/long_double.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -15,7 +15,7 @@ import {
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { ONE_FIELD } from "./_field_list.ts";
 import { FIELD_FOUND, findField, HASH_GONE, notifyHash } from "./_fields.ts";
 

@@ -1,9 +1,9 @@
 /** Drawing fields of hashes at random. */
 
 import { INT64_MAX } from "../../../base/int64.ts";
-import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   keyAt,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
 
 /** `HRANDFIELD` */

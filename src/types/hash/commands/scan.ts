@@ -6,8 +6,8 @@ import {
   readScanCursor,
   readScanOptions,
   SCAN_NOVALUES,
-} from "../../../commands/_scan_options.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+} from "../../../framework/scan_options.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
@@ -16,7 +16,7 @@ import {
   OPTIONAL,
   pattern,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_HASH } from "../../../core/mod.ts";
 
 /** `HSCAN` */

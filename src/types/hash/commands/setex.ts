@@ -1,6 +1,6 @@
 /** Storing fields of hashes on conditions, with the time they expire. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { indexesOf } from "./_field_list.ts";
 import {
   expiryArgument,

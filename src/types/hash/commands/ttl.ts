@@ -1,7 +1,7 @@
 /** Reading the time a field of a hash expires. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { type CommandSpec, key, keyAt } from "../../../commands/spec.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
 import {
   FIELDS_ARGUMENT,
   noElement,

@@ -13,8 +13,8 @@ import {
   type NewDocument,
   PATH_LENGTH_MAX,
   valueBytes,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
 import { JsonError, NO_KEY, WRONG_KEY_TYPE } from "./_errors.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
 

@@ -1,20 +1,20 @@
 /** Errors of RedisJSON, in its words. */
 
-import { wholeValueBytesMax } from "../../../commands/_whole_values.ts";
+import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
 import {
   JsonLimitError,
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
   JsonUnstorable,
-} from "../documents/mod.ts";
+} from "../../../json/mod.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { ambiguityOf } from "../../../commands/ambiguity.ts";
-import type { Call } from "../../../commands/call.ts";
-import { FLAG_BITS } from "../../../commands/entries.ts";
-import * as errors from "../../../commands/errors.ts";
-import type { Handler } from "../../../commands/spec.ts";
+import { ambiguityOf } from "../../../framework/ambiguity.ts";
+import type { Call } from "../../../framework/call.ts";
+import { FLAG_BITS } from "../../../framework/entries.ts";
+import * as errors from "../../../framework/errors.ts";
+import type { Handler } from "../../../framework/spec.ts";
 
 /** Thrown by a handler before it has changed anything; the message is the reply. */
 export class JsonError extends Error {}

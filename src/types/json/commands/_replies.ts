@@ -12,10 +12,10 @@ import {
   toDouble,
   toInt64,
   typeOf,
-} from "../documents/mod.ts";
+} from "../../../json/mod.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { JSON_REPLY_BYTES_MAX as REPLY_BYTES_MAX } from "../../../base/limits.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 
 /** Whether the client, or the script that calls, speaks RESP3. */
 export function isResp3(call: Call): boolean {

@@ -5,9 +5,9 @@ import {
   type JsonEdit,
   type JsonPath,
   type JsonValue,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -17,7 +17,7 @@ import {
   MULTIPLE,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   changeEach,
   type ChangeOptions,

@@ -6,16 +6,16 @@ import {
   type JsonValue,
   valueBytes,
   withRoot,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { pathText, readDocument, shortText, valuesAt } from "./_documents.ts";
 import { JsonError, noPath, replying } from "./_errors.ts";
 import { replyEach, replyResp } from "./_replies.ts";

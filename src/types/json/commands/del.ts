@@ -8,8 +8,8 @@ import {
   type JsonValue,
   toDouble,
   withRoot,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   type Handler,
@@ -17,7 +17,7 @@ import {
   keyAt,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   changeEach,
   documentEntry,

@@ -10,10 +10,10 @@
  */
 
 import type { EffectArgument } from "../../../effects/mod.ts";
-import type { Call } from "../../../commands/call.ts";
-import { recordValue } from "../../../commands/effects_by_slot.ts";
-import { FrameArguments } from "../../../commands/frame_arguments.ts";
-import { getKeys } from "../../../commands/key_positions.ts";
+import type { Call } from "../../../framework/call.ts";
+import { recordValue } from "../../../framework/effects_by_slot.ts";
+import { FrameArguments } from "../../../framework/frame_arguments.ts";
+import { getKeys } from "../../../framework/key_positions.ts";
 import { isString } from "../../string/tag.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
 import { JSON_OPTIONS } from "../options.ts";

@@ -10,9 +10,9 @@ import {
   JsonPathError,
   type JsonValue,
   type JsonWork,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -20,7 +20,7 @@ import {
   keyRange,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   DEFAULT_PATH,
   pathAt,
@@ -44,7 +44,7 @@ import {
   replyPacked,
 } from "./_replies.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
-import { inGroups } from "../../../commands/forwarding_policy.ts";
+import { inGroups } from "../../../framework/forwarding_policy.ts";
 
 /** `JSON.GET` */
 export const jsonGet: CommandSpec = {

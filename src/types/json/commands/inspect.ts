@@ -8,9 +8,9 @@ import {
   type JsonWork,
   typeOf,
   withRoot,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -19,7 +19,7 @@ import {
   keyAt,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { pathText, readDocument, valueAt, valuesAt } from "./_documents.ts";
 import {
   JsonError,

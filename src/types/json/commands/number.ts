@@ -7,8 +7,8 @@ import {
   type JsonNumber,
   type NumberOperation,
   overflows,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
@@ -16,7 +16,7 @@ import {
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   changeEach,
   needDocumentEntry,

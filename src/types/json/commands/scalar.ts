@@ -8,15 +8,15 @@ import {
   type JsonValue,
   typeOf,
   utf8Length,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   changeEach,
   DEFAULT_PATH,

@@ -16,9 +16,9 @@ import {
   roundArrays,
   valueBytes,
   withRoot,
-} from "../documents/mod.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../json/mod.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -30,7 +30,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   documentAt,
   documentEntry,
@@ -40,7 +40,7 @@ import {
   ValueSource,
 } from "./_documents.ts";
 import { JsonError, NEW_AT_ROOT, replying } from "./_errors.ts";
-import { inGroups } from "../../../commands/forwarding_policy.ts";
+import { inGroups } from "../../../framework/forwarding_policy.ts";
 
 /** `JSON.SET` */
 export const jsonSet: CommandSpec = {

@@ -1,8 +1,8 @@
 /** Helpers that the list commands share. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
-import { type ArgumentSpec, oneOf, token } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
+import { type ArgumentSpec, oneOf, token } from "../../../framework/spec.ts";
 
 /** More elements than any list has. */
 export const COUNT_MAX = 0xffffffff;

@@ -1,7 +1,7 @@
 /** Pops that wait for an element. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { readTimeout } from "../../../commands/_timeout.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { readTimeout } from "../../../framework/timeout.ts";
 import {
   type CommandSpec,
   double,
@@ -9,11 +9,11 @@ import {
   key,
   keyRange,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { popElements, whereArgument } from "./_lists.ts";
 import { numberedKeys, popFromFirst, readManyPop } from "./pop.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
-import { secondsAt } from "../../../commands/blocking_timeout.ts";
+import { secondsAt } from "../../../framework/blocking_timeout.ts";
 
 /** `BLPOP` */
 export const blpop: CommandSpec = {

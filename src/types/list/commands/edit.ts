@@ -3,9 +3,9 @@
 import {
   needRounded,
   needRoundedNegatable,
-} from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -14,7 +14,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { COUNT_MAX, magnitude, removeIfEmptied } from "./_lists.ts";
 import { indexIn } from "./range.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";

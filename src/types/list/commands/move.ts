@@ -1,17 +1,17 @@
 /** Elements moved from one list to another. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { areApart } from "../../../commands/effects_by_slot.ts";
-import { readTimeout } from "../../../commands/_timeout.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { areApart } from "../../../framework/effects_by_slot.ts";
+import { readTimeout } from "../../../framework/timeout.ts";
 import {
   type CommandSpec,
   double,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
-import { secondsAt } from "../../../commands/blocking_timeout.ts";
+import { secondsAt } from "../../../framework/blocking_timeout.ts";
 
 /** Keys of the commands that move elements. */
 export const KEYS = [

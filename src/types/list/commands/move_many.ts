@@ -1,10 +1,10 @@
 /** Several elements moved from one list to another at once. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { readTimeout } from "../../../commands/_timeout.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { areApart } from "../../../commands/effects_by_slot.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { readTimeout } from "../../../framework/timeout.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { areApart } from "../../../framework/effects_by_slot.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type ArgumentSpec,
   block,
@@ -14,11 +14,11 @@ import {
   oneOf,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { readIsLeft, removeIfEmptied, whereArgument } from "./_lists.ts";
 import { KEY_ARGUMENTS, KEYS } from "./move.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
-import { secondsAt } from "../../../commands/blocking_timeout.ts";
+import { secondsAt } from "../../../framework/blocking_timeout.ts";
 
 const HOW_MANY: ArgumentSpec = block("how-many", [
   oneOf("selector", [

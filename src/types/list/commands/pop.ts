@@ -1,7 +1,7 @@
 /** Elements taken from the ends. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -9,7 +9,7 @@ import {
   keyAt,
   type KeySpec,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { popElements, readIsLeft, whereArgument } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 

@@ -1,15 +1,15 @@
 /** Where elements are. */
 
-import { needRoundedNegatable } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRoundedNegatable } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { COUNT_MAX, magnitude } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 

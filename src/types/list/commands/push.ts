@@ -1,13 +1,13 @@
 /** Elements added at the ends. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LPUSH` */

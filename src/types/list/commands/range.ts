@@ -1,13 +1,13 @@
 /** Parts of lists, and their length. */
 
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 
 /** `LLEN` */

@@ -1,7 +1,7 @@
 /** Sets that a command makes one answer of. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
 
 /** Complexities, as `COMMAND DOCS` tells them. */

@@ -1,8 +1,8 @@
 /** Adding members to sets on conditions, with the time they expire. */
 
 import { EXPIRE_OUT_OF_MEMORY, TYPE_SET } from "../../../core/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import { indexesOf } from "../../hash/commands/_field_list.ts";
 import {
   expiryArgument,
@@ -22,7 +22,7 @@ import {
   oneOf,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 
 /** `SADDEX` */
 export const saddex: CommandSpec = {

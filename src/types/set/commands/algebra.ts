@@ -1,14 +1,14 @@
 /** Unions, intersections and differences. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   keyRange,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
 
 /** `SUNION` */

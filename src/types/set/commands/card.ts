@@ -1,9 +1,9 @@
 /** How many members intersections, unions and differences have. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { roundedInteger } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { roundedInteger } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -12,7 +12,7 @@ import {
   MULTIPLE,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
 
 const COUNTED_KEYS: KeySpec = {

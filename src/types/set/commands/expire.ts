@@ -21,7 +21,7 @@ import {
   key,
   keyAt,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 
 /** `SEXPIRE` */
 export const sexpire: CommandSpec = {

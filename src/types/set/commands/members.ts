@@ -1,7 +1,7 @@
 /** Members of one set, and moving them between two. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { areApart } from "../../../commands/effects_by_slot.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { areApart } from "../../../framework/effects_by_slot.ts";
 import type { FieldList } from "../../hash/commands/_field_list.ts";
 import { expireNamed } from "../../hash/commands/_fields.ts";
 import {
@@ -10,7 +10,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
 
 /** `SADD` */

@@ -1,19 +1,19 @@
 /** Members drawn at random. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { writeLongReply } from "../../../commands/_long_reply.ts";
+import { writeLongReply } from "../../../framework/long_reply.ts";
 import {
   needRoundedNegatable,
   roundedInteger,
-} from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
 
 /** `SPOP` */

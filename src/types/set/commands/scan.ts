@@ -5,15 +5,15 @@ import {
   ELEMENT_CURSOR_BITS,
   readScanCursor,
   readScanOptions,
-} from "../../../commands/_scan_options.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+} from "../../../framework/scan_options.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   pattern,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
 
 /** `SSCAN` */

@@ -1,7 +1,7 @@
 /** Helpers that the stream commands share: IDs, and looking streams up. */
 
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
 export const INVALID_ID =

@@ -1,14 +1,14 @@
 /** `IDMP` and `IDMPAUTO`: a producer may repeat XADD without adding an entry twice. */
 
 import { ID_AUTOMATIC } from "../../../core/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type ArgumentSpec,
   block,
   oneOf,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 
 /** How the words are documented. */
 export const PRODUCTION_ARGUMENT: ArgumentSpec = oneOf("idmp", [

@@ -5,13 +5,13 @@ import {
   REFERENCES_KEEP,
   REFERENCES_NONE,
 } from "../../../core/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type ArgumentSpec,
   oneOf,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 
 /** How the words are documented. */
 export const REFERENCES_ARGUMENT: ArgumentSpec = oneOf("condition", [

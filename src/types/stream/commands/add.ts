@@ -11,8 +11,8 @@ import {
   TYPE_STREAM,
 } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -24,8 +24,8 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
-import { NOTHING, tellNewerRedis } from "../../../commands/translation.ts";
+} from "../../../framework/spec.ts";
+import { NOTHING, tellNewerRedis } from "../../../framework/translation.ts";
 import {
   addOnce,
   checkProduction,

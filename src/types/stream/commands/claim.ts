@@ -1,8 +1,8 @@
 /** Taking over what is pending for another consumer. */
 
-import { bigNowMs } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { bigNowMs } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -13,7 +13,7 @@ import {
   string,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { findGroup, readBound, readId } from "./_ids.ts";
 
 const KEY = 1;

@@ -1,9 +1,9 @@
 /** Deleting entries with a look at the groups that refer to them. */
 
 import { REFERENCES_KEEP, TYPE_STREAM } from "../../../core/mod.ts";
-import { roundedInteger } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { roundedInteger } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type ArgumentSpec,
   block,
@@ -13,7 +13,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { groupOf, needIds } from "./_ids.ts";
 import {
   noteDeleted,

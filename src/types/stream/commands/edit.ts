@@ -6,8 +6,8 @@ import {
   STREAM_SET_FEWER_THAN_LENGTH,
   TYPE_STREAM,
 } from "../../../core/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -15,7 +15,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { needIds, readId, START } from "./_ids.ts";
 
 /** `XDEL` */

@@ -1,9 +1,9 @@
 /** Making, changing and removing consumer groups and their consumers. */
 
 import { STREAM_READ_UNKNOWN, TYPE_STREAM } from "../../../core/mod.ts";
-import { ambiguityOf } from "../../../commands/ambiguity.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { replyHelp, replyUnknownSubcommand } from "../../../commands/help.ts";
+import { ambiguityOf } from "../../../framework/ambiguity.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { replyHelp, replyUnknownSubcommand } from "../../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -13,7 +13,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { INVALID_ID, noSuchGroup, readId } from "./_ids.ts";
 
 const NO_KEY =

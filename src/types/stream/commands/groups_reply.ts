@@ -1,6 +1,6 @@
 /** XINFO GROUPS for those who are no clients. */
 
-import type { Services } from "../../../commands/services.ts";
+import type { Services } from "../../../framework/services.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
 /** The reply in RESP2; undefined if there is no such stream. Marks no access. */

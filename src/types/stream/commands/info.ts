@@ -1,8 +1,8 @@
 /** Facts about streams, groups and consumers. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
-import { replyHelp, replyUnknownSubcommand } from "../../../commands/help.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
+import { replyHelp, replyUnknownSubcommand } from "../../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { noSuchGroup } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 

@@ -1,8 +1,8 @@
 /** Giving pending entries back to their group, for other consumers to claim. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { roundedInteger } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { roundedInteger } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -14,8 +14,8 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
-import { tellNewerRedis } from "../../../commands/translation.ts";
+} from "../../../framework/spec.ts";
+import { tellNewerRedis } from "../../../framework/translation.ts";
 import { findGroup, needIds } from "./_ids.ts";
 
 /** `XNACK` */

@@ -1,7 +1,7 @@
 /** Entries that a group has been given and has not acknowledged. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -11,7 +11,7 @@ import {
   MULTIPLE,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { findGroup, groupOf, needIds, readCount, readRange } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 

@@ -1,17 +1,17 @@
 /** Producers that may repeat what they add (XADD IDMP): how long that is known. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
-import { NOTHING, tellNewerRedis } from "../../../commands/translation.ts";
+} from "../../../framework/spec.ts";
+import { NOTHING, tellNewerRedis } from "../../../framework/translation.ts";
 import { idText, readId } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 

@@ -1,14 +1,14 @@
 /** Reading the entries of one stream. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { readBound, readCount } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 

@@ -5,10 +5,10 @@ import {
   IDLE_OUT_OF_MEMORY,
   TYPE_STREAM,
 } from "../../../core/mod.ts";
-import { readTimeoutMs } from "../../../commands/_timeout.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
-import { optionPositions } from "../../../commands/key_positions.ts";
+import { readTimeoutMs } from "../../../framework/timeout.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
+import { optionPositions } from "../../../framework/key_positions.ts";
 import {
   type ArgumentView,
   block,
@@ -21,9 +21,9 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { groupOf, readCount, readId } from "./_ids.ts";
-import { blockOptionMs } from "../../../commands/blocking_timeout.ts";
+import { blockOptionMs } from "../../../framework/blocking_timeout.ts";
 
 /** Room for the text of an ID. */
 const ID_BYTES = 48;

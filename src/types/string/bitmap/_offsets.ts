@@ -1,9 +1,9 @@
 /** Helpers that the bitmap commands share: places of bits, and specs of ranges. */
 
-import { shortIntegerAt } from "../../../commands/argument_bytes.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
-import { type ArgumentSpec, oneOf, token } from "../../../commands/spec.ts";
+import { shortIntegerAt } from "../../../framework/argument_bytes.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
+import { type ArgumentSpec, oneOf, token } from "../../../framework/spec.ts";
 import { stringBytesMax } from "../commands/_values.ts";
 
 const BAD_OFFSET = "ERR bit offset is not an integer or out of range";

@@ -7,10 +7,10 @@ import {
   TYPE_STRING,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { shortIntegerAt } from "../../../commands/argument_bytes.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { shortIntegerAt } from "../../../framework/argument_bytes.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type ArgumentView,
   block,
@@ -22,7 +22,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   needAfterReply,
   notifyStored,

@@ -1,7 +1,7 @@
 /** Operations on whole bitmaps. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -9,7 +9,7 @@ import {
   keyRange,
   oneOf,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { notifySet } from "../commands/_values.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
 

@@ -2,16 +2,16 @@
 
 import { BIT_CHANGED, TYPE_STRING } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
   integer,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { notifyStored } from "../commands/_values.ts";
 import { bitRange, INDEX_UNIT, readBitOffset, readIsBits } from "./_offsets.ts";
 

@@ -1,6 +1,6 @@
 /** Comparing a string with an argument: IFEQ and its kin. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { IFDEQ, IFEQ, IFNE } from "./_expiry_options.ts";
 
 const DIGEST_DIGITS = 16;

@@ -1,8 +1,8 @@
 /** The options of commands that write strings, and the times they give. */
 
-import { bigNowMs } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { bigNowMs } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 
 /** Options as bits. */
 export const NX = 1;

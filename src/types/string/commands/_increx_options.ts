@@ -1,7 +1,7 @@
 /** The options of `INCREX`. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import { EX, EXAT, NX, PERSIST, PX, PXAT, XX } from "./_expiry_options.ts";
 
 /** Subjects of options: there may be one for each. */

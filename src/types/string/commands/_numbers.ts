@@ -11,8 +11,8 @@ import {
   longDoubleFromInteger,
   negateLongDouble,
 } from "../../../base/long_double.ts";
-import { longDoubleAt } from "../../../commands/_long_double.ts";
-import type { Call } from "../../../commands/call.ts";
+import { longDoubleAt } from "../../../framework/long_double.ts";
+import type { Call } from "../../../framework/call.ts";
 import { INTEGER_BYTES_MAX, longDoubleIn } from "./_values.ts";
 
 /** One kind of numbers. Sums may leave its range. */

@@ -1,6 +1,6 @@
 /** Storing several strings, or none. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { KEEPTTL } from "./_expiry_options.ts";
 
 /**

@@ -7,9 +7,9 @@ import {
 import {
   longDoubleAt,
   NUMBER_TEXT_BYTES_MAX,
-} from "../../../commands/_long_double.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../framework/long_double.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import { ENCODING_INT, TYPE_STRING } from "../../../core/mod.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Digests of strings, and deleting a key only while its value is what one thinks. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type ArgumentView,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   oneOf,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { compareString, digestOf } from "./_comparisons.ts";
 import { comparisonAt, IFEQ } from "./_expiry_options.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";

@@ -1,6 +1,6 @@
 /** Reading whole strings, also while deleting, replacing or expiring them. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
@@ -11,7 +11,7 @@ import {
   string,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   EXAT,
   PERSIST,

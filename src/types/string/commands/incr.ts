@@ -8,16 +8,16 @@ import {
 import {
   needSum,
   NUMBER_TEXT_BYTES_MAX,
-} from "../../../commands/_long_double.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+} from "../../../framework/long_double.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
   integer,
   key,
   keyAt,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { KEEP_EXPIRY, notifyStored } from "./_values.ts";
 
 const I64_MIN = -0x8000000000000000n;

@@ -1,6 +1,6 @@
 /** Counters with bounds and an expiry. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
@@ -12,7 +12,7 @@ import {
   string,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { EXAT, NX, PERSIST, PXAT, readExpiry, XX } from "./_expiry_options.ts";
 import { type IncrexOptions, readIncrexOptions } from "./_increx_options.ts";
 import { FLOATS, INTEGERS, type Numbers } from "./_numbers.ts";

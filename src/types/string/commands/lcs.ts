@@ -1,7 +1,7 @@
 /** The longest common subsequence of two strings. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -9,7 +9,7 @@ import {
   keyRange,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
 import { INTEGER_BYTES_MAX } from "./_values.ts";
 

@@ -1,7 +1,7 @@
 /** Several strings with one condition and one expiry. */
 
 import type { EffectArgument } from "../../../effects/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -13,7 +13,7 @@ import {
   string,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   KEEPTTL,
   NX,

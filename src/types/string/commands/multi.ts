@@ -1,7 +1,7 @@
 /** Many strings at once. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -9,10 +9,10 @@ import {
   keyRange,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { storePairs } from "./_pairs.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
-import { inGroups } from "../../../commands/forwarding_policy.ts";
+import { inGroups } from "../../../framework/forwarding_policy.ts";
 
 /** `MGET` */
 export const mget: CommandSpec = {

@@ -1,14 +1,14 @@
 /** Parts of strings and their length. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { isTooLong, notifyStored } from "./_values.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
 

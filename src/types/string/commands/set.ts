@@ -1,7 +1,7 @@
 /** Writing whole strings. */
 
 import type { EffectArgument } from "../../../effects/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type ArgumentView,
   type CommandSpec,
@@ -15,7 +15,7 @@ import {
   string,
   token,
   unixTime,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { compareString } from "./_comparisons.ts";
 import {
   COMPARISON_WORDS,

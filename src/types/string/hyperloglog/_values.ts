@@ -1,7 +1,7 @@
 /** Helpers that the HyperLogLog commands share. */
 
 import { HLL_CORRUPT, TYPE_STRING } from "../../../core/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { STRING_OPTIONS } from "../options.ts";
 
 /** A string that begins as a HyperLogLog and does not go on as one. */

@@ -1,13 +1,13 @@
 /** Looking into HyperLogLogs, and testing them. */
 
 import { HLL_DENSE, HLL_HEADER_BYTES } from "../../../core/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { checkHyperLogLog, isDone, sparseBytesMax } from "./_values.ts";
 
 /** Where the header says how the registers are stored. */

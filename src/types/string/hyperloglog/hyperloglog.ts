@@ -1,6 +1,6 @@
 /** Counting distinct elements approximately. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
@@ -8,7 +8,7 @@ import {
   keyRange,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { notifyStored } from "../commands/_values.ts";
 import {
   checkHyperLogLog,

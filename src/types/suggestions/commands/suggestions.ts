@@ -1,9 +1,9 @@
 /** `FT.SUGADD`, `FT.SUGDEL`, `FT.SUGGET` and `FT.SUGLEN`. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { wholeValueBytesMax } from "../../../commands/_whole_values.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -13,7 +13,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { SUGGESTION_BYTES_MAX, TYPE_SUGGESTIONS } from "../../../core/mod.ts";
 import { complete } from "../completion.ts";
 

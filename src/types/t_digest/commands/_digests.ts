@@ -1,7 +1,7 @@
 /** Finding digests, their size, and the metadata of all `TDIGEST.*` commands. */
 
-import type { Call } from "../../../commands/call.ts";
-import { keyAt } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import { keyAt } from "../../../framework/spec.ts";
 import { TYPE_T_DIGEST } from "../../../core/mod.ts";
 import { needFound } from "../../_bf_module.ts";
 

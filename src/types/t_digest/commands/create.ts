@@ -1,7 +1,7 @@
 /** `TDIGEST.CREATE` and `TDIGEST.MERGE`: storing a new digest, empty or made of others. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -10,7 +10,7 @@ import {
   MULTIPLE,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   T_DIGEST_COMPRESSION_MAX,
   T_DIGEST_DONE,

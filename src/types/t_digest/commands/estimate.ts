@@ -1,13 +1,13 @@
 /** The commands that estimate quantiles, ranks and means. None of them changes the digest (decision 0083). */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
   integer,
   key,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { Distribution } from "../distribution.ts";
 import { needDigest, READING } from "./_digests.ts";
 

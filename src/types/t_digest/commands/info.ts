@@ -1,7 +1,7 @@
 /** `TDIGEST.MIN`, `TDIGEST.MAX` and `TDIGEST.INFO`: what a digest knows exactly. */
 
-import type { Call } from "../../../commands/call.ts";
-import { type CommandSpec, key } from "../../../commands/spec.ts";
+import type { Call } from "../../../framework/call.ts";
+import { type CommandSpec, key } from "../../../framework/spec.ts";
 import { needDigest, READING, sizeOf } from "./_digests.ts";
 
 const DESCRIBING = {

@@ -1,13 +1,13 @@
 /** `TDIGEST.ADD` and `TDIGEST.RESET`: changing a digest in place. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
   key,
   keyAt,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   T_DIGEST_DONE,
   T_DIGEST_INFINITE,

@@ -6,7 +6,7 @@
 
 import { doubleText } from "../../../base/double_text.ts";
 import { INT64_MAX } from "../../../base/int64.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
 import { aggregatorNumber } from "../aggregators.ts";
 import type { Label } from "../label.ts";

@@ -1,7 +1,7 @@
 /** The options that define a series, in the commands that create or alter one. */
 
-import type { Call } from "../../../commands/call.ts";
-import { wrongArityOf } from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import { wrongArityOf } from "../../../framework/errors.ts";
 import {
   type ArgumentSpec,
   block,
@@ -10,7 +10,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TS_CHUNK_BYTES_MAX, TS_CHUNK_BYTES_MIN } from "../../../core/mod.ts";
 import { doubleAt, findWord, integerAt } from "../arguments.ts";
 import { INVALID_CHUNK_SIZE, unparsable } from "../errors.ts";

@@ -1,6 +1,6 @@
 /** One sample on its way into a series and its compactions. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   TS_APPENDED,
   TS_DUPLICATE,

@@ -1,6 +1,6 @@
 /** Finding the series that a command names. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
 import { NO_KEY, WRONG_TYPE } from "../errors.ts";
 

@@ -1,8 +1,8 @@
 /** `TS.ADD`, `TS.MADD`, `TS.INCRBY` and `TS.DECRBY`. Their effects name the timestamp. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
-import { wrongArityOf } from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
+import { wrongArityOf } from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   keyRange,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TS_POLICY_LAST, TS_POLICY_NONE } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
 import { doubleAt, findWord, integerAt } from "../arguments.ts";
@@ -28,7 +28,7 @@ import {
 } from "./_definition.ts";
 import { Insertion, type Target, targetOf } from "./_insertion.ts";
 import { isSeries } from "./_series.ts";
-import { inGroups } from "../../../commands/forwarding_policy.ts";
+import { inGroups } from "../../../framework/forwarding_policy.ts";
 
 const ADDING = {
   since: "1.0.0",

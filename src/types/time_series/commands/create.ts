@@ -1,13 +1,13 @@
 /** `TS.CREATE` and `TS.ALTER`, and `TS.LOADCHUNK`, with which AiKv recreates a long series. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { configure, setLabels, settingsOf } from "../settings.ts";
 import { announce, create, type Created, planSeries } from "./_creation.ts";
 import {

@@ -1,13 +1,13 @@
 /** `TS.DEL`: deleting a range of samples. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { destinationsOf, isIntact } from "../links.ts";
 import { parseBounds } from "../range_options.ts";
 import { needSeries } from "./_series.ts";

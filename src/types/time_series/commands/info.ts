@@ -1,14 +1,14 @@
 /** `TS.INFO`: the settings and statistics of a series. */
 
-import type { Call } from "../../../commands/call.ts";
-import { wrongArityOf } from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import { wrongArityOf } from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { aggregatorOfNumber } from "../aggregators.ts";
 import { destinationsOf, isIntact, type Link, sourceOf } from "../links.ts";
 import { labelsOf, readText, replyLabels, settingsOf } from "../settings.ts";

@@ -1,15 +1,15 @@
 /** `TS.NRANGE` and `TS.NREVRANGE`: an outer join of several series on their timestamps. */
 
 import { ClientError, withClientErrors } from "../../../base/client_error.ts";
-import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
-import type { Call } from "../../../commands/call.ts";
-import { wrongArityOf } from "../../../commands/errors.ts";
+import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
+import type { Call } from "../../../framework/call.ts";
+import { wrongArityOf } from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   MULTIPLE,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { aggregatorNamed } from "../aggregators.ts";
 import { findWord, integerAt } from "../arguments.ts";
 import { checkCollected } from "../multi/results.ts";

@@ -1,7 +1,7 @@
 /** `TS.GET`, `TS.RANGE` and `TS.REVRANGE`: reading the samples of one series. */
 
-import type { Call } from "../../../commands/call.ts";
-import { wrongArityOf } from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import { wrongArityOf } from "../../../framework/errors.ts";
 import {
   type ArgumentSpec,
   block,
@@ -13,7 +13,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { parseRangeOptions } from "../range_options.ts";
 import { lastSample, replyRange, replySample } from "../samples.ts";
 import { needSeries } from "./_series.ts";

@@ -1,15 +1,15 @@
 /** `TS.CREATERULE` and `TS.DELETERULE`: linking a series with a compaction. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
   key,
   keyAt,
   OPTIONAL,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TS_RULES_MAX } from "../../../core/mod.ts";
 import { aggregatorNumber, AGGREGATORS } from "../aggregators.ts";
 import { timeAt } from "../arguments.ts";

@@ -1,8 +1,8 @@
 /** `TS.READ`: the samples from a timestamp on, for which a client may wait. */
 
 import { INT64_MAX } from "../../../base/int64.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { wrongArityOf } from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { wrongArityOf } from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -10,7 +10,7 @@ import {
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
 import { timeAt } from "../arguments.ts";
 import type { RangeOptions } from "../range_options.ts";

@@ -10,7 +10,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { RANGE_ARGUMENTS } from "../commands/read.ts";
 import { queryHandler, SHARD_COMMAND, shardHandler } from "./execute.ts";
 import { REDUCERS } from "./reduce.ts";

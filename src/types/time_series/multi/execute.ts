@@ -4,7 +4,7 @@
  */
 
 import { ClientError } from "../../../base/client_error.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { TYPE_TIME_SERIES } from "../../../core/mod.ts";
 import {
   lastSample,

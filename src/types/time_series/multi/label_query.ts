@@ -2,13 +2,13 @@
 
 import { fromBytes } from "../../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../../base/client_error.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { type Matcher, parseFilter } from "./filter.ts";
 import { textsOf } from "./query.ts";
 import { checkCollected } from "./results.ts";

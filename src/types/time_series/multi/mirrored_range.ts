@@ -3,7 +3,7 @@
  * It scans backwards so that `COUNT` bounds the work, and such a scan swaps `first` and `last`.
  */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { AggregatorName } from "../aggregators.ts";
 import type { RangeOptions } from "../range_options.ts";
 import { readRange, type Samples } from "../samples.ts";

@@ -1,8 +1,8 @@
 /** The arguments of the commands that select series by their labels. */
 
 import { ClientError } from "../../../base/client_error.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import { findWord } from "../arguments.ts";
 import { parseRangeOptions, type RangeOptions } from "../range_options.ts";
 import { type Matcher, parseFilter } from "./filter.ts";

@@ -1,8 +1,8 @@
 /** The replies of queries over several series. RESP2 has an array of series, and RESP3 a map by key. */
 
 import { lowerCase } from "../../../base/byte_string.ts";
-import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
-import type { Call } from "../../../commands/call.ts";
+import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
+import type { Call } from "../../../framework/call.ts";
 import type { Label } from "../label.ts";
 import { replySample, replySamples } from "../samples.ts";
 import { replyLabels } from "../settings.ts";

@@ -1,7 +1,7 @@
 /** Which of the indexed series a client may be shown. */
 
 import { READ } from "../../../acl/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { putText } from "../settings.ts";
 import type { IndexedSeries } from "./finder.ts";
 

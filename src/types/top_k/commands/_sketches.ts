@@ -1,6 +1,6 @@
 /** Finding sketches, and the metadata of all `TOPK.*` commands. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import { TYPE_TOP_K } from "../../../core/mod.ts";
 import { needFound } from "../../_bf_module.ts";
 

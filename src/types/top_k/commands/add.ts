@@ -1,8 +1,8 @@
 /** `TOPK.ADD` and `TOPK.INCRBY`: counting items. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -11,8 +11,8 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
-import { wholeValueBytesMax } from "../../../commands/_whole_values.ts";
+} from "../../../framework/spec.ts";
+import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
 import { TOP_K_NO_MEMORY, TOP_K_NONE_EXPELLED } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { needSketchToWrite, TOPK } from "./_sketches.ts";

@@ -1,7 +1,7 @@
 /** Looking up items in a sketch, listing the top ones, and describing the sketch. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -10,7 +10,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { needSketch, TOPK } from "./_sketches.ts";
 
 const READING = {

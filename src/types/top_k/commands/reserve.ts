@@ -1,7 +1,7 @@
 /** `TOPK.RESERVE`: creating an empty sketch. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -10,7 +10,7 @@ import {
   key,
   keyAt,
   OPTIONAL,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   TOP_K_BUCKETS_MAX,
   TOP_K_DEPTH_MAX,

@@ -1,7 +1,7 @@
 /** The vector that a command gives: the core keeps one at a time. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 
 export const INVALID_VECTOR = "ERR invalid vector specification";
 

@@ -1,9 +1,9 @@
 /** Changes that make a vector set larger. */
 
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { wholeValueBytesMax } from "../../../commands/_whole_values.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { wholeValueBytesMax } from "../../../framework/whole_values.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 
 /**

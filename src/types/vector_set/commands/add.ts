@@ -8,8 +8,8 @@ import {
   VECTOR_M_MIN,
   VECTOR_Q8,
 } from "../../../core/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -20,7 +20,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   INVALID_VECTOR,
   projectVector,

@@ -1,12 +1,12 @@
 /** Attributes of elements: JSON text, by which VSIM filters. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   key,
   keyAt,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
 import { grow } from "./_growth.ts";
 

@@ -1,11 +1,11 @@
 /** Names of the elements of vector sets, and removing some. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { writeLongReply } from "../../../commands/_long_reply.ts";
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { writeLongReply } from "../../../framework/long_reply.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   integer,
@@ -13,7 +13,7 @@ import {
   keyAt,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { TYPE_VECTOR_SET } from "../../../core/mod.ts";
 
 /** `VREM` */

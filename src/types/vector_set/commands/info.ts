@@ -6,8 +6,8 @@ import {
   VECTOR_F32,
   VECTOR_Q8,
 } from "../../../core/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -15,7 +15,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 
 /** `VCARD` */
 export const vcard: CommandSpec = {

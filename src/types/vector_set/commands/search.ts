@@ -6,7 +6,7 @@ import {
   TYPE_VECTOR_SET,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
@@ -17,7 +17,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { ExpressionError } from "./_expression.ts";
 import { Filter } from "./_filter.ts";
 import { projectVector, readVector, replyMismatch } from "./_given.ts";

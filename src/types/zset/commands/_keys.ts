@@ -1,6 +1,6 @@
 /** Where commands on several sorted sets have their keys. */
 
-import type { KeyFlag, KeySpec } from "../../../commands/spec.ts";
+import type { KeyFlag, KeySpec } from "../../../framework/spec.ts";
 
 /** The key spec of keys whose number stands in front of them. */
 export function countedKeys(index: number, ...flags: KeyFlag[]): KeySpec {

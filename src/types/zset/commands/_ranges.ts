@@ -1,8 +1,8 @@
 /** Ranges of a sorted set: how they are given, and which ranks they come down to. */
 
-import { needRounded } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 
 /** Elements of consecutive ranks. */
 export interface Span {

@@ -1,6 +1,6 @@
 /** Commands that store a sorted set at argument 1. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 
 /** The result is empty: the key is deleted, and 0 replied. */
 export function storedNothing(call: Call): void {

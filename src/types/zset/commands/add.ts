@@ -10,9 +10,9 @@ import {
   ZSET_XX,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { allOrNoneIfScarce } from "../../../commands/_all_or_none.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { allOrNoneIfScarce } from "../../../framework/all_or_none.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -24,7 +24,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { refuseSyntax } from "./_ranges.ts";
 
 /** An option of the reply alone. */

@@ -8,9 +8,9 @@ import {
   RANGE_SCORES,
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { needRounded } from "../../../commands/_integers.ts";
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   type HistoryEntry,
@@ -21,7 +21,7 @@ import {
   oneOf,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { countedKeys } from "./_keys.ts";
 import { refuseSyntax } from "./_ranges.ts";
 import { storedNothing, storedSome } from "./_store.ts";

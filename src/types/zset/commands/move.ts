@@ -2,10 +2,10 @@
 
 import { TYPE_ZSET, ZSET_NX, ZSET_XX } from "../../../core/mod.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import { allOrNone } from "../../../commands/_all_or_none.ts";
-import { readTimeout } from "../../../commands/_timeout.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { areApart } from "../../../commands/effects_by_slot.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
+import { readTimeout } from "../../../framework/timeout.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { areApart } from "../../../framework/effects_by_slot.ts";
 import {
   block,
   type CommandSpec,
@@ -18,7 +18,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   limited,
   type Range,
@@ -27,7 +27,7 @@ import {
   type Span,
   spanOf,
 } from "./_ranges.ts";
-import { secondsAt } from "../../../commands/blocking_timeout.ts";
+import { secondsAt } from "../../../framework/blocking_timeout.ts";
 
 const KEYS = [keyAt(1, "RW", "access", "delete"), keyAt(2, "RW", "update")];
 

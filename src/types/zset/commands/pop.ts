@@ -8,8 +8,8 @@ import {
   RANGE_SCORES,
   TYPE_ZSET,
 } from "../../../core/mod.ts";
-import { readTimeout } from "../../../commands/_timeout.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { readTimeout } from "../../../framework/timeout.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
@@ -21,10 +21,10 @@ import {
   oneOf,
   OPTIONAL,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { countedKeys } from "./_keys.ts";
 import { readCount, refuseSyntax } from "./_ranges.ts";
-import { secondsAt } from "../../../commands/blocking_timeout.ts";
+import { secondsAt } from "../../../framework/blocking_timeout.ts";
 
 /** Members taken from the first key that has any. */
 interface PopOptions {

@@ -2,14 +2,14 @@
 
 import { RANGE_BARE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { isReplyCut, writeLongReply } from "../../../commands/_long_reply.ts";
+import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
 import {
   ELEMENT_CURSOR_BITS,
   readScanCursor,
   readScanOptions,
   SCAN_NOSCORES,
-} from "../../../commands/_scan_options.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+} from "../../../framework/scan_options.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -19,7 +19,7 @@ import {
   OPTIONAL,
   pattern,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { refuseSyntax } from "./_ranges.ts";
 
 /** Members drawn between two looks at whether the reply still has room. */

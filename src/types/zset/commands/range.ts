@@ -1,8 +1,8 @@
 /** Members of sorted sets in order: ZRANGE, its older forms, and ZRANGESTORE. */
 
 import { RANGE_REVERSE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -14,7 +14,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import {
   limited,
   type Range,

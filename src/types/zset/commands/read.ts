@@ -1,7 +1,7 @@
 /** Reading sorted sets: their size, and single members. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import { wrongArity } from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import { wrongArity } from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -11,7 +11,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { type RangeKind, readRange, refuseSyntax, spanOf } from "./_ranges.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
 

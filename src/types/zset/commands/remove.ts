@@ -1,7 +1,7 @@
 /** Removing members from sorted sets. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   double,
@@ -10,7 +10,7 @@ import {
   keyAt,
   MULTIPLE,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { type RangeKind, readRange, spanOf } from "./_ranges.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
 

@@ -1,15 +1,15 @@
 /** Places, distances and units as the geo commands take and give them. */
 
-import type { Call } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
-import { optionPositions } from "../../../commands/key_positions.ts";
+import type { Call } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
+import { optionPositions } from "../../../framework/key_positions.ts";
 import type {
   ArgumentSpec,
   KeyFinder,
   KeyFlag,
   KeySpec,
-} from "../../../commands/spec.ts";
-import { oneOf, token } from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
+import { oneOf, token } from "../../../framework/spec.ts";
 
 /** A longitude and a latitude in degrees. */
 export interface Place {

@@ -1,9 +1,9 @@
 /** Searching for places, in all its forms. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { needRounded } from "../../../commands/_integers.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { needRounded } from "../../../framework/integers.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   middleOf,
   type Place,

@@ -2,9 +2,9 @@
 
 import { TYPE_ZSET, ZSET_NX, ZSET_XX } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { type Call, WRONG } from "../../../commands/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import type { EffectArgument } from "../../../effects/mod.ts";
-import * as errors from "../../../commands/errors.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -15,7 +15,7 @@ import {
   oneOf,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { readPlace } from "./_places.ts";
 
 /** An option of the reply alone. */

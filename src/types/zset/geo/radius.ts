@@ -1,6 +1,6 @@
 /** The older forms of searching for places. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { storedAt, storingKeys, UNIT_ARGUMENT } from "./_places.ts";
 import { search } from "./_search.ts";
 

@@ -1,7 +1,7 @@
 /** Reading places: where they are, and how far apart. */
 
-import { type Call, WRONG } from "../../../commands/call.ts";
-import * as errors from "../../../commands/errors.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -9,7 +9,7 @@ import {
   oneOf,
   OPTIONAL,
   string,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { readUnit, UNIT } from "./_places.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
 

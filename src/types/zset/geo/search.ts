@@ -1,6 +1,6 @@
 /** Searching for places: GEOSEARCH and GEOSEARCHSTORE. */
 
-import type { Call } from "../../../commands/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import {
   block,
   type CommandSpec,
@@ -12,7 +12,7 @@ import {
   OPTIONAL,
   string,
   token,
-} from "../../../commands/spec.ts";
+} from "../../../framework/spec.ts";
 import { UNIT_ARGUMENT } from "./_places.ts";
 import { search } from "./_search.ts";
 

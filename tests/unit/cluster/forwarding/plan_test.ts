@@ -7,12 +7,12 @@ import {
   type Request,
   TransactionPlan,
 } from "../../../../src/cluster/forwarding/plan.ts";
-import { getKeys } from "../../../../src/commands/key_positions.ts";
+import { getKeys } from "../../../../src/framework/key_positions.ts";
 import type {
   ArgumentSpec,
   CommandSpec,
-} from "../../../../src/commands/spec.ts";
-import { COMMAND_TABLE } from "../../../../src/commands/table.ts";
+} from "../../../../src/framework/spec.ts";
+import { COMMAND_TABLE } from "../../../../src/composition/command_table.ts";
 
 /** Slots 0 to 9 belong to shard 0, which is this node's, and so on; from 90 on to nobody. */
 const DIVISION: Division = {

@@ -8,10 +8,10 @@ import {
   elementsOf,
   ReplyError,
   ReplyScanner,
-} from "../../../../src/cluster/forwarding/reply_scanner.ts";
+} from "../../../../src/base/reply_scanner.ts";
 import fc from "../../../_support/fast_check.ts";
 import { RespDecoder, scaled } from "../../../_support/mod.ts";
-import type { Joining } from "../../../../src/commands/forwarding_policy.ts";
+import type { Joining } from "../../../../src/framework/forwarding_policy.ts";
 
 const line = fc.stringMatching(/^[ -~]{0,9}$/);
 const length = fc.integer({ min: 0, max: 300 });

@@ -10,7 +10,7 @@ import {
   parseFormats,
   writableFormats,
 } from "../../../../src/cluster/topology/formats.ts";
-import { unreadiness } from "../../../../src/monitoring/prometheus/health.ts";
+import { unreadiness } from "../../../../src/admin/prometheus/health.ts";
 import { Actor } from "../../../_support/simulation/time.ts";
 import fc from "../../../_support/fast_check.ts";
 import {

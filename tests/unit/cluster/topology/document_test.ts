@@ -14,7 +14,7 @@ import {
   joined,
   withoutNode,
 } from "../../../../src/cluster/topology/members.ts";
-import { SLOT_COUNT } from "../../../../src/cluster/topology/slots.ts";
+import { SLOT_COUNT } from "../../../../src/base/slot_ranges.ts";
 import fc from "../../../_support/fast_check.ts";
 import {
   changed,

@@ -10,7 +10,7 @@ import {
   scriptRefusal,
   type SlottedKey,
 } from "../../../../src/cluster/topology/route.ts";
-import { SLOT_COUNT } from "../../../../src/cluster/topology/slots.ts";
+import { SLOT_COUNT } from "../../../../src/base/slot_ranges.ts";
 import {
   type ClusterView,
   viewOf,

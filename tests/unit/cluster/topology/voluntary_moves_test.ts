@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import type { ClusterDocument } from "../../../../src/cluster/topology/document.ts";
 import { withoutNode } from "../../../../src/cluster/topology/members.ts";
-import { SLOT_COUNT } from "../../../../src/cluster/topology/slots.ts";
+import { SLOT_COUNT } from "../../../../src/base/slot_ranges.ts";
 import {
   orphansOf,
   spareReplica,

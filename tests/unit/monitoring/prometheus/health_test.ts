@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
-import type { Services } from "../../../../src/commands/services.ts";
-import { unreadiness } from "../../../../src/monitoring/prometheus/health.ts";
+import type { Services } from "../../../../src/framework/services.ts";
+import { unreadiness } from "../../../../src/admin/prometheus/health.ts";
 
 /** A server that is well but for some parts of it. */
 function serverWith(parts: Readonly<Record<string, unknown>>): Services {

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import {
   answer,
   respond,
-} from "../../../../src/monitoring/prometheus/requests.ts";
+} from "../../../../src/admin/prometheus/requests.ts";
 
 const PAGES = { "/page": () => answer("secret") };
 

@@ -4,7 +4,7 @@ import {
   histogramSamples,
   labels,
   MetricsText,
-} from "../../../../src/monitoring/prometheus/text.ts";
+} from "../../../../src/monitoring/metrics_text.ts";
 
 Deno.test("metrics are written as Prometheus reads them", () => {
   const text = new MetricsText();

@@ -8,7 +8,7 @@ import {
   isEmptyRdb,
   type TransactionLedger,
 } from "../../../../src/persistence/mod.ts";
-import { Apply } from "../../../../src/server/execution/apply.ts";
+import { Apply } from "../../../../src/persistence/node/apply.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import {
   simulate,

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { ReplyGate } from "../../../../src/persistence/node/reply_gate.ts";
+import { ReplyGate } from "../../../../src/server/clients/reply_gate.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 
 /** A gate over a stream that the test moves on, and the names of those who passed. */

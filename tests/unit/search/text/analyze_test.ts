@@ -5,7 +5,7 @@ import { fromText, toText } from "../../../../src/base/byte_string.ts";
 import type { Field, Schema } from "../../../../src/search/model/schema.ts";
 import { analyze, withSynonyms } from "../../../../src/search/text/mod.ts";
 import type { FieldValue } from "../../../../src/types/fields.ts";
-import { fromFloat16 } from "../../../../src/types/json/documents/float_formats.ts";
+import { fromFloat16 } from "../../../../src/json/float_formats.ts";
 import { schemaOf } from "./_schema.ts";
 
 const JSON_INDEX = { on: "JSON" } as const;

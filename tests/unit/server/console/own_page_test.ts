@@ -3,7 +3,7 @@ import {
   pageRefusal,
   type RequestHead,
   socketRefusal,
-} from "../../../../src/server/console/own_page.ts";
+} from "../../../../src/admin/console/own_page.ts";
 
 function head(
   headers: Readonly<Record<string, string>>,

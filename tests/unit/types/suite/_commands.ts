@@ -1,8 +1,8 @@
 /** The commands that the suite makes of a fixture. */
 
-import { getKeys } from "../../../../src/commands/key_positions.ts";
-import type { CommandEntry } from "../../../../src/commands/entries.ts";
-import { COMMAND_TABLE } from "../../../../src/commands/table.ts";
+import { getKeys } from "../../../../src/framework/key_positions.ts";
+import type { CommandEntry } from "../../../../src/framework/entries.ts";
+import { COMMAND_TABLE } from "../../../../src/composition/command_table.ts";
 import type { SeededRandom } from "../../../_support/random.ts";
 import {
   type Command,

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
-import { Apply } from "../../../../src/server/execution/apply.ts";
+import { Apply } from "../../../../src/persistence/node/apply.ts";
 import type { Server } from "../../../../src/server/server.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { DirectClient } from "../../../property/_direct_client.ts";

@@ -1,8 +1,8 @@
 /** Every registered type has a fixture that covers its encodings and commands. */
 
 import assert from "node:assert/strict";
-import { hasKeys } from "../../../../src/commands/key_positions.ts";
-import type { CommandSpec } from "../../../../src/commands/spec.ts";
+import { hasKeys } from "../../../../src/framework/key_positions.ts";
+import type { CommandSpec } from "../../../../src/framework/spec.ts";
 import { ENCODING_PAGED } from "../../../../src/core/mod.ts";
 import type { DataType } from "../../../../src/types/data_type.ts";
 import { DATA_TYPES } from "../../../../src/types/registry.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Stream } from "../../../../base/interfaces.ts";
-import { ReplyScanner } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { ReplyScanner } from "../../../../base/reply_scanner.ts";
 import {
   frameBytesMax,
   type Part,

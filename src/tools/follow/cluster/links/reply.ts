@@ -1,7 +1,7 @@
 /** Replies as they came, looked into where that is needed. */
 
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
-import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { elementsOf } from "../../../../base/reply_scanner.ts";
 
 const ERROR = 0x2d;
 const BULK = 0x24;

@@ -5,7 +5,7 @@
 
 import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
-import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { elementsOf } from "../../../../base/reply_scanner.ts";
 import { dueAfter, SOON_MS, type Times } from "./dispatcher.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
 import { databaseOf, type KeyId, keyIdOf, nameOf } from "./key_id.ts";

@@ -6,9 +6,9 @@
 
 import { lowerCase } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
-import { getKeys } from "../../../../commands/key_positions.ts";
-import type { CommandSpec } from "../../../../commands/spec.ts";
-import { COMMAND_TABLE } from "../../../../commands/table.ts";
+import { getKeys } from "../../../../framework/key_positions.ts";
+import type { CommandSpec } from "../../../../framework/spec.ts";
+import { COMMAND_TABLE } from "../../../../composition/command_table.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
 import type { StreamCommand } from "./stream_command.ts";
 

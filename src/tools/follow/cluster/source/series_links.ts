@@ -2,7 +2,7 @@
 
 import { fromBytes } from "../../../../base/byte_string.ts";
 import type { Part } from "../../../../cluster/bus/frame_writer.ts";
-import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { elementsOf } from "../../../../base/reply_scanner.ts";
 import { bulkOf } from "../links/reply.ts";
 import { payloadKind, SERIES_TYPE } from "../snapshot/payload_kind.ts";
 

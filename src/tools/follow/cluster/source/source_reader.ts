@@ -6,7 +6,7 @@
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import type { Stream } from "../../../../base/interfaces.ts";
 import { RespClient, RespError } from "../../../../base/resp_client.ts";
-import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { elementsOf } from "../../../../base/reply_scanner.ts";
 import type { Part } from "../../../../cluster/bus/frame_writer.ts";
 import {
   formCapability,

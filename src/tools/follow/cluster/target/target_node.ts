@@ -14,7 +14,7 @@ import {
   RespError,
   type RespReply,
 } from "../../../../base/resp_client.ts";
-import { elementsOf } from "../../../../cluster/forwarding/reply_scanner.ts";
+import { elementsOf } from "../../../../base/reply_scanner.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../options.ts";
 import { Info, ServerError } from "../../server.ts";

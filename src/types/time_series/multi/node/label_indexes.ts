@@ -14,12 +14,12 @@ import {
   ShardQueries,
   type ShardsNode,
   type ShardsParts,
-} from "../../../../cluster/queries/shard_queries.ts";
-import type { Call } from "../../../../commands/call.ts";
+} from "../../../../cluster/node/shard_queries.ts";
+import type { Call } from "../../../../framework/call.ts";
 import type {
   KeySubscription,
   ObserverControl,
-} from "../../../../commands/services.ts";
+} from "../../../../framework/services.ts";
 import { TYPE_TIME_SERIES } from "../../../../core/mod.ts";
 import { UnfinishedCommand } from "../../../../server/clients/unfinished_command.ts";
 import { labelsOf } from "../../settings.ts";

@@ -6,7 +6,7 @@ import {
   JsonDocuments,
   type JsonEdit,
   type JsonValue,
-} from "../../../../../src/types/json/documents/mod.ts";
+} from "../../../../../src/json/mod.ts";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

@@ -1,15 +1,15 @@
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
-import { parseCbor } from "../../../../../src/types/json/documents/cbor.ts";
+import { parseCbor } from "../../../../../src/json/cbor.ts";
 import {
   FLOAT_FORMATS,
   fromFloat16,
-} from "../../../../../src/types/json/documents/float_formats.ts";
+} from "../../../../../src/json/float_formats.ts";
 import {
   JsonSyntaxError,
   JsonTooLarge,
-} from "../../../../../src/types/json/documents/problems.ts";
-import { JsonWriter } from "../../../../../src/types/json/documents/serialize.ts";
+} from "../../../../../src/json/problems.ts";
+import { JsonWriter } from "../../../../../src/json/serialize.ts";
 
 function textOf(hex: string, bytesMax = Infinity): string {
   const bytes = Buffer.from(hex.replaceAll(" ", ""), "hex");

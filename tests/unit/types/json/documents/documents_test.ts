@@ -4,7 +4,7 @@ import {
   JsonObject,
   JsonSyntaxError,
   valueBytes,
-} from "../../../../../src/types/json/documents/mod.ts";
+} from "../../../../../src/json/mod.ts";
 import { JsonSpace } from "./_space.ts";
 
 Deno.test("an edit that throws leaves the document as it was", async () => {

@@ -5,9 +5,9 @@ import {
   compilePath,
   JsonPathError,
   keysTo,
-} from "../../../../../src/types/json/documents/mod.ts";
-import { parseJson } from "../../../../../src/types/json/documents/parse.ts";
-import { RewrittenPath } from "../../../../../src/types/json/documents/path/rewrite.ts";
+} from "../../../../../src/json/mod.ts";
+import { parseJson } from "../../../../../src/json/parse.ts";
+import { RewrittenPath } from "../../../../../src/json/path/rewrite.ts";
 import { utf8 } from "./_space.ts";
 
 const STORE = parseJson(utf8(

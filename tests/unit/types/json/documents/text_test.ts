@@ -8,13 +8,13 @@ import {
   JsonTooLarge,
   typeOf,
   utf8Length,
-} from "../../../../../src/types/json/documents/mod.ts";
+} from "../../../../../src/json/mod.ts";
 import {
   calculate,
   numberOf,
-} from "../../../../../src/types/json/documents/number.ts";
-import { parseJson } from "../../../../../src/types/json/documents/parse.ts";
-import { JsonWriter } from "../../../../../src/types/json/documents/serialize.ts";
+} from "../../../../../src/json/number.ts";
+import { parseJson } from "../../../../../src/json/parse.ts";
+import { JsonWriter } from "../../../../../src/json/serialize.ts";
 import { utf8 } from "./_space.ts";
 
 const writer = new JsonWriter();

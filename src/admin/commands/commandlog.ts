@@ -1,0 +1,132 @@
+/** The logs of commands that took long, were large, or had large replies: Valkey's. */
+
+import type { CommandLog } from "../../monitoring/stats/command_log.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { type CommandSpec, integer, oneOf, token } from "../../framework/spec.ts";
+import { countOrReply, replyEntry } from "./slowlog.ts";
+
+const TYPE = oneOf("type", [
+  token("slow", "SLOW"),
+  token("large-request", "LARGE-REQUEST"),
+  token("large-reply", "LARGE-REPLY"),
+]);
+
+const commandlogGet: CommandSpec = {
+  name: "get",
+  summary: "Returns the specified command log's entries.",
+  since: "8.1.0",
+  group: "server",
+  complexity: "O(N) where N is the number of entries returned",
+  arity: 4,
+  flags: ["admin", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "nondeterministic_output"],
+  arguments: [integer("count"), TYPE],
+  handler: getHandler,
+};
+
+const commandlogHelp: CommandSpec = {
+  name: "help",
+  summary: "Shows helpful text about the different subcommands.",
+  since: "8.1.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  handler: (call) => replyHelp(call, HELP),
+};
+
+const commandlogLen: CommandSpec = {
+  name: "len",
+  summary:
+    "Returns the number of entries in the specified type of command log.",
+  since: "8.1.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["admin", "loading", "stale"],
+  tips: [
+    "request_policy:all_nodes",
+    "response_policy:agg_sum",
+    "nondeterministic_output",
+  ],
+  arguments: [TYPE],
+  handler: lenHandler,
+};
+
+const commandlogReset: CommandSpec = {
+  name: "reset",
+  summary: "Clears all entries from the specified type of command log.",
+  since: "8.1.0",
+  group: "server",
+  complexity: "O(N) where N is the number of entries in the commandlog",
+  arity: 3,
+  flags: ["admin", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  arguments: [TYPE],
+  handler: resetHandler,
+};
+
+/** `COMMANDLOG` */
+export const commandlog: CommandSpec = {
+  name: "commandlog",
+  summary: "A container for command log commands.",
+  since: "8.1.0",
+  group: "server",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [commandlogGet, commandlogHelp, commandlogLen, commandlogReset],
+};
+
+const HELP = [
+  "GET <count> <type>",
+  "    Return top <count> entries of the specified <type> from the commandlog (-1 mean all).",
+  "    Entries are made of:",
+  "    id, timestamp,",
+  "        time in microseconds for type of slow,",
+  "        or size in bytes for type of large-request,",
+  "        or size in bytes for type of large-reply",
+  "    arguments array, client IP and port,",
+  "    client name",
+  "LEN <type>",
+  "    Return the length of the specified type of commandlog.",
+  "RESET <type>",
+  "    Reset the specified type of commandlog.",
+];
+
+/** The log whose type is an argument. */
+function logOrReply(call: Call, index: number): CommandLog | undefined {
+  const { slow, largeRequests, largeReplies } = call.services.commandLogs;
+  if (call.argIs(index, "slow")) return slow;
+  if (call.argIs(index, "large-request")) return largeRequests;
+  if (call.argIs(index, "large-reply")) return largeReplies;
+  call.reply.error(
+    "ERR type should be one of the following: slow, large-request, large-reply",
+  );
+  return undefined;
+}
+
+function getHandler(call: Call): void {
+  const count = countOrReply(call);
+  const log = count === undefined ? undefined : logOrReply(call, 3);
+  if (log === undefined) return;
+  const entries = log.latest(count!);
+  call.reply.array(entries.length);
+  for (const entry of entries) {
+    call.reply.array(6);
+    replyEntry(call, entry);
+  }
+}
+
+function lenHandler(call: Call): void {
+  const log = logOrReply(call, 2);
+  if (log !== undefined) call.reply.integer(log.length);
+}
+
+function resetHandler(call: Call): void {
+  const log = logOrReply(call, 2);
+  if (log === undefined) return;
+  log.reset();
+  call.reply.ok();
+}

@@ -1,0 +1,169 @@
+/** Reading and changing the configuration. */
+
+import { lowerCase } from "../../base/byte_string.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { block, type CommandSpec, MULTIPLE, string } from "../../framework/spec.ts";
+import { sensitiveValues } from "../../framework/secrets.ts";
+
+const configGet: CommandSpec = {
+  name: "get",
+  summary: "Returns the effective values of configuration parameters.",
+  since: "2.0.0",
+  group: "server",
+  complexity: "O(N) when N is the number of configuration parameters provided",
+  arity: -3,
+  flags: ["admin", "noscript", "loading", "stale"],
+  history: [[
+    "7.0.0",
+    "Added the ability to pass multiple pattern parameters in one call",
+  ]],
+  arguments: [string("parameter", MULTIPLE)],
+  handler: configGetHandler,
+};
+
+const configHelp: CommandSpec = {
+  name: "help",
+  summary: "Returns helpful text about the different subcommands.",
+  since: "5.0.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  handler: configHelpHandler,
+};
+
+const configResetstat: CommandSpec = {
+  name: "resetstat",
+  summary: "Resets the server's statistics.",
+  since: "2.0.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "noscript", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  handler: configResetstatHandler,
+};
+
+const configRewrite: CommandSpec = {
+  name: "rewrite",
+  summary: "Persists the effective configuration to file.",
+  since: "2.8.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "noscript", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  handler: configRewriteHandler,
+};
+
+const configSet: CommandSpec = {
+  name: "set",
+  summary: "Sets configuration parameters in-flight.",
+  since: "2.0.0",
+  group: "server",
+  complexity: "O(N) when N is the number of configuration parameters provided",
+  arity: -4,
+  flags: ["admin", "noscript", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  history: [[
+    "7.0.0",
+    "Added the ability to set multiple parameters in one call.",
+  ]],
+  arguments: [block("data", [string("parameter"), string("value")], MULTIPLE)],
+  traits: { keeps: { what: "settings", from: 2 }, secrets: sensitiveValues },
+  handler: configSetHandler,
+};
+
+/** `CONFIG` */
+export const config: CommandSpec = {
+  name: "config",
+  summary: "A container for server configuration commands.",
+  since: "2.0.0",
+  group: "server",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [
+    configGet,
+    configHelp,
+    configResetstat,
+    configRewrite,
+    configSet,
+  ],
+};
+
+function configGetHandler(call: Call): void {
+  const patterns: string[] = [];
+  for (let i = 2; i < call.argc; i++) patterns.push(call.argText(i));
+  const pairs = call.services.config.get(patterns);
+  call.reply.map(pairs.length);
+  for (const [name, value] of pairs) {
+    call.reply.text(name);
+    call.reply.text(value);
+  }
+}
+
+function configSetHandler(call: Call): void {
+  if (call.argc % 2 !== 0) return call.reply.error(errors.SYNTAX);
+  const pairs: [name: string, value: string][] = [];
+  for (let i = 2; i < call.argc; i += 2) {
+    pairs.push([call.argText(i), call.argText(i + 1)]);
+  }
+  const { config, persistence } = call.services;
+  const problem = config.set(pairs, {
+    isLocalClient: call.client.port.isLoopback,
+    isLoading: persistence.isLoading || persistence.isLoadingAside,
+  });
+  const { settling } = config;
+  if (settling !== undefined) call.client.port.holdReplies(settling);
+  if (problem !== null) return call.reply.error(problem);
+  if (pairs.some(([name]) => lowerCase(name) === "notify-keyspace-events")) {
+    call.services.cluster?.events.shareSetting(call.client);
+  }
+  call.reply.ok();
+}
+
+function configResetstatHandler(call: Call): void {
+  const { stats, commandStats, figures, keyspace } = call.services;
+  // Calls that the fast lane ran before this are forgotten, too.
+  figures.settle();
+  stats.reset();
+  stats.tierMovesAtReset = {
+    promotions: call.x.tierPromotions(),
+    demotions: call.x.tierDemotions(),
+  };
+  commandStats.reset();
+  call.services.aof.resetStatistics();
+  keyspace.stats.expiredKeys = 0;
+  keyspace.stats.expiredKeysUnasked = 0;
+  keyspace.stats.expiredFields = 0;
+  keyspace.stats.expiredFieldsUnasked = 0;
+  keyspace.stats.evictedKeys = 0;
+  keyspace.stats.lazyFreedKeys = 0;
+  call.services.cluster?.usage.forget(() => false);
+  call.x.statsReset();
+  call.x.defragStatsReset();
+  call.x.rdbVerifiedReset();
+  call.reply.ok();
+}
+
+function configRewriteHandler(call: Call): void {
+  const problem = call.services.config.rewrite();
+  if (problem === null) call.reply.ok();
+  else call.reply.error(problem);
+}
+
+function configHelpHandler(call: Call): void {
+  replyHelp(call, [
+    "GET <pattern>",
+    "    Return parameters matching the glob-like <pattern> and their values.",
+    "SET <directive> <value>",
+    "    Set the configuration <directive> to <value>.",
+    "RESETSTAT",
+    "    Reset statistics reported by the INFO command.",
+    "REWRITE",
+    "    Rewrite the configuration file.",
+  ]);
+}

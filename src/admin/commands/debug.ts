@@ -1,0 +1,371 @@
+/** Tools for tests and for developers. */
+
+import { toText } from "../../base/byte_string.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
+import { debugDigest, debugDigestValue } from "./debug_digest.ts";
+import {
+  debugHtstats,
+  debugListpack,
+  debugObject,
+  debugPopulate,
+  debugQuicklistPackedThreshold,
+  debugSdslen,
+} from "./debug_object.ts";
+import { debugProtocol } from "./debug_protocol.ts";
+
+/** `DEBUG` */
+export const debug: CommandSpec = {
+  name: "debug",
+  summary: "A container for debugging commands.",
+  since: "1.0.0",
+  group: "server",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: ["admin", "noscript", "loading", "stale"],
+  docFlags: ["syscmd"],
+  traits: {
+    enabledBy: "enable-debug-command",
+    inspectsKeys: true,
+    awaitsTransfers: true,
+  },
+  handler: debugHandler,
+};
+
+/** 1000 years. */
+const ADVANCE_MS_MAX = 31_556_952_000_000n;
+
+/** A subcommand. Redis keeps those of DEBUG out of its command table, and so do we. */
+interface Tool {
+  /** Arguments it may have, `DEBUG` and its own name included. */
+  readonly argcMin: number;
+  readonly argcMax: number;
+  readonly run: (call: Call) => void;
+}
+
+function tool(
+  argcMin: number,
+  argcMax: number,
+  run: (call: Call) => void,
+): Tool {
+  return { argcMin, argcMax, run };
+}
+
+const TOOLS: Readonly<Record<string, Tool>> = {
+  help: tool(2, 2, (call) => replyHelp(call, HELP)),
+  "advance-clock": tool(3, 3, debugAdvanceClock),
+  "aof-flush-sleep": tool(3, 3, (call) => {
+    const microseconds = Number.parseInt(call.argText(2), 10) || 0;
+    call.services.aof.pauseBeforeWrite(microseconds);
+    call.reply.ok();
+  }),
+  assert: tool(2, Infinity, (call) => crash(call, "DEBUG ASSERT")),
+  "change-repl-id": tool(2, 2, debugChangeReplId),
+  clusterlink: tool(5, 5, debugClusterlink),
+  "config-rewrite-force-all": tool(2, 2, (call) => {
+    const problem = call.services.config.rewrite(true);
+    if (problem === null) call.reply.ok();
+    else call.reply.error(problem);
+  }),
+  "crash-and-recover": tool(2, Infinity, debugRestart),
+  "dict-resizing": tool(3, 3, (call) => {
+    call.services.debug.dictResizing = flagAt(call, 2);
+    call.reply.ok();
+  }),
+  digest: tool(2, 2, debugDigest),
+  "digest-value": tool(2, Infinity, debugDigestValue),
+  // Tests of Redis's clusters put an end to it before they begin.
+  "drop-cluster-packet-filter": tool(3, 3, (call) => {
+    if (call.argIs(2, "-1")) call.reply.ok();
+    else call.reply.error("ERR AiKv does not use Redis Cluster bus packets");
+  }),
+  // Written as it is: no code is added, and it counts as no error.
+  error: tool(3, 3, (call) => {
+    call.x.replyError(call.argPtr(2), call.argLength(2));
+  }),
+  "fail-snapshot": tool(2, 2, (call) => {
+    call.services.persistence.failInBackground();
+    call.reply.ok();
+  }),
+  htstats: tool(3, 4, debugHtstats),
+  listpack: tool(3, 3, debugListpack),
+  loadaof: tool(2, Infinity, (call) => {
+    call.suppressEffect();
+    if (call.canBlock) call.services.aof.reload(call.client, call.entry);
+    else call.reply.error("ERR DEBUG LOADAOF is not allowed in a transaction");
+  }),
+  log: tool(3, 3, (call) => {
+    const text = toText(call.argPrinted(2));
+    call.services.log.commands.warning(`DEBUG LOG: ${text}`);
+    call.reply.ok();
+  }),
+  object: tool(3, 4, debugObject),
+  oom: tool(2, Infinity, () => {
+    throw new OutOfMemory();
+  }),
+  panic: tool(2, Infinity, (call) => crash(call, "DEBUG PANIC")),
+  "pause-cron": tool(3, 3, (call) => {
+    call.services.debug.cronPaused = flagAt(call, 2);
+    call.reply.ok();
+  }),
+  populate: tool(3, 5, debugPopulate),
+  protocol: tool(3, 3, debugProtocol),
+  "quicklist-packed-threshold": tool(3, 3, debugQuicklistPackedThreshold),
+  reload: tool(2, Infinity, debugReload),
+  replybuffer: tool(4, 4, debugReplybuffer),
+  replicate: tool(3, Infinity, (call) => {
+    call.services.replication.replicateArguments(call, 2);
+    call.reply.ok();
+  }),
+  restart: tool(2, Infinity, debugRestart),
+  sdslen: tool(3, 3, debugSdslen),
+  segfault: tool(2, Infinity, (call) => crash(call, "DEBUG SEGFAULT")),
+  "set-active-expire": tool(3, 3, (call) => {
+    call.services.debug.activeExpire = flagAt(call, 2);
+    call.reply.ok();
+  }),
+  "set-disable-deny-scripts": tool(3, 3, (call) => {
+    call.services.debug.denyScriptsDisabled = flagAt(call, 2);
+    call.reply.ok();
+  }),
+  "set-skip-checksum-validation": tool(3, 3, (call) => {
+    call.services.debug.skipsChecksums = flagAt(call, 2);
+    call.reply.ok();
+  }),
+  sleep: tool(3, 3, debugSleep),
+  "stringmatch-test": tool(2, 2, debugStringmatchTest),
+};
+
+const HELP = [
+  "ADVANCE-CLOCK <milliseconds>",
+  "    Advance the server's clock. Keys expire and blocked clients time out as if",
+  "    that much time had passed.",
+  "AOF-FLUSH-SLEEP <microsec>",
+  "    Server will sleep before flushing the AOF, this is used for testing.",
+  "ASSERT",
+  "    Crash by assertion failed.",
+  "CHANGE-REPL-ID",
+  "    Change the replication IDs of the instance.",
+  "    Dangerous: should be used only for testing the replication subsystem.",
+  "CLUSTERLINK KILL <to|from|all> <node-id>",
+  "    Close the cluster bus connections to a node, from it, or both. They are",
+  "    re-established shortly afterwards.",
+  "CONFIG-REWRITE-FORCE-ALL",
+  "    Like CONFIG REWRITE but writes all configuration options, including",
+  "    keywords not listed in original configuration file or default values.",
+  "DICT-RESIZING <0|1>",
+  "    Enable or disable the resizing of tables in the background.",
+  "DIGEST",
+  "    Output a hex signature representing the current DB content.",
+  "DIGEST-VALUE <key> [<key> ...]",
+  "    Output a hex signature of the values of all the specified keys.",
+  "ERROR <string>",
+  "    Return a Redis protocol error with <string> as message. Useful for clients",
+  "    unit tests to simulate Redis errors.",
+  "FAIL-SNAPSHOT",
+  "    Make the running background save or AOF rewrite fail, like killing the",
+  "    child process in Redis.",
+  "HTSTATS <dbid> [full]",
+  "    Return hash table statistics of the specified Redis database.",
+  "LISTPACK <key>",
+  "    Show low level info about the listpack encoding of <key>.",
+  "LOADAOF",
+  "    Flush the AOF buffers on disk and reload the AOF in memory.",
+  "LOG <message>",
+  "    Write <message> to the server log.",
+  "OBJECT <key> [fast]",
+  "    Show low level info about `key` and associated value.",
+  "OOM",
+  "    Simulate running out of memory during the command.",
+  "PANIC",
+  "    Crash the server simulating a panic.",
+  "PAUSE-CRON <0|1>",
+  "    Stop periodic cron job processing.",
+  "POPULATE <count> [<prefix>] [<size>]",
+  "    Create <count> string keys named key:<num>. If <prefix> is specified then",
+  "    it is used instead of the 'key' prefix. These are not propagated to",
+  "    replicas.",
+  "PROTOCOL <type>",
+  "    Reply with a test value of the specified type. <type> can be: string,",
+  "    integer, double, bignum, null, array, set, map, attrib, push, verbatim,",
+  "    true, false.",
+  "QUICKLIST-PACKED-THRESHOLD <size>",
+  "    Set the size at which a list element is stored in its own node. With 0, the",
+  "    default, this applies to elements that are larger than a node.",
+  "REPLICATE <string>",
+  "    Replicates the provided string to replicas, allowing data divergence.",
+  "REPLYBUFFER PEAK-RESET-TIME <NEVER||RESET|time>",
+  "REPLYBUFFER RESIZING <0|1>",
+  "    Accepted for compatibility: reply buffers are sized to their contents.",
+  "SDSLEN <key>",
+  "    Show the size in bytes of `key` and its value.",
+  "SEGFAULT",
+  "    Crash the server.",
+  "SET-ACTIVE-EXPIRE <0|1>",
+  "    Setting it to 0 disables expiring keys in background when they are not",
+  "    accessed (otherwise the Redis behavior). Setting it to 1 reenables back the",
+  "    default.",
+  "SET-DISABLE-DENY-SCRIPTS <0|1>",
+  "    Allow scripts to call commands that are normally denied to them.",
+  "SET-SKIP-CHECKSUM-VALIDATION <0|1>",
+  "    Enable or disable checksum validation of RESTORE payloads.",
+  "SLEEP <seconds>",
+  "    Stop the server for <seconds>. Decimals allowed.",
+  "STRINGMATCH-TEST",
+  "    Run a fuzz tester against glob-style pattern matching.",
+];
+
+function debugHandler(call: Call): void {
+  const name = call.argWord(1);
+  const found = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
+  if (
+    found === undefined || call.argc < found.argcMin ||
+    call.argc > found.argcMax
+  ) return replyUnknownSubcommand(call);
+  found.run(call);
+}
+
+/** A switch: C's `atoi` of an argument is not 0. */
+function flagAt(call: Call, index: number): boolean {
+  const [digits] = /^\s*[+-]?\d+/.exec(call.argText(index)) ?? ["0"];
+  return Number(digits) !== 0;
+}
+
+function debugAdvanceClock(call: Call): void {
+  const durationMs = call.needInteger(2);
+  if (durationMs === undefined) return;
+  if (durationMs < 0n || durationMs > ADVANCE_MS_MAX) {
+    return call.reply.error(
+      "ERR The clock can only be advanced, and by at most 1000 years",
+    );
+  }
+  call.services.debug.advanceTime(Number(durationMs));
+  call.reply.ok();
+}
+
+function crash(call: Call, what: string): never {
+  return call.services.lifecycle.crash(
+    `${what} called at Unix time ${Math.floor(call.nowMs / 1000)}`,
+    new Error(`crash requested by ${what}`),
+  );
+}
+
+/** Redis starts itself anew with exec, which Deno does not offer. */
+function debugRestart(call: Call): void {
+  if (call.argc > 2 && call.needInteger(2) === undefined) return;
+  const { log, lifecycle } = call.services;
+  log.commands.warning(
+    `Can't restart: this process has no permissions to execute ${lifecycle.executable}`,
+  );
+  call.reply.error("ERR failed to restart the server. Check server logs.");
+}
+
+function debugReload(call: Call): void {
+  const given = { merge: false, noflush: false, nosave: false };
+  for (let i = 2; i < call.argc; i++) {
+    const word = call.argWord(i);
+    if (!Object.hasOwn(given, word)) {
+      return call.reply.error(
+        "ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.",
+      );
+    }
+    given[word as keyof typeof given] = true;
+  }
+  const { persistence } = call.services;
+  if (persistence.isSavingInBackground && !given.nosave) {
+    return call.reply.error("ERR Background save already in progress");
+  }
+  call.suppressEffect();
+  const ok = persistence.reload({
+    saves: !given.nosave,
+    flushes: !given.noflush,
+    merges: given.merge,
+  });
+  if (ok) call.reply.ok();
+  else {
+    call.reply.error(
+      "ERR Error trying to load the RDB dump, check server logs.",
+    );
+  }
+}
+
+function debugChangeReplId(call: Call): void {
+  const { log, replication } = call.services;
+  log.commands.warning(
+    "Changing replication IDs after receiving DEBUG change-repl-id",
+  );
+  replication.changeId();
+  call.reply.ok();
+}
+
+const LINK_DIRECTIONS = ["to", "from"] as const;
+
+function debugClusterlink(call: Call): void {
+  if (!call.argIs(2, "kill")) return replyUnknownSubcommand(call);
+  const { cluster } = call.services;
+  if (cluster === undefined) {
+    return call.reply.error(
+      "ERR Debug option only available for cluster mode enabled setup!",
+    );
+  }
+  const node = call.argText(4);
+  if (!cluster.view.nodes.has(node)) {
+    return call.reply.error(`ERR Unknown node ${node}`);
+  }
+  const word = call.argWord(3);
+  const directions = LINK_DIRECTIONS.filter((each) =>
+    word === each || word === "all"
+  );
+  if (directions.length === 0) {
+    return call.reply.error(`ERR Unknown direction ${call.argText(3)}`);
+  }
+  for (const direction of directions) cluster.cutLinks(node, direction);
+  call.reply.ok();
+}
+
+/** Nothing to switch: AiKv keeps no reply buffer that is longer than what it holds. */
+function debugReplybuffer(call: Call): void {
+  if (call.argIs(2, "peak-reset-time")) {
+    const isWord = call.argIs(3, "never") || call.argIs(3, "reset");
+    if (!isWord && call.needInteger(3) === undefined) return;
+  } else if (!call.argIs(2, "resizing")) return replyUnknownSubcommand(call);
+  call.reply.ok();
+}
+
+/** Longest sleep: what C's timespec takes is more than anyone waits. */
+const SLEEP_MS_MAX = 2 ** 31;
+
+/** Stops everything, as tests want it. */
+function debugSleep(call: Call): void {
+  const ms = Number.parseFloat(call.argText(2)) * 1000;
+  if (ms > 0 && ms < SLEEP_MS_MAX) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  }
+  call.reply.ok();
+}
+
+const FUZZ_ROUNDS = 100_000;
+const FUZZ_BYTES_MAX = 32;
+const FUZZ_ALPHABET = "*?[]-^\\abc\0\xff";
+
+function debugStringmatchTest(call: Call): void {
+  const { core, x, services: { random } } = call;
+  const any = () => {
+    let text = "";
+    const length = Math.floor(random.fraction() * FUZZ_BYTES_MAX);
+    while (text.length < length) {
+      text +=
+        FUZZ_ALPHABET[Math.floor(random.fraction() * FUZZ_ALPHABET.length)];
+    }
+    return text;
+  };
+  for (let round = 0; round < FUZZ_ROUNDS; round++) {
+    const pattern = any();
+    const text = any();
+    const ptr = core.putText(pattern + text);
+    x.globMatch(ptr, pattern.length, ptr + pattern.length, text.length, 0);
+  }
+  call.reply.simple("Apparently Redis did not crash: test passed");
+}

@@ -1,0 +1,410 @@
+/**
+ * Keys that are used more than others. Redis and Valkey have commands of the same name:
+ * `HOTKEYS START` begins a session as in Redis 8.6, of which GET tells until it is reset;
+ * without one GET tells what `hotkeys-top-k` asks for, as in Valkey 9.2.
+ */
+
+import type { SlotRange } from "../../base/slot_ranges.ts";
+import type {
+  HotKeyOptions,
+  HotKeySession,
+  RunningTotals,
+} from "../../monitoring/stats/hot_key_session.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  MULTIPLE,
+  OPTIONAL,
+  token,
+} from "../../framework/spec.ts";
+
+const SPECIAL = ["request_policy:special"];
+
+const hotkeysGet: CommandSpec = {
+  name: "get",
+  summary:
+    "Returns lists of top K hotkeys depending on metrics chosen in HOTKEYS START command.",
+  since: "8.6.0",
+  group: "server",
+  complexity: "O(K) where K is the number of hotkeys returned.",
+  arity: 2,
+  flags: ["admin", "noscript"],
+  tips: [
+    "nondeterministic_output",
+    "request_policy:special",
+    "response_policy:special",
+  ],
+  handler: getHandler,
+};
+
+const hotkeysHelp: CommandSpec = {
+  name: "help",
+  summary: "Return helpful text about HOTKEYS command parameters.",
+  since: "8.6.1",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  handler: (call) => replyHelp(call, HELP),
+};
+
+const hotkeysReset: CommandSpec = {
+  name: "reset",
+  summary: "Release the resources used for hotkey tracking.",
+  since: "8.6.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "noscript"],
+  tips: SPECIAL,
+  handler: resetHandler,
+};
+
+const hotkeysStart: CommandSpec = {
+  name: "start",
+  summary: "Starts hotkeys tracking.",
+  since: "8.6.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: -2,
+  flags: ["admin", "noscript"],
+  tips: SPECIAL,
+  arguments: [
+    block("metrics", [
+      integer("count"),
+      token("cpu", "CPU", OPTIONAL),
+      token("net", "NET", OPTIONAL),
+    ], { token: "METRICS" }),
+    integer("k", { token: "COUNT", optional: true }),
+    integer("seconds", { token: "DURATION", optional: true }),
+    integer("ratio", { token: "SAMPLE", optional: true }),
+    block("slots", [integer("count"), integer("slot", MULTIPLE)], {
+      token: "SLOTS",
+      optional: true,
+    }),
+  ],
+  handler: startHandler,
+};
+
+const hotkeysStop: CommandSpec = {
+  name: "stop",
+  summary: "Stops hotkeys tracking.",
+  since: "8.6.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "noscript"],
+  tips: SPECIAL,
+  handler: stopHandler,
+};
+
+/** `HOTKEYS` */
+export const hotkeys: CommandSpec = {
+  name: "hotkeys",
+  summary: "A container for hotkeys tracking commands.",
+  since: "8.6.0",
+  group: "server",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [
+    hotkeysGet,
+    hotkeysHelp,
+    hotkeysReset,
+    hotkeysStart,
+    hotkeysStop,
+  ],
+};
+
+const HELP = [
+  "START <METRICS count [CPU] [NET]> [COUNT k] [DURATION duration] [SAMPLE ratio] [SLOTS count slot...]",
+  "    Starts hotkeys tracking with specified metrics.",
+  "    * METRICS count [CPU] [NET]",
+  "        Specify count of metrics and choose amongst:",
+  "        - CPU: Track hotkeys by CPU time percentage",
+  "        - NET: Track hotkeys by network bytes percentage",
+  "    * COUNT k",
+  "        Specifies the value of K for the top-K hotkeys tracking. Default: 10",
+  "    * DURATION duration",
+  "        Specifies tracking duration in seconds. 0 means tracking will continue until manually stopped. Default: 0",
+  "    * SAMPLE ratio",
+  "        Keys are tracked with probability 1/ratio. Default: 1 (tracks every key)",
+  "    * SLOTS count slot...",
+  "        Specify which slots to track keys from. Only available in cluster mode. Default: empty (track all slots)",
+  "STOP",
+  "    Stop hotkeys tracking. Results are still available via GET",
+  "GET",
+  "    Return the results of hotkeys tracking or, without any, the top keys (hotkeys-top-k).",
+  "RESET",
+  "    Reset memory used for hotkeys tracking. Tracking must have been stopped.",
+  "    Results will no longer be available after this command.",
+];
+
+const SLOT_COUNT = 16384;
+const ALL_SLOTS = [{ first: 0, last: SLOT_COUNT - 1 }];
+const COUNT_DEFAULT = 10;
+const COUNT_MAX = 64;
+const DURATION_SECONDS_MAX = 1_000_000;
+
+// ------------------------------------------------------------------- options
+
+/** A whole number within limits, or what is wrong. */
+function numberAt(
+  call: Call,
+  index: number,
+  [min, max]: readonly [number, number],
+  problem: string,
+): number | string {
+  const value = call.argInteger(index);
+  return value === undefined || value < min || value > max
+    ? problem
+    : Number(value);
+}
+
+interface Metrics {
+  readonly hasCpu: boolean;
+  readonly hasNet: boolean;
+  /** The argument behind them. */
+  readonly next: number;
+}
+
+/** `METRICS count [CPU] [NET]`; words that are no metrics are those of later versions. */
+function metricsOf(call: Call): Metrics | string {
+  if (call.argc < 4 || !call.argIs(2, "metrics")) {
+    return "METRICS parameter is required";
+  }
+  const count = numberAt(
+    call,
+    3,
+    [1, 2],
+    "METRICS count must be > 0 and <= 2",
+  );
+  if (typeof count === "string") return count;
+  const next = 4 + count;
+  if (next > call.argc) {
+    return "METRICS count does not match number of metric types provided";
+  }
+  let hasCpu = false;
+  let hasNet = false;
+  for (let i = 4; i < next; i++) {
+    if (call.argIs(i, "cpu")) {
+      if (hasCpu) return "METRICS CPU defined more than once!";
+      hasCpu = true;
+    } else if (call.argIs(i, "net")) {
+      if (hasNet) return "METRICS NET defined more than once!";
+      hasNet = true;
+    }
+  }
+  return hasCpu || hasNet
+    ? { hasCpu, hasNet, next }
+    : "METRICS no valid metrics passed. Supported: CPU|NET";
+}
+
+/** The slots from an argument on, their number first. */
+function slotsAt(call: Call, index: number): ReadonlySet<number> | string {
+  const { cluster } = call.services;
+  if (cluster === undefined) {
+    return "SLOTS parameter cannot be used in non-cluster mode";
+  }
+  const count = numberAt(
+    call,
+    index,
+    [1, SLOT_COUNT],
+    "SLOTS count must be between 1 and 16384",
+  );
+  if (typeof count === "string") return count;
+  if (index + count >= call.argc) return "not enough slot numbers provided";
+  const slots = new Set<number>();
+  for (let i = index + 1; i <= index + count; i++) {
+    const slot = numberAt(
+      call,
+      i,
+      [0, SLOT_COUNT - 1],
+      "Invalid or out of range slot",
+    );
+    if (typeof slot === "string") return slot;
+    if (slots.has(slot)) return "duplicate slot number";
+    const isServed = cluster.view.myShard.slots.some(({ first, last }) =>
+      first <= slot && slot <= last
+    );
+    if (!isServed) {
+      return `slot ${slot} not handled by this node`;
+    }
+    slots.add(slot);
+  }
+  return slots;
+}
+
+function optionsOf(call: Call): HotKeyOptions | string {
+  const metrics = metricsOf(call);
+  if (typeof metrics === "string") return metrics;
+  const { hasCpu, hasNet } = metrics;
+  const numbers = { count: COUNT_DEFAULT, seconds: 0, ratio: 1 };
+  let slots: ReadonlySet<number> | undefined = undefined;
+  for (let i = metrics.next; i < call.argc; i += 2) {
+    if (i + 1 >= call.argc) return "syntax error";
+    let name: keyof typeof numbers;
+    let value: number | string;
+    if (call.argIs(i, "count")) {
+      name = "count";
+      const problem = `COUNT must be between 1 and ${COUNT_MAX}`;
+      value = numberAt(call, i + 1, [1, COUNT_MAX], problem);
+    } else if (call.argIs(i, "duration")) {
+      name = "seconds";
+      const problem = `DURATION must be between 1 and ${DURATION_SECONDS_MAX}`;
+      value = numberAt(call, i + 1, [0, DURATION_SECONDS_MAX], problem);
+    } else if (call.argIs(i, "sample")) {
+      name = "ratio";
+      const problem = "SAMPLE ratio must be positive";
+      value = numberAt(call, i + 1, [1, 2 ** 31 - 1], problem);
+    } else if (call.argIs(i, "slots")) {
+      if (slots !== undefined) return "SLOTS parameter already specified";
+      const given = slotsAt(call, i + 1);
+      if (typeof given === "string") return given;
+      slots = given;
+      i += given.size;
+      continue;
+    } else return "syntax error";
+    if (typeof value === "string") return value;
+    numbers[name] = value;
+  }
+  const { count, seconds, ratio } = numbers;
+  return { hasCpu, hasNet, count, durationMs: seconds * 1000, ratio, slots };
+}
+
+// ------------------------------------------------------------------ handlers
+
+function startHandler(call: Call): void {
+  const { hotKeys } = call.services;
+  if (hotKeys.session?.isActive) {
+    return call.reply.error("ERR hotkey tracking session already in progress");
+  }
+  const options = optionsOf(call);
+  if (typeof options === "string") return call.reply.error(`ERR ${options}`);
+  hotKeys.start(options);
+  call.reply.ok();
+}
+
+function stopHandler(call: Call): void {
+  const { hotKeys } = call.services;
+  if (!hotKeys.session?.isActive) return call.reply.null();
+  hotKeys.stop();
+  call.reply.ok();
+}
+
+function resetHandler(call: Call): void {
+  const { hotKeys } = call.services;
+  if (hotKeys.session?.isActive) {
+    return call.reply.error(
+      "ERR hotkey tracking session in progress, stop tracking first",
+    );
+  }
+  hotKeys.reset();
+  call.reply.ok();
+}
+
+function getHandler(call: Call): void {
+  const { hotKeys: { session, windows, totals }, clock } = call.services;
+  if (session !== undefined) replySession(call, session, totals);
+  else if (windows.isOn) {
+    windows.tick(clock.nowMs());
+    replyWindow(call);
+  } else call.reply.null();
+}
+
+/** As in Valkey: each key with its database and its accesses a second. */
+function replyWindow({ reply, services }: Call): void {
+  const { last } = services.hotKeys.windows;
+  reply.array(last.length);
+  for (const { key, db, accessesASecond } of last) {
+    reply.map(3);
+    reply.text("key");
+    reply.text(key);
+    reply.text("db");
+    reply.integer(db);
+    reply.text("qps");
+    reply.integer(accessesASecond);
+  }
+}
+
+/** Whole numbers by their names in the reply. */
+type Figures = readonly (readonly [name: string, value: number])[];
+
+/** As in Redis. */
+function replySession(
+  { reply, services }: Call,
+  session: HotKeySession,
+  now: RunningTotals,
+): void {
+  const { options: { ratio, slots, hasCpu, hasNet, count } } = session;
+  const totals = session.totals(now);
+  const ofSlots = (suffix: string, prefix: string, sum: number): Figures => [
+    ...(slots !== undefined && ratio > 1
+      ? [[`${prefix}sampled-commands-selected-slots${suffix}`, sum] as const]
+      : []),
+    ...(slots !== undefined
+      ? [
+        [`${prefix}all-commands-selected-slots${suffix}`, sum * ratio] as const,
+      ]
+      : []),
+  ];
+  const figures: Figures = [
+    ...ofSlots("-us", "", session.microseconds),
+    ["all-commands-all-slots-us", totals.microseconds],
+    ...ofSlots("", "net-bytes-", session.netBytes),
+    ["net-bytes-all-commands-all-slots", totals.netBytes],
+    ["collection-start-time-unix-ms", session.startMs],
+    ["collection-duration-ms", totals.nowMs],
+    ...(hasCpu
+      ? [
+        ["total-cpu-time-user-ms", totals.userSeconds * 1000],
+        ["total-cpu-time-sys-ms", totals.systemSeconds * 1000],
+      ] as const
+      : []),
+    ...(hasNet ? [["total-net-bytes", session.netBytes * ratio]] as const : []),
+  ];
+  reply.array(1);
+  reply.map(3 + figures.length + Number(hasCpu) + Number(hasNet));
+  reply.text("tracking-active");
+  reply.integer(session.isActive ? 1 : 0);
+  reply.text("sample-ratio");
+  reply.integer(ratio);
+  reply.text("selected-slots");
+  const ranges = slots === undefined
+    ? services.cluster?.view.myShard.slots ?? ALL_SLOTS
+    : rangesOf(slots);
+  reply.array(ranges.length);
+  for (const { first, last } of ranges) {
+    reply.array(first === last ? 1 : 2);
+    reply.integer(first);
+    if (first !== last) reply.integer(last);
+  }
+  for (const [name, value] of figures) {
+    reply.text(name);
+    reply.integer(Math.round(value));
+  }
+  const replyKeys = (name: string, keys: readonly [string, number][]) => {
+    reply.text(name);
+    reply.array(2 * keys.length);
+    for (const [key, amount] of keys) {
+      reply.text(key);
+      reply.integer(Math.round(amount));
+    }
+  };
+  if (hasCpu) replyKeys("by-cpu-time-us", session.byCpu.top(count));
+  if (hasNet) replyKeys("by-net-bytes", session.byNet.top(count));
+}
+
+/** Slots that follow each other, as first and last. */
+function rangesOf(slots: ReadonlySet<number>): SlotRange[] {
+  const ranges: { first: number; last: number }[] = [];
+  for (const slot of [...slots].sort((a, b) => a - b)) {
+    const range = ranges.at(-1);
+    if (range?.last === slot - 1) range.last = slot;
+    else ranges.push({ first: slot, last: slot });
+  }
+  return ranges;
+}

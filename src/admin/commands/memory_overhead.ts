@@ -1,0 +1,123 @@
+/** Where the memory goes: for INFO and MEMORY. */
+
+import type { ReplicationControl, Services } from "../../framework/services.ts";
+
+/** Tables of one database that has keys, or had some. Bytes. */
+export interface DatabaseOverhead {
+  readonly db: number;
+  readonly main: number;
+  readonly expires: number;
+  /** About, if there are many. */
+  readonly blessed: number;
+}
+
+/**
+ * Memory by use, in bytes. `used_memory` is what the core handed out, exactly,
+ * and the replication stream as far as it is kept; everything else outside the core (JavaScript objects, read buffers, the runtime)
+ * shows only in the resident size of the process.
+ */
+export interface MemoryOverhead {
+  readonly used: number;
+  readonly peak: number;
+  readonly startup: number;
+  /** All that clients hold, as in CLIENT LIST, inside the core or not. */
+  readonly clients: number;
+  /** The replication stream as far as it is kept, or some replica needs it. */
+  readonly stream: number;
+  /** The part of it that `repl-backlog-size` asks for, and what replicas need besides. */
+  readonly backlog: number;
+  readonly replicas: number;
+  /** Not counted for `maxmemory`: no key has to go for a slow replica. */
+  readonly uncounted: number;
+  readonly databases: readonly DatabaseOverhead[];
+  /** Tables of all databases. */
+  readonly tables: number;
+  /** Tables being left by resizing, and how many databases resize. */
+  readonly rehashing: number;
+  readonly rehashingCount: number;
+  /** Start-up, clients' part in the core, the replication stream, tables. */
+  readonly overhead: number;
+  /** The rest: keys and values, and what working areas of the core grew by. */
+  readonly dataset: number;
+  readonly keys: number;
+  readonly bytesPerKey: number;
+  readonly datasetPercent: number;
+  readonly peakPercent: number;
+  /** Pages of both tiers in use, and the data that the core counts outside of them. */
+  readonly active: number;
+  /** The same, and the free pages that have not been released. */
+  readonly reserved: number;
+  readonly resident: number;
+}
+
+/** Replicas share what is kept: beyond the backlog's size it is there for them. */
+function streamMemory({ stream: { backlog }, replicas }: ReplicationControl) {
+  const stream = backlog?.heldBytes ?? 0;
+  const uncounted = Math.max(0, stream - (backlog?.sizeBytes ?? 0));
+  const excess = replicas.length === 0 ? 0 : uncounted;
+  return { stream, backlog: stream - excess, replicas: excess, uncounted };
+}
+
+/** Computes it; O(clients + databases). */
+export function memoryOverhead(services: Services): MemoryOverhead {
+  const { core, keyspace, figures, clients, process, replication } = services;
+  const { x } = core;
+  const { stream, backlog, replicas, uncounted } = streamMemory(replication);
+  const used = x.memoryUsed() + stream + keyspace.indexBytes;
+  const peak = Math.max(x.memoryPeak(), used);
+  const startup = figures.startupBytes;
+  let clientBytes = 0;
+  let clientCoreBytes = 0;
+  for (const { isReplica, port } of clients.all()) {
+    if (!isReplica) clientBytes += port.memoryBytes();
+    clientCoreBytes += port.coreBytes();
+  }
+  const databases: DatabaseOverhead[] = [];
+  let keys = 0;
+  let tables = 0;
+  let rehashing = 0;
+  let rehashingCount = 0;
+  for (let db = 0; db < keyspace.databases; db++) {
+    const main = x.databaseOverhead(db);
+    const expires = x.databaseExpiresOverhead(db);
+    const grown = main + expires - figures.emptyDatabaseBytes;
+    tables += grown;
+    const leaving = x.databaseLeavingBytes(db);
+    rehashing += leaving;
+    if (leaving > 0) rehashingCount++;
+    const count = (x.databaseKeys(db) >>> 0) + x.tierKeys(db);
+    keys += count;
+    if (count > 0 || grown > 0) {
+      const blessed = x.databaseBlessedUsage(db);
+      databases.push({ db, main, expires, blessed });
+    }
+  }
+  const overhead = startup + clientCoreBytes + stream + tables;
+  const net = Math.max(1, used - startup);
+  const dataset = Math.max(0, used - overhead);
+  const active = x.memoryActive() - x.tieredBytes() + x.tierActiveBytes() +
+    stream + keyspace.indexBytes;
+  return {
+    used,
+    peak,
+    startup,
+    clients: clientBytes,
+    stream,
+    backlog,
+    replicas,
+    uncounted,
+    databases,
+    tables,
+    rehashing,
+    rehashingCount,
+    overhead,
+    dataset,
+    keys,
+    bytesPerKey: keys === 0 ? 0 : Math.floor(net / keys),
+    datasetPercent: dataset * 100 / net,
+    peakPercent: used * 100 / peak,
+    active,
+    reserved: active + x.memoryDirty() + x.tierDirtyBytes(),
+    resident: process.residentBytes(),
+  };
+}

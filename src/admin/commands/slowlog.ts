@@ -1,0 +1,144 @@
+/** The log of slow commands. */
+
+import type { CommandLogEntry } from "../../monitoring/stats/command_log.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
+import { type CommandSpec, integer, OPTIONAL } from "../../framework/spec.ts";
+
+const slowlogGet: CommandSpec = {
+  name: "get",
+  summary: "Returns the slow log's entries.",
+  since: "2.2.12",
+  group: "server",
+  complexity: "O(N) where N is the number of entries returned",
+  arity: -2,
+  flags: ["admin", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "nondeterministic_output"],
+  history: [
+    ["4.0.0", "Added client IP address, port and name to the reply."],
+    ["8.10.0", "Added original command argument count to the reply."],
+    ["8.12.0", "Added the CPU time of the command to the reply."],
+  ],
+  arguments: [integer("count", OPTIONAL)],
+  handler: slowlogGetHandler,
+};
+
+const slowlogHelp: CommandSpec = {
+  name: "help",
+  summary: "Show helpful text about the different subcommands",
+  since: "6.2.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  handler: slowlogHelpHandler,
+};
+
+const slowlogLen: CommandSpec = {
+  name: "len",
+  summary: "Returns the number of entries in the slow log.",
+  since: "2.2.12",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "loading", "stale"],
+  tips: [
+    "request_policy:all_nodes",
+    "response_policy:agg_sum",
+    "nondeterministic_output",
+  ],
+  handler: slowlogLenHandler,
+};
+
+const slowlogReset: CommandSpec = {
+  name: "reset",
+  summary: "Clears all entries from the slow log.",
+  since: "2.2.12",
+  group: "server",
+  complexity: "O(N) where N is the number of entries in the slowlog",
+  arity: 2,
+  flags: ["admin", "loading", "stale"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  handler: slowlogResetHandler,
+};
+
+/** `SLOWLOG` */
+export const slowlog: CommandSpec = {
+  name: "slowlog",
+  summary: "A container for slow log commands.",
+  since: "2.2.12",
+  group: "server",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [slowlogGet, slowlogHelp, slowlogLen, slowlogReset],
+};
+
+const COUNT_DEFAULT = 10;
+
+const HELP = [
+  "GET [<count>]",
+  "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
+  "    Entries are made of:",
+  "    id, timestamp, time in microseconds, arguments array, client IP and port,",
+  "    client name",
+  "LEN",
+  "    Return the length of the slowlog.",
+  "RESET",
+  "    Reset the slowlog.",
+];
+
+function slowlogGetHandler(call: Call): void {
+  if (call.argc > 3) {
+    replyUnknownSubcommand(call);
+    return;
+  }
+  const count = call.argc === 3 ? countOrReply(call) : COUNT_DEFAULT;
+  if (count === undefined) return;
+  const { reply } = call;
+  const { commandLogs, config } = call.services;
+  // Libraries that know six members of an entry leave the others for the next reply.
+  const hasMore = config.values.offCpuTracking;
+  const entries = commandLogs.slow.latest(count);
+  reply.array(entries.length);
+  for (const entry of entries) {
+    reply.array(hasMore ? 8 : 6);
+    replyEntry(call, entry);
+    if (!hasMore) continue;
+    reply.integer(entry.argumentCount);
+    reply.integer(entry.cpuMicroseconds);
+  }
+}
+
+/** How many entries of a log the second argument asks for; infinite: all. */
+export function countOrReply(call: Call): number | undefined {
+  const wanted = call.argInteger(2);
+  if (wanted === undefined || wanted < -1n) {
+    call.reply.error("ERR count should be greater than or equal to -1");
+    return undefined;
+  }
+  return wanted === -1n ? Infinity : Number(wanted);
+}
+
+/** The six things that all logs tell of a command. */
+export function replyEntry({ reply }: Call, entry: CommandLogEntry): void {
+  reply.integer(entry.id);
+  reply.integer(entry.time);
+  reply.integer(entry.amount);
+  reply.texts(entry.args);
+  reply.text(entry.clientAddress);
+  reply.text(entry.clientName);
+}
+
+function slowlogHelpHandler(call: Call): void {
+  replyHelp(call, HELP);
+}
+
+function slowlogLenHandler(call: Call): void {
+  call.reply.integer(call.services.commandLogs.slow.length);
+}
+
+function slowlogResetHandler(call: Call): void {
+  call.services.commandLogs.slow.reset();
+  call.reply.ok();
+}

@@ -1,0 +1,100 @@
+/** `metrics-port`: figures of the server for Prometheus, and whether it is well. */
+
+import type { HttpServers } from "../../base/interfaces.ts";
+import type { Services } from "../../framework/services.ts";
+import { HttpPort } from "../../http/http_port.ts";
+import { unreadiness } from "./health.ts";
+import { addOwnMetrics } from "./own_metrics.ts";
+import { addRedisMetrics } from "./redis_metrics.ts";
+import { answer, type Pages, respond } from "./requests.ts";
+import { MetricsText } from "../../monitoring/metrics_text.ts";
+
+const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+/** See the top of the file. */
+export class MetricsPort {
+  readonly #services: Services;
+  readonly #port: HttpPort;
+  #scrapes = 0;
+
+  constructor(services: Services, http: HttpServers) {
+    this.#services = services;
+    this.#port = new HttpPort({
+      config: services.config,
+      log: services.log.server,
+      http,
+      name: "metrics",
+      greeting: "Metrics are at",
+      answer: (request) => this.#respond(request),
+    });
+  }
+
+  /** Listens if it is configured to; false if it cannot, and the log says why. */
+  async open(): Promise<boolean> {
+    const { config, log: { server: log } } = this.#services;
+    const problem = await this.#port.open();
+    if (problem === undefined) return true;
+    log.warning(
+      `Failed listening on port ${config.values.metricsPort} (metrics), aborting: ${problem}`,
+    );
+    return false;
+  }
+
+  /** Follows changes of the options at run time. */
+  follow(): void {
+    this.#port.follow();
+  }
+
+  close(): Promise<void> {
+    return this.#port.close();
+  }
+
+  // --------------------------------------------------------------- requests
+
+  readonly #pages: Pages = {
+    "/metrics": () =>
+      answer(this.text(), 200, { "Content-Type": CONTENT_TYPE }),
+    "/livez": () => answer("ok\n"),
+    "/readyz": () => {
+      const reason = unreadiness(this.#services);
+      return reason === undefined ? answer("ok\n") : answer(`${reason}\n`, 503);
+    },
+  };
+
+  #respond(request: Request): Response {
+    const { config, log: { server: log } } = this.#services;
+    const hosts = config.values.metricsHosts.toLowerCase().split(/\s+/);
+    try {
+      return respond(request, hosts, this.#pages);
+    } catch (error) {
+      log.warning(`Cannot collect metrics: ${error}`);
+      throw error;
+    }
+  }
+
+  /** All metrics as Prometheus reads them. */
+  text(): string {
+    const { clock } = this.#services;
+    const startMs = clock.monotonicMs();
+    const text = new MetricsText();
+    addRedisMetrics(text, this.#services);
+    addOwnMetrics(text, this.#services);
+    text.counter(
+      "redis_exporter_scrapes_total",
+      "Number of scrapes.",
+      ++this.#scrapes,
+    );
+    text.add(
+      "redis_exporter_last_scrape_error",
+      "gauge",
+      "Whether the last scrape had an error (0 for success).",
+      [{ labels: 'err=""', value: 0 }],
+    );
+    text.gauge(
+      "redis_exporter_last_scrape_duration_seconds",
+      "Duration of the last scrape.",
+      (clock.monotonicMs() - startMs) / 1000,
+    );
+    return text.toString();
+  }
+}

@@ -1,0 +1,100 @@
+/** CLUSTER: the view that clients and tools have of a cluster, and changes of it. */
+
+import type { CommandSpec } from "../../framework/spec.ts";
+import { clusterSyncslots } from "./foreign_migration.ts";
+import {
+  clusterCountkeysinslot,
+  clusterFlushslot,
+  clusterGetkeysinslot,
+  clusterKeyslot,
+} from "./keys.ts";
+import {
+  clusterBumpepoch,
+  clusterFailover,
+  clusterForget,
+  clusterMeet,
+  clusterPreferred,
+  clusterReplicate,
+  clusterReset,
+  clusterSaveconfig,
+  clusterSetConfigEpoch,
+} from "./members.ts";
+import {
+  clusterCancelslotmigrations,
+  clusterGetslotmigrations,
+  clusterMigrateslots,
+  clusterMigration,
+} from "./moves.ts";
+import { clusterSlotStats } from "./slot_stats.ts";
+import {
+  clusterAddslots,
+  clusterAddslotsrange,
+  clusterDelslots,
+  clusterDelslotsrange,
+  clusterFlushslots,
+  clusterSetslot,
+} from "./slots.ts";
+import {
+  clusterCountFailureReports,
+  clusterHelp,
+  clusterInfo,
+  clusterLinks,
+  clusterMembers,
+  clusterMyid,
+  clusterMyshardid,
+  clusterNodes,
+  clusterReplicas,
+  clusterShards,
+  clusterSlaves,
+  clusterSlots,
+} from "./views.ts";
+
+/** `CLUSTER` */
+export const cluster: CommandSpec = {
+  name: "cluster",
+  summary: "A container for Redis Cluster commands.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [
+    clusterAddslots,
+    clusterAddslotsrange,
+    clusterBumpepoch,
+    clusterCancelslotmigrations,
+    clusterCountFailureReports,
+    clusterCountkeysinslot,
+    clusterDelslots,
+    clusterDelslotsrange,
+    clusterFailover,
+    clusterFlushslot,
+    clusterFlushslots,
+    clusterForget,
+    clusterGetkeysinslot,
+    clusterGetslotmigrations,
+    clusterHelp,
+    clusterInfo,
+    clusterKeyslot,
+    clusterLinks,
+    clusterMeet,
+    clusterMembers,
+    clusterMigrateslots,
+    clusterMigration,
+    clusterMyid,
+    clusterMyshardid,
+    clusterNodes,
+    clusterPreferred,
+    clusterReplicas,
+    clusterReplicate,
+    clusterReset,
+    clusterSaveconfig,
+    clusterSetConfigEpoch,
+    clusterSetslot,
+    clusterShards,
+    clusterSlaves,
+    clusterSlotStats,
+    clusterSlots,
+    clusterSyncslots,
+  ],
+};

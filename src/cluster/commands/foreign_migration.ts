@@ -1,0 +1,101 @@
+/**
+ * Commands that Redis 8 and Valkey 9 send to replicas and write to logs during an atomic
+ * slot migration. The keys arrive and leave by ordinary commands in the same stream, except
+ * that Redis drops those of whole slots by TRIMSLOTS. AiKv's own nodes migrate slots by
+ * another protocol (docs/operating/slot-migration.md).
+ */
+
+import { SLOT_COUNT } from "../../core/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import { block, type CommandSpec, integer, MULTIPLE } from "../../framework/spec.ts";
+import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { removeSlotKeys } from "./_slot_removal.ts";
+
+/** `CLUSTER SYNCSLOTS` */
+export const clusterSyncslots: CommandSpec = {
+  name: "syncslots",
+  summary:
+    "An internal command by which Redis and Valkey report a slot migration to replicas.",
+  since: "8.4.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: -3,
+  flags: ["admin", "stale", "no_async_loading"],
+  tips: ["nondeterministic_output"],
+  docFlags: ["syscmd"],
+  handler(call) {
+    // The state of a migration matters only to a replica that may take over in that cluster.
+    if (call.isReplay) call.reply.ok();
+    else refuseSyncslots(call);
+  },
+};
+
+const refuseSyncslots = inCluster(({ reply }) =>
+  reply.error(
+    "ERR CLUSTER SYNCSLOTS subcommands are only allowed for internal clients",
+  )
+);
+
+/** `TRIMSLOTS` */
+export const trimslots: CommandSpec = {
+  name: "trimslots",
+  summary: "Removes the keys of slots that have migrated to another node.",
+  since: "8.4.0",
+  group: "server",
+  complexity: "O(N) where N is the total number of keys in all databases",
+  arity: -5,
+  flags: ["write"],
+  acl: ["keyspace", "dangerous"],
+  arguments: [
+    block("ranges", [
+      integer("numranges"),
+      block("slots", [integer("startslot"), integer("endslot")], MULTIPLE),
+    ], { token: "RANGES" }),
+  ],
+  traits: { removes: "foreign keys" },
+  handler(call) {
+    if (!call.isReplay) return trimForClient(call);
+    const slots = readSlots(call);
+    if (slots === undefined) return;
+    removeSlotKeys(call, slots);
+    call.reply.ok();
+  },
+};
+
+/** A node removes the keys of other nodes' slots by itself, unless it is importing them. */
+const trimForClient = inCluster((call, { view }) => {
+  const slots = readSlots(call);
+  if (slots === undefined) return;
+  const served = [...slots].find((slot) => view.ownerOf(slot) === view.myShard);
+  if (served === undefined) call.reply.ok();
+  else call.reply.error(`ERR the slot ${served} is served by this node`);
+});
+
+/** The slots of `RANGES count first last …`; undefined after an error. */
+function readSlots(call: Call): ReadonlySet<number> | undefined {
+  const refuse = (error: string) => void call.reply.error(error);
+  if (!call.argIs(1, "ranges")) return refuse("ERR missing ranges argument");
+  const count = call.needInteger(2);
+  if (count === undefined) return undefined;
+  if (count > SLOT_COUNT || 3 + 2 * Number(count) !== call.argc) {
+    return refuse("ERR invalid number of ranges");
+  }
+  const slots = new Set<number>();
+  for (let index = 3; index < call.argc; index += 2) {
+    const first = slotAt(call, index);
+    const last = slotAt(call, index + 1);
+    if (first === undefined || last === undefined) return refuse(INVALID_SLOT);
+    if (first > last) {
+      return refuse(
+        `ERR start slot number ${first} is greater than end slot number ${last}`,
+      );
+    }
+    for (let slot = first; slot <= last; slot++) {
+      if (slots.has(slot)) {
+        return refuse(`ERR Slot ${slot} specified multiple times`);
+      }
+      slots.add(slot);
+    }
+  }
+  return slots;
+}

@@ -1,0 +1,126 @@
+/** Commands about keys and their slots. */
+
+import { SLOT_COUNT } from "../../core/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import type { ClusterControl } from "../../framework/services.ts";
+import { type CommandSpec, integer, oneOf, string, token } from "../../framework/spec.ts";
+import { SYNTAX } from "../../framework/errors.ts";
+import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { removeSlotKeys } from "./_slot_removal.ts";
+import {
+  allDatabases,
+  databasesAt,
+  withOwnDatabase,
+} from "../../framework/database_positions.ts";
+
+/** `CLUSTER KEYSLOT` */
+export const clusterKeyslot: CommandSpec = {
+  name: "keyslot",
+  summary: "Returns the hash slot for a key.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of bytes in the key",
+  arity: 3,
+  flags: ["stale"],
+  arguments: [string("key")],
+  handler: inCluster((call) => {
+    call.reply.integer(call.x.keySlot(call.argPtr(2), call.argLength(2)));
+  }),
+};
+
+/** `CLUSTER COUNTKEYSINSLOT` */
+export const clusterCountkeysinslot: CommandSpec = {
+  name: "countkeysinslot",
+  summary: "Returns the number of keys in a hash slot.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["stale"],
+  arguments: [integer("slot")],
+  handler: inCluster(countkeysinslotHandler),
+};
+
+/** `CLUSTER GETKEYSINSLOT` */
+export const clusterGetkeysinslot: CommandSpec = {
+  name: "getkeysinslot",
+  summary: "Returns the key names in a hash slot.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of requested keys",
+  arity: 4,
+  flags: ["stale"],
+  tips: ["nondeterministic_output"],
+  arguments: [integer("slot"), integer("count")],
+  traits: { databases: withOwnDatabase(databasesAt()) },
+  handler: inCluster(getkeysinslotHandler),
+};
+
+/** `CLUSTER FLUSHSLOT` */
+export const clusterFlushslot: CommandSpec = {
+  name: "flushslot",
+  summary: "Removes all keys from the target slot.",
+  since: "9.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of keys in the target slot",
+  arity: -3,
+  flags: ["write", "admin", "no_async_loading"],
+  acl: ["keyspace"],
+  arguments: [
+    integer("slot"),
+    oneOf("flush-type", [token("async", "ASYNC"), token("sync", "SYNC")], {
+      optional: true,
+    }),
+  ],
+  traits: { databases: allDatabases, removes: "all keys" },
+  handler: (call) =>
+    call.isReplay ? replayFlushslot(call) : inCluster(flushslotHandler)(call),
+};
+
+/** Valkey propagates the command itself. */
+function replayFlushslot(call: Call): void {
+  const slot = slotAt(call, 2);
+  if (slot === undefined) return call.reply.error(INVALID_SLOT);
+  removeSlotKeys(call, new Set([slot]));
+  call.reply.ok();
+}
+
+/** Keys of a slot that another node has are none of this one's, though some may be on their way. */
+function flushslotHandler(call: Call, { keys, view }: ClusterControl): void {
+  const slot = slotAt(call, 2);
+  if (slot === undefined) {
+    call.reply.error(INVALID_SLOT);
+    return;
+  }
+  let isLazy: boolean = call.services.config.values.lazyfreeLazyUserFlush;
+  if (call.argc > 3) {
+    isLazy = call.argIs(3, "async");
+    if (call.argc > 4 || !isLazy && !call.argIs(3, "sync")) {
+      call.reply.error(SYNTAX);
+      return;
+    }
+  }
+  // The keys are deleted one by one, for logs and replicas, too.
+  call.suppressEffect();
+  if (view.ownerOf(slot) === view.myShard) keys.flush(slot, isLazy);
+  call.reply.ok();
+}
+
+function countkeysinslotHandler(call: Call, { keys }: ClusterControl): void {
+  const slot = call.needInteger(2);
+  if (slot === undefined) return;
+  if (slot < 0n || slot >= SLOT_COUNT) call.reply.error("ERR Invalid slot");
+  else call.reply.integer(keys.count(call.db, Number(slot)));
+}
+
+function getkeysinslotHandler(call: Call, { keys }: ClusterControl): void {
+  const slot = call.needInteger(2);
+  if (slot === undefined) return;
+  const limit = call.needInteger(3);
+  if (limit === undefined) return;
+  if (slot < 0n || slot >= SLOT_COUNT || limit < 0n) {
+    call.reply.error("ERR Invalid slot or number of keys");
+    return;
+  }
+  call.reply.texts(keys.names(call.db, Number(slot), Number(limit)));
+}

@@ -1,0 +1,259 @@
+/** Commands about the nodes of a cluster: who comes, goes, and follows whom. */
+
+import { isIP } from "node:net";
+import { BUS_PORT_DISTANCE, PORT_MAX } from "../../base/address.ts";
+import type { ClusterRequest } from "../topology/changes.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { replyUnknownSubcommand, unknownSubcommand } from "../../framework/help.ts";
+import type { ClusterControl } from "../../framework/services.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../framework/spec.ts";
+import { changeHandler, inCluster } from "./_in_cluster.ts";
+
+/** `CLUSTER MEET` */
+export const clusterMeet: CommandSpec = {
+  name: "meet",
+  summary: "Forces a node to handshake with another node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: -4,
+  flags: ["admin", "stale", "no_async_loading"],
+  history: [["4.0.0", "Added the optional `cluster_bus_port` argument."]],
+  arguments: [
+    string("ip"),
+    integer("port"),
+    integer("cluster-bus-port", { since: "4.0.0", optional: true }),
+  ],
+  handler: inCluster(meetHandler),
+};
+
+/** `CLUSTER FORGET` */
+export const clusterForget: CommandSpec = {
+  name: "forget",
+  summary: "Removes a node from the nodes table.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [string("node-id")],
+  clusterRequest: (call) => ({ kind: "forget", node: call.argPrinted(2) }),
+  handler: changeHandler,
+};
+
+/** `CLUSTER RESET` */
+export const clusterReset: CommandSpec = {
+  name: "reset",
+  summary: "Resets a node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity:
+    "O(N) where N is the number of known nodes. The command may execute a FLUSHALL as a side effect.",
+  arity: -2,
+  flags: ["admin", "noscript", "stale"],
+  arguments: [
+    oneOf(
+      "reset-type",
+      [token("hard", "HARD"), token("soft", "SOFT")],
+      OPTIONAL,
+    ),
+  ],
+  clusterRequest: readReset,
+  handler: changeHandler,
+};
+
+/** `CLUSTER REPLICATE` */
+export const clusterReplicate: CommandSpec = {
+  name: "replicate",
+  summary: "Configure a node as replica of a master node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: -3,
+  flags: ["admin", "stale", "no_async_loading"],
+  history: [[
+    "9.0.0",
+    "Added `NO ONE`, which makes a replica an empty master.",
+  ]],
+  arguments: [
+    oneOf("args", [
+      string("node-id"),
+      block("no-one", [token("no", "NO"), token("one", "ONE")]),
+    ]),
+  ],
+  clusterRequest: readReplicate,
+  handler: changeHandler,
+};
+
+/** `CLUSTER FAILOVER` */
+export const clusterFailover: CommandSpec = {
+  name: "failover",
+  summary: "Forces a replica to perform a manual failover of its master.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: -2,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [
+    oneOf(
+      "options",
+      [token("force", "FORCE"), token("takeover", "TAKEOVER")],
+      OPTIONAL,
+    ),
+  ],
+  handler: inCluster(failoverHandler),
+};
+
+/** `CLUSTER PREFERRED` */
+export const clusterPreferred: CommandSpec = {
+  name: "preferred",
+  summary: "Records whether a node is the preferred master of its shard.",
+  since: "0.3.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 3,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [oneOf("choice", [token("yes", "YES"), token("no", "NO")])],
+  handler: inCluster(preferredHandler),
+};
+
+/** `CLUSTER BUMPEPOCH` */
+export const clusterBumpepoch: CommandSpec = {
+  name: "bumpepoch",
+  summary: "Advances the cluster config epoch.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "stale", "no_async_loading"],
+  tips: ["nondeterministic_output"],
+  clusterRequest: () => ({ kind: "bump epoch" }),
+  handler: changeHandler,
+};
+
+/** `CLUSTER SET-CONFIG-EPOCH` */
+export const clusterSetConfigEpoch: CommandSpec = {
+  name: "set-config-epoch",
+  summary: "Sets the configuration epoch for a new node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [integer("config-epoch")],
+  clusterRequest: readEpoch,
+  handler: changeHandler,
+};
+
+/** `CLUSTER SAVECONFIG` */
+export const clusterSaveconfig: CommandSpec = {
+  name: "saveconfig",
+  summary: "Forces a node to save the cluster configuration to disk.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "stale", "no_async_loading"],
+  handler: inCluster(saveconfigHandler),
+};
+
+const HOST_NAME = /^[A-Za-z0-9][\w.-]{0,252}$/;
+
+function meetHandler(call: Call, cluster: ClusterControl): void {
+  if (call.argc > 5) return replyUnknownSubcommand(call);
+  const port = call.argInteger(3);
+  if (port === undefined) {
+    return call.reply.error(
+      `ERR Invalid base port specified: ${call.argPrinted(3)}`,
+    );
+  }
+  const busPort = call.argc === 5
+    ? call.argInteger(4)
+    : port + BigInt(BUS_PORT_DISTANCE);
+  if (busPort === undefined) {
+    return call.reply.error(
+      `ERR Invalid bus port specified: ${call.argPrinted(4)}`,
+    );
+  }
+  const host = call.argPrinted(2);
+  const arePorts = [port, busPort].every((each) =>
+    each > 0n && each <= PORT_MAX
+  );
+  // Redis takes only IP addresses. Nodes that go by names may have certificates only for those.
+  const own = call.services.config.values.clusterAnnounceIp;
+  const isName = !!own && isIP(own) === 0 && HOST_NAME.test(host);
+  if (isIP(host) === 0 && !isName || !arePorts) {
+    return call.reply.error(
+      `ERR Invalid node address specified: ${host}:${call.argPrinted(3)}`,
+    );
+  }
+  cluster.meet(call, { host, port: Number(port), busPort: Number(busPort) });
+}
+
+function readReplicate(call: Call): ClusterRequest | string {
+  if (call.argc === 3) return { kind: "replicate", master: call.argPrinted(2) };
+  if (call.argc > 4) return unknownSubcommand(call);
+  return call.argIs(2, "no") && call.argIs(3, "one")
+    ? { kind: "replicate nobody" }
+    : errors.SYNTAX;
+}
+
+function readReset(call: Call): ClusterRequest | string {
+  if (call.argc > 3) return unknownSubcommand(call);
+  const isHard = call.argc === 3 && call.argIs(2, "hard");
+  return call.argc === 3 && !isHard && !call.argIs(2, "soft")
+    ? errors.SYNTAX
+    : { kind: "reset", isHard };
+}
+
+function preferredHandler(call: Call, cluster: ClusterControl): void {
+  const choice = call.argWord(2);
+  if (choice !== "yes" && choice !== "no") {
+    return call.reply.error(errors.SYNTAX);
+  }
+  cluster.prefer(choice === "yes");
+  call.reply.ok();
+}
+
+function failoverHandler(call: Call, cluster: ClusterControl): void {
+  if (call.argc > 3) return replyUnknownSubcommand(call);
+  const mode = call.argc === 2 ? undefined : call.argWord(2);
+  if (mode !== undefined && mode !== "force" && mode !== "takeover") {
+    return call.reply.error(errors.SYNTAX);
+  }
+  // Nobody is as fast as a replica whose master is gone: what is asked for is done.
+  if (mode !== undefined && cluster.hasTakenOver) return call.reply.ok();
+  const isNeeded = mode !== undefined && cluster.awaitsTakeover;
+  if (cluster.view.isMaster && !isNeeded) {
+    return call.reply.error(
+      "ERR You should send CLUSTER FAILOVER to a replica",
+    );
+  }
+  cluster.failOver(mode);
+  call.reply.ok();
+}
+
+function readEpoch(call: Call): ClusterRequest | string {
+  const epoch = call.argInteger(2);
+  if (epoch === undefined) return errors.NOT_AN_INTEGER;
+  return epoch >= 0n && epoch <= Number.MAX_SAFE_INTEGER
+    ? { kind: "set epoch", epoch: Number(epoch) }
+    : `ERR Invalid config epoch specified: ${epoch}`;
+}
+
+function saveconfigHandler(call: Call, cluster: ClusterControl): void {
+  const problem = cluster.saveConfig();
+  if (problem === undefined) call.reply.ok();
+  else {
+    call.reply.error(`ERR error saving the cluster node config: ${problem}`);
+  }
+}

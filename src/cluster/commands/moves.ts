@@ -1,0 +1,416 @@
+/**
+ * Slots that move in one step, as Redis 8.4 has it (`CLUSTER MIGRATION`, said to the node
+ * that gets them) and as Valkey 9 has it (`CLUSTER MIGRATESLOTS`, said to the one that
+ * gives them away).
+ */
+
+import type { SlotRange } from "../../base/slot_ranges.ts";
+import type { ShardView } from "../topology/view.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import type { ClusterControl, MoveState, MoveTask } from "../../framework/services.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  MULTIPLE,
+  oneOf,
+  string,
+  token,
+} from "../../framework/spec.ts";
+import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { allDatabases } from "../../framework/database_positions.ts";
+
+/** `CLUSTER MIGRATION` */
+export const clusterMigration: CommandSpec = {
+  name: "migration",
+  summary: "Start, monitor and cancel slot migration.",
+  since: "8.4.0",
+  group: "cluster",
+  complexity:
+    "O(N) where N is the total number of the slots between the start slot and end slot arguments.",
+  arity: -4,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [
+    oneOf("subcommand", [
+      block("import", [integer("start-slot"), integer("end-slot")], {
+        token: "IMPORT",
+        ...MULTIPLE,
+      }),
+      oneOf("cancel", [
+        string("task-id", { token: "ID" }),
+        token("all", "ALL"),
+      ], { token: "CANCEL" }),
+      oneOf("status", [
+        string("task-id", { token: "ID", optional: true }),
+        token("all", "ALL", { optional: true }),
+      ], { token: "STATUS" }),
+    ]),
+  ],
+  handler: inCluster(migrationHandler),
+};
+
+/** `CLUSTER MIGRATESLOTS` */
+export const clusterMigrateslots: CommandSpec = {
+  name: "migrateslots",
+  summary: "Migrate the given slots from this node to the specified nodes.",
+  since: "9.0.0",
+  group: "cluster",
+  complexity:
+    "O(N) where N is the total number of the slots between all start slot and end slot arguments.",
+  arity: -4,
+  flags: ["admin", "stale", "no_async_loading"],
+  arguments: [
+    block("migration-group", [
+      token("slotsrange-token", "SLOTSRANGE"),
+      block("range", [integer("start-slot"), integer("end-slot")], MULTIPLE),
+      token("node-token", "NODE"),
+      string("node-id"),
+    ], MULTIPLE),
+  ],
+  traits: { databases: allDatabases },
+  handler: inCluster(migrateslotsHandler),
+};
+
+/** `CLUSTER GETSLOTMIGRATIONS` */
+export const clusterGetslotmigrations: CommandSpec = {
+  name: "getslotmigrations",
+  summary:
+    "Get the status of ongoing and recently finished slot import and export operations.",
+  since: "9.0.0",
+  group: "cluster",
+  complexity:
+    "O(N), where N is the number of active slot import and export jobs.",
+  arity: 2,
+  flags: ["admin", "stale", "no_async_loading"],
+  handler: inCluster(getslotmigrationsHandler),
+};
+
+/** `CLUSTER CANCELSLOTMIGRATIONS` */
+export const clusterCancelslotmigrations: CommandSpec = {
+  name: "cancelslotmigrations",
+  summary: "Cancel all current ongoing slot migration operations.",
+  since: "9.0.0",
+  group: "cluster",
+  complexity:
+    "O(N), where N is the number of slot migration operations being cancelled.",
+  arity: 2,
+  flags: ["admin", "stale", "no_async_loading"],
+  traits: { databases: allDatabases },
+  handler: inCluster(cancelslotmigrationsHandler),
+};
+
+const ENDED: readonly MoveState[] = ["moved", "cancelled", "failed"];
+const isUnderWay = ({ state }: MoveTask) => !ENDED.includes(state);
+
+const rangesText = (ranges: readonly SlotRange[]) =>
+  ranges.map(({ first, last }) => `${first}-${last}`).join(" ");
+
+// ------------------------------------------------------------- CLUSTER MIGRATION
+
+function migrationHandler(call: Call, cluster: ClusterControl): void {
+  switch (call.argWord(2)) {
+    case "import":
+      return importHandler(call, cluster);
+    case "status":
+      return statusHandler(call, cluster);
+    case "cancel":
+      return cancelHandler(call, cluster);
+  }
+  call.reply.error(UNKNOWN_ARGUMENT);
+}
+
+const UNKNOWN_ARGUMENT = "ERR unknown argument";
+
+function importHandler(call: Call, cluster: ClusterControl): void {
+  if (call.argc % 2 === 0) {
+    return call.reply.error(errors.wrongArity(call.entry.fullName));
+  }
+  const ranges = readRanges(call);
+  if (typeof ranges === "string") return call.reply.error(ranges);
+  const problem = importProblem(cluster, ranges);
+  if (problem === undefined) cluster.moves.fetch(call, ranges);
+  else call.reply.error(`ERR ${problem}`);
+}
+
+/** The ranges of an import, in order and joined where they touch; or an error text. */
+function readRanges(call: Call): readonly SlotRange[] | string {
+  const given: SlotRange[] = [];
+  for (let index = 3; index < call.argc; index += 2) {
+    const first = slotAt(call, index);
+    const last = slotAt(call, index + 1);
+    if (first === undefined || last === undefined) return INVALID_SLOT;
+    given.push({ first, last });
+  }
+  const slots = new Set<number>();
+  for (const { first, last } of given) {
+    if (first > last) {
+      return `ERR start slot number ${first} is greater than end slot number ${last}`;
+    }
+    for (let slot = first; slot <= last; slot++) {
+      if (slots.has(slot)) return `ERR Slot ${slot} specified multiple times`;
+      slots.add(slot);
+    }
+  }
+  return joined(given);
+}
+
+function joined(ranges: readonly SlotRange[]): readonly SlotRange[] {
+  const sorted = [...ranges].sort((one, other) => one.first - other.first);
+  return sorted.reduce<SlotRange[]>((done, range) => {
+    const before = done.at(-1);
+    if (before?.last !== range.first - 1) return [...done, range];
+    return [...done.slice(0, -1), { first: before.first, last: range.last }];
+  }, []);
+}
+
+/** Why slots cannot come here, looked for in the order of Redis. */
+function importProblem(
+  { moves, view }: ClusterControl,
+  ranges: readonly SlotRange[],
+): string | undefined {
+  const { importing, migrating } = view.myShard;
+  if (!view.isMaster) return "slot migration not allowed on replica.";
+  if (importing.size > 0 || migrating.size > 0) {
+    return "all slot states must be STABLE to start a slot migration task.";
+  }
+  const arriving = moves.tasks.filter((task) =>
+    task.direction === "here" && isUnderWay(task)
+  );
+  let source: ShardView | undefined = undefined;
+  for (const { first, last } of ranges) {
+    const doOverlap = arriving.some((task) =>
+      task.ranges.some((one) => one.first <= last && one.last >= first)
+    );
+    if (doOverlap) {
+      return `overlapping import exists for slot range: ${first}-${last}`;
+    }
+    for (let slot = first; slot <= last; slot++) {
+      const owner = view.ownerOf(slot);
+      if (owner === undefined) return `slot has no owner: ${slot}`;
+      source ??= owner;
+      if (owner !== source) return "slots belong to different source nodes";
+    }
+  }
+  return source === view.myShard
+    ? "this node is already the owner of the slot range"
+    : undefined;
+}
+
+/** Moves that the arguments behind STATUS or CANCEL name; undefined: an error was replied. */
+function chosenTasks(
+  call: Call,
+  { moves }: ClusterControl,
+): readonly MoveTask[] | undefined {
+  const word = call.argWord(3);
+  const isAll = word === "all";
+  const argc = isAll ? 4 : 5;
+  if (call.argc > 5 || (isAll || word === "id") && call.argc !== argc) {
+    call.reply.error(errors.wrongArity(call.entry.fullName));
+    return undefined;
+  }
+  if (isAll) return moves.tasks;
+  if (word === "id") {
+    return moves.tasks.filter(({ id }) => id === call.argText(4));
+  }
+  call.reply.error(UNKNOWN_ARGUMENT);
+  return undefined;
+}
+
+function cancelHandler(call: Call, cluster: ClusterControl): void {
+  const tasks = chosenTasks(call, cluster)?.filter(isUnderWay);
+  if (tasks === undefined) return;
+  cluster.moves.cancel(call, tasks, ({ reply }, count) => reply.integer(count));
+}
+
+/** States by the names that Redis has for them. */
+const REDIS_STATES: Readonly<Record<MoveState, string>> = {
+  waiting: "connecting",
+  copying: "send-bulk-and-stream",
+  following: "send-stream",
+  paused: "handoff-prep",
+  giving: "handoff",
+  taking: "accumulate-buffer",
+  moved: "completed",
+  cancelled: "canceled",
+  failed: "failed",
+};
+
+function statusHandler(call: Call, cluster: ClusterControl): void {
+  const tasks = chosenTasks(call, cluster);
+  if (tasks === undefined) return;
+  replyMaps(
+    call,
+    tasks.map((task) => [
+      ["id", task.id],
+      ["slots", rangesText(task.ranges)],
+      ["source", task.source],
+      ["dest", task.target],
+      ["operation", task.direction === "here" ? "import" : "migrate"],
+      ["state", REDIS_STATES[task.state]],
+      ["last_error", task.problem],
+      ["retries", task.retries],
+      ["create_time", task.createdMs],
+      ["start_time", task.startedMs],
+      ["end_time", task.endedMs],
+      ["write_pause_ms", task.state === "moved" ? task.pausedMs : 0],
+    ]),
+  );
+}
+
+function replyMaps(
+  { reply }: Call,
+  maps: readonly (readonly (readonly [string, string | number])[])[],
+): void {
+  reply.array(maps.length);
+  for (const fields of maps) {
+    reply.map(fields.length);
+    for (const [name, value] of fields) {
+      reply.text(name);
+      if (typeof value === "number") reply.integer(value);
+      else reply.text(value);
+    }
+  }
+}
+
+// ---------------------------------------------------------- CLUSTER MIGRATESLOTS
+
+/** Slots for one node. */
+interface Group {
+  readonly ranges: readonly SlotRange[];
+  readonly to: ShardView;
+}
+
+function migrateslotsHandler(call: Call, cluster: ClusterControl): void {
+  const { moves, view: { isMaster, myShard } } = cluster;
+  const problem = !isMaster
+    ? "Slot migration can only be used on primary nodes."
+    : myShard.importing.size > 0
+    ? "Slots are being manually imported"
+    : myShard.migrating.size > 0
+    ? "Slots are being manually migrated"
+    : undefined;
+  if (problem !== undefined) return call.reply.error(`ERR ${problem}`);
+  const groups: Group[] = [];
+  for (let index = 2; index < call.argc;) {
+    const read = readGroup(call, cluster, index, groups);
+    if (typeof read === "string") return call.reply.error(read);
+    groups.push(read.group);
+    index = read.next;
+  }
+  for (const { ranges, to } of groups) moves.give(joined(ranges), to);
+  call.reply.ok();
+}
+
+const overlap = (one: SlotRange, other: SlotRange) =>
+  one.first <= other.last && one.last >= other.first;
+
+/** Reads `SLOTSRANGE start end [start end …] NODE id`; returns an error text if it is wrong. */
+function readGroup(
+  call: Call,
+  { moves, view }: ClusterControl,
+  start: number,
+  before: readonly Group[],
+): { readonly group: Group; readonly next: number } | string {
+  if (!call.argIs(start, "slotsrange")) return errors.SYNTAX;
+  const ranges: SlotRange[] = [];
+  let owner: ShardView | undefined = undefined;
+  let index = start + 1;
+  for (; index < call.argc; index += 2) {
+    // Whatever is no number is the next word.
+    if (call.argInteger(index) === undefined) break;
+    const range = readRange(call, index);
+    if (typeof range === "string") return range;
+    for (let slot = range.first; slot <= range.last; slot++) {
+      const here = view.ownerOf(slot);
+      if (here === undefined) return `ERR Slot ${slot} has no node served.`;
+      owner ??= here;
+      if (here !== owner) return "ERR Requested slots span multiple shards";
+    }
+    const earlier = ranges.find((one) => overlap(one, range));
+    if (earlier !== undefined) {
+      return `ERR Slot range ${range.first}-${range.last} overlaps with previous range ${earlier.first}-${earlier.last}.`;
+    }
+    ranges.push(range);
+  }
+  if (owner === undefined) return "ERR No slot ranges specified";
+  if (owner !== view.myShard) return "ERR Slots are not served by this node.";
+  for (const { first, last } of ranges) {
+    for (let slot = first; slot <= last; slot++) {
+      if (moves.isMoving(slot)) {
+        return `ERR I am already migrating slot ${slot}.`;
+      }
+    }
+  }
+  const isTwice = before.some((group) =>
+    group.ranges.some((one) => ranges.some((other) => overlap(one, other)))
+  );
+  if (isTwice) return "ERR Slot ranges in migrations overlap";
+  if (index + 1 >= call.argc || !call.argIs(index, "node")) {
+    return errors.SYNTAX;
+  }
+  const node = call.argPrinted(index + 1);
+  const to = view.shardsByNode.get(node);
+  if (!/^.{40}$/.test(node)) return `ERR Invalid node name: ${node}`;
+  if (to === undefined) return `ERR Unknown node name: ${node}`;
+  if (to === view.myShard) return "ERR Target node can not be this node.";
+  if (to.master.id !== node) {
+    return "ERR Slot migration can only be used on primary nodes.";
+  }
+  return { group: { ranges, to }, next: index + 2 };
+}
+
+function readRange(call: Call, index: number): SlotRange | string {
+  const first = slotAt(call, index);
+  if (first === undefined) return INVALID_SLOT;
+  if (index + 1 >= call.argc) return "ERR No end slot for final slot range";
+  const last = slotAt(call, index + 1);
+  if (last === undefined) return INVALID_SLOT;
+  return first > last
+    ? `ERR Start slot number ${first} is greater than end slot number ${last}.`
+    : { first, last };
+}
+
+/** States by the names that Valkey has for them. */
+const VALKEY_STATES: Readonly<Record<MoveState, string>> = {
+  waiting: "connecting",
+  copying: "snapshotting",
+  following: "replicating",
+  paused: "failover-paused",
+  giving: "failover-granted",
+  taking: "receiving-snapshot",
+  moved: "success",
+  cancelled: "cancelled",
+  failed: "failed",
+};
+
+function getslotmigrationsHandler(call: Call, { moves }: ClusterControl): void {
+  const seconds = (ms: number) => Math.floor(ms / 1000);
+  replyMaps(
+    call,
+    moves.tasks.map((task) => [
+      ["name", task.id],
+      ["operation", task.direction === "here" ? "IMPORT" : "EXPORT"],
+      ["slot_ranges", rangesText(task.ranges)],
+      ["target_node", task.target],
+      ["source_node", task.source],
+      ["create_time", seconds(task.createdMs)],
+      ["last_update_time", seconds(task.changedMs)],
+      ["last_ack_time", seconds(task.changedMs)],
+      ["state", VALKEY_STATES[task.state]],
+      ["message", task.problem],
+      ["cow_size", 0],
+    ]),
+  );
+}
+
+function cancelslotmigrationsHandler(
+  call: Call,
+  { moves }: ClusterControl,
+): void {
+  const tasks = moves.tasks.filter((task) =>
+    task.direction === "elsewhere" && isUnderWay(task)
+  );
+  if (tasks.length === 0) call.reply.error("ERR No migrations ongoing");
+  else moves.cancel(call, tasks, ({ reply }) => reply.ok());
+}

@@ -1,0 +1,146 @@
+/** Enumerating the keys of a cluster, slot by slot. */
+
+import { SLOT_COUNT } from "../../core/mod.ts";
+import { slotTag } from "../../base/slot_tags.ts";
+import { readScanOptions, SCAN_IN_SLOT, SCAN_TYPE } from "../../framework/scan_options.ts";
+import type { Call } from "../../framework/call.ts";
+import { filterOf, NO_TYPE, stepThrough } from "../../commands/generic/scan.ts";
+import type { ClusterControl } from "../../framework/services.ts";
+import { type CommandSpec, integer, keyAt, pattern, string } from "../../framework/spec.ts";
+import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+
+/** `CLUSTERSCAN` */
+export const clusterscan: CommandSpec = {
+  name: "clusterscan",
+  summary: "Iterates over the keys in the cluster.",
+  since: "9.1.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of elements returned.",
+  arity: -2,
+  flags: ["readonly"],
+  acl: ["keyspace"],
+  tips: [
+    "nondeterministic_output",
+    "request_policy:special",
+    "response_policy:special",
+  ],
+  keys: [keyAt(1, "not_key")],
+  arguments: [
+    string("cursor"),
+    pattern("match-pattern", { token: "MATCH", optional: true }),
+    integer("count", { token: "COUNT", optional: true }),
+    string("type", { token: "TYPE", optional: true }),
+    integer("slot", { token: "SLOT", optional: true }),
+  ],
+  traits: { forwarding: { kind: "channel" } },
+  handler: inCluster(clusterscanHandler),
+};
+
+/** Characters of the process's ID that mark cursors of its own. */
+const MARK_LENGTH = 6;
+/** Mark of a cursor that is at the beginning of its slot. */
+const NO_MARK = "0";
+
+/**
+ * A place in the scan: `MARK-{TAG}-PLACE`. Clients take the tag for a key's, and so
+ * send it to the node that has the slot. The place means something only to the process
+ * of the mark; others begin the slot anew.
+ */
+interface Cursor {
+  readonly slot: number;
+  readonly place: number;
+}
+
+function markOf(call: Call): string {
+  return call.services.lifecycle.runId.slice(0, MARK_LENGTH);
+}
+
+function cursorText(mark: string, { slot, place }: Cursor): string {
+  return `${place === 0 ? NO_MARK : mark}-{${slotTag(slot)}}-${place}`;
+}
+
+/** The place of the cursor; "start" for 0, undefined if it is none. */
+function readCursor(call: Call): Cursor | "start" | undefined {
+  const text = call.argPrinted(1);
+  if (text === "0") return "start";
+  const parts = /^([^{}-]+)-\{[^{}]+\}-([0-9]{1,16})$/.exec(text);
+  if (parts === null) return undefined;
+  return {
+    slot: call.x.keySlot(call.argPtr(1), call.argLength(1)),
+    place: parts[1] === markOf(call) ? Number(parts[2]) : 0,
+  };
+}
+
+function clusterscanHandler(call: Call, cluster: ClusterControl): void {
+  const { reply } = call;
+  const cursor = readCursor(call);
+  if (cursor === undefined) {
+    reply.error("ERR Invalid cursor");
+    return;
+  }
+  const options = readScanOptions(call, 2, SCAN_TYPE | SCAN_IN_SLOT);
+  if (options === undefined) return;
+  const filter = filterOf(call, options);
+  if (filter.type === NO_TYPE) {
+    reply.error(`ERR unknown type name '${call.argPrinted(options.type)}'`);
+    return;
+  }
+  const slot = options.slot === 0 ? undefined : slotAt(call, options.slot);
+  if (options.slot !== 0 && slot === undefined) {
+    reply.error(INVALID_SLOT);
+    return;
+  }
+  const only = slot ?? (filter.slot < 0 ? undefined : filter.slot);
+  if (cursor === "start") {
+    // The client finds the node by this.
+    replyFound(call, { slot: only ?? 0, place: 0 }, []);
+  } else if (slot !== undefined && slot !== cursor.slot) {
+    reply.error("ERR Cursor slot mismatch with SLOT argument");
+  } else scan(call, cluster, cursor, options.count, filter, only);
+}
+
+/** Goes through slots of this node, one after another, until enough keys have been looked at. */
+function scan(
+  call: Call,
+  { view, keys }: ClusterControl,
+  cursor: Cursor,
+  count: number,
+  filter: ReturnType<typeof filterOf>,
+  only: number | undefined,
+): void {
+  const { core, db, x } = call;
+  const found: Uint8Array[] = [];
+  let { slot, place } = cursor;
+  let left = count;
+  while (left > 0 && view.ownerOf(slot) === view.myShard) {
+    const keysThere = keys.count(db, slot);
+    if (keysThere > 0) {
+      const step = stepThrough(call, place, left, { ...filter, slot });
+      for (let i = 0; i < step.kept; i++) {
+        const entry = x.emittedAt(i);
+        found.push(core.bytes(x.entryKey(entry), x.entryKeyLength(entry)));
+      }
+      for (const name of step.names) found.push(name);
+      left -= Math.min(step.looked, keysThere);
+      place = step.next;
+      if (place !== 0) break;
+    }
+    if (only !== undefined || ++slot === SLOT_COUNT) {
+      return replyFound(call, undefined, found);
+    }
+    place = 0;
+  }
+  replyFound(call, { slot, place }, found);
+}
+
+function replyFound(
+  call: Call,
+  cursor: Cursor | undefined,
+  names: readonly Uint8Array[],
+): void {
+  const { reply } = call;
+  reply.array(2);
+  reply.text(cursor === undefined ? "0" : cursorText(markOf(call), cursor));
+  reply.array(names.length);
+  for (const name of names) reply.bytes(name);
+}

@@ -1,0 +1,191 @@
+/** `CLUSTER SLOT-STATS`, as Redis 8.2 and Valkey 8 have it. */
+
+import { SLOT_COUNT } from "../../core/mod.ts";
+import { SlotStatistic } from "../../config/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { replyUnknownSubcommand } from "../../framework/help.ts";
+import type { ClusterControl } from "../../framework/services.ts";
+import {
+  block,
+  type CommandSpec,
+  integer,
+  oneOf,
+  OPTIONAL,
+  string,
+  token,
+} from "../../framework/spec.ts";
+import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+
+export const clusterSlotStats: CommandSpec = {
+  name: "slot-stats",
+  summary:
+    "Return an array of slot usage statistics for slots assigned to the current node.",
+  since: "8.2.0",
+  group: "cluster",
+  complexity:
+    "O(N) where N is the total number of slots based on arguments. O(N*log(N)) with ORDERBY subcommand.",
+  arity: -4,
+  flags: ["loading", "stale"],
+  tips: ["nondeterministic_output", "request_policy:all_shards"],
+  arguments: [
+    oneOf("filter", [
+      block("slotsrange", [integer("start-slot"), integer("end-slot")], {
+        token: "SLOTSRANGE",
+      }),
+      block("orderby", [
+        string("metric"),
+        integer("limit", { token: "LIMIT", ...OPTIONAL }),
+        oneOf("order", [token("asc", "ASC"), token("desc", "DESC")], OPTIONAL),
+      ], { token: "ORDERBY" }),
+    ]),
+  ],
+  handler: inCluster(slotStatsHandler),
+};
+
+/** Figures of a slot, by their names. */
+type Metrics = ReadonlyMap<string, number>;
+
+interface Row {
+  readonly slot: number;
+  readonly metrics: Metrics;
+}
+
+/** A metric that `cluster-slot-stats-enabled` turns on by a bit. */
+interface OptionalMetric {
+  readonly name: string;
+  readonly bit: number;
+  of(cluster: ClusterControl, slot: number): number;
+}
+
+const OPTIONAL_METRICS: readonly OptionalMetric[] = [
+  {
+    name: "cpu-usec",
+    bit: SlotStatistic.cpu,
+    of: ({ usage }, slot) => usage.of(slot).microseconds,
+  },
+  {
+    name: "memory-bytes",
+    bit: SlotStatistic.mem,
+    of: ({ keys }, slot) => keys.bytes(slot),
+  },
+  {
+    name: "network-bytes-in",
+    bit: SlotStatistic.net,
+    of: ({ usage }, slot) => usage.of(slot).bytesIn,
+  },
+  {
+    name: "network-bytes-out",
+    bit: SlotStatistic.net,
+    of: ({ usage }, slot) => usage.of(slot).bytesOut,
+  },
+];
+
+function enabledMetrics(call: Call): OptionalMetric[] {
+  const bits = call.services.config.values.clusterSlotStatsEnabled;
+  return OPTIONAL_METRICS.filter(({ bit }) => (bits & bit) !== 0);
+}
+
+/** Slots of this node's shard, with their figures. */
+function rowsOf(call: Call, cluster: ClusterControl): Row[] {
+  const counts = cluster.keys.countAll();
+  const enabled = enabledMetrics(call);
+  const { view } = cluster;
+  return view.myShard.slots.flatMap(({ first, last }) =>
+    Array.from({ length: last - first + 1 }, (_, index) => {
+      const slot = first + index;
+      const metrics = new Map([["key-count", counts[slot]]]);
+      for (const { name, of } of enabled) metrics.set(name, of(cluster, slot));
+      return { slot, metrics };
+    })
+  );
+}
+
+function replyRows({ reply }: Call, rows: readonly Row[]): void {
+  reply.array(rows.length);
+  for (const { slot, metrics } of rows) {
+    reply.array(2);
+    reply.integer(slot);
+    reply.map(metrics.size);
+    for (const [name, value] of metrics) {
+      reply.text(name);
+      reply.integer(value);
+    }
+  }
+}
+
+function slotStatsHandler(call: Call, cluster: ClusterControl): void {
+  if (call.argc === 5 && call.argIs(2, "slotsrange")) {
+    replyRange(call, cluster);
+  } else if (call.argIs(2, "orderby")) replyOrdered(call, cluster);
+  else replyUnknownSubcommand(call);
+}
+
+function replyRange(call: Call, cluster: ClusterControl): void {
+  const [first, last] = [slotAt(call, 3), slotAt(call, 4)];
+  if (first === undefined || last === undefined) {
+    call.reply.error(INVALID_SLOT);
+  } else if (first > last) {
+    call.reply.error(
+      `ERR Start slot number ${first} is greater than end slot number ${last}`,
+    );
+  } else {
+    replyRows(
+      call,
+      rowsOf(call, cluster).filter(({ slot }) => first <= slot && slot <= last),
+    );
+  }
+}
+
+/** How rows are to be ordered. */
+interface Order {
+  readonly limit: number;
+  readonly isAscending: boolean;
+}
+
+function replyOrdered(call: Call, cluster: ClusterControl): void {
+  const metric = call.argWord(3);
+  const isCounted = enabledMetrics(call).some(({ name }) => name === metric);
+  if (metric !== "key-count" && !isCounted) {
+    call.reply.error("ERR Unrecognized sort metric for ORDERBY.");
+    return;
+  }
+  const order = readOrder(call);
+  if (order === undefined) return;
+  const sign = order.isAscending ? 1 : -1;
+  const valueOf = ({ metrics }: Row) => sign * metrics.get(metric)!;
+  const rows = rowsOf(call, cluster).sort((one, other) =>
+    valueOf(one) - valueOf(other) || one.slot - other.slot
+  );
+  replyRows(call, rows.slice(0, order.limit));
+}
+
+/** Reads what follows the metric; undefined: an error was replied. */
+function readOrder(call: Call): Order | undefined {
+  let limit: number | undefined = undefined;
+  let isAscending: boolean | undefined = undefined;
+  for (let index = 4; index < call.argc; index++) {
+    const isLimit = call.argIs(index, "limit") && index + 1 < call.argc;
+    const isOrder = call.argIs(index, "asc") || call.argIs(index, "desc");
+    if (!isLimit && !isOrder) {
+      call.reply.error(errors.SYNTAX);
+      return undefined;
+    }
+    const before = isLimit ? limit : isAscending;
+    if (isLimit) {
+      limit = call.needIntegerIn(++index, 1, SLOT_COUNT, LIMIT_RANGE);
+      if (limit === undefined) return undefined;
+    } else isAscending = call.argIs(index, "asc");
+    if (before !== undefined) {
+      call.reply.error("ERR Multiple filters of the same type are disallowed.");
+      return undefined;
+    }
+  }
+  return {
+    limit: limit ?? SLOT_COUNT,
+    isAscending: isAscending ?? false,
+  };
+}
+
+const LIMIT_RANGE =
+  "ERR Limit has to lie in between 1 and 16384 (maximum number of slots).";

@@ -1,0 +1,266 @@
+/** Commands that tell how the cluster looks, as seen by the node that is asked. */
+
+import type { ReadyReply } from "../topology/ready_replies.ts";
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import type { ClusterControl } from "../../framework/services.ts";
+import { type CommandSpec, string } from "../../framework/spec.ts";
+import { inCluster } from "./_in_cluster.ts";
+
+/** `CLUSTER SLOTS` */
+export const clusterSlots: CommandSpec = {
+  name: "slots",
+  summary: "Returns the mapping of cluster slots to nodes.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 2,
+  flags: ["loading", "stale"],
+  tips: ["nondeterministic_output"],
+  docFlags: ["deprecated"],
+  deprecatedSince: "7.0.0",
+  replacedBy: "`CLUSTER SHARDS`",
+  history: [["4.0.0", "Added node IDs."], [
+    "7.0.0",
+    "Added additional networking metadata field.",
+  ]],
+  handler: readyHandler("slots"),
+};
+
+/** `CLUSTER SHARDS` */
+export const clusterShards: CommandSpec = {
+  name: "shards",
+  summary: "Returns the mapping of cluster slots to shards.",
+  since: "7.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of cluster nodes",
+  arity: 2,
+  flags: ["loading", "stale"],
+  tips: ["nondeterministic_output"],
+  handler: readyHandler("shards"),
+};
+
+/** `CLUSTER NODES` */
+export const clusterNodes: CommandSpec = {
+  name: "nodes",
+  summary: "Returns the cluster configuration for a node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 2,
+  flags: ["stale"],
+  tips: ["nondeterministic_output"],
+  handler: readyHandler("nodes"),
+};
+
+/** `CLUSTER INFO` */
+export const clusterInfo: CommandSpec = {
+  name: "info",
+  summary: "Returns information about the state of a node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["stale"],
+  tips: ["nondeterministic_output"],
+  handler: readyHandler("info"),
+};
+
+/** `CLUSTER LINKS` */
+export const clusterLinks: CommandSpec = {
+  name: "links",
+  summary: "Returns a list of all TCP links to and from peer nodes.",
+  since: "7.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 2,
+  flags: ["stale"],
+  tips: ["nondeterministic_output"],
+  handler: readyHandler("links"),
+};
+
+/** `CLUSTER MEMBERS` */
+export const clusterMembers: CommandSpec = {
+  name: "members",
+  summary: "Returns the name, release and formats of each node.",
+  since: "0.3.0",
+  group: "cluster",
+  complexity: "O(N) where N is the total number of Cluster nodes",
+  arity: 2,
+  flags: ["loading", "stale"],
+  tips: ["nondeterministic_output"],
+  handler: readyHandler("members"),
+};
+
+/** `CLUSTER MYID` */
+export const clusterMyid: CommandSpec = {
+  name: "myid",
+  summary: "Returns the ID of a node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["stale"],
+  handler: inCluster(({ reply }, { view }) => reply.text(view.me)),
+};
+
+/** `CLUSTER MYSHARDID` */
+export const clusterMyshardid: CommandSpec = {
+  name: "myshardid",
+  summary: "Returns the shard ID of a node.",
+  since: "7.2.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["stale"],
+  tips: ["nondeterministic_output"],
+  handler: inCluster(({ reply }, { view }) => reply.text(view.myShard.id)),
+};
+
+/** `CLUSTER REPLICAS` */
+export const clusterReplicas: CommandSpec = {
+  name: "replicas",
+  summary: "Lists the replica nodes of a master node.",
+  since: "5.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of replicas.",
+  arity: 3,
+  flags: ["admin", "stale"],
+  tips: ["nondeterministic_output"],
+  arguments: [string("node-id")],
+  handler: inCluster(replicasHandler),
+};
+
+/** `CLUSTER SLAVES` */
+export const clusterSlaves: CommandSpec = {
+  name: "slaves",
+  summary: "Lists the replica nodes of a master node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of replicas.",
+  arity: 3,
+  flags: ["admin", "stale"],
+  tips: ["nondeterministic_output"],
+  docFlags: ["deprecated"],
+  deprecatedSince: "5.0.0",
+  replacedBy: "`CLUSTER REPLICAS`",
+  arguments: [string("node-id")],
+  handler: inCluster(replicasHandler),
+};
+
+/** `CLUSTER COUNT-FAILURE-REPORTS` */
+export const clusterCountFailureReports: CommandSpec = {
+  name: "count-failure-reports",
+  summary: "Returns the number of active failure reports active for a node.",
+  since: "3.0.0",
+  group: "cluster",
+  complexity: "O(N) where N is the number of failure reports",
+  arity: 3,
+  flags: ["admin", "stale"],
+  tips: ["nondeterministic_output"],
+  arguments: [string("node-id")],
+  handler: inCluster(countFailureReportsHandler),
+};
+
+/** `CLUSTER HELP` */
+export const clusterHelp: CommandSpec = {
+  name: "help",
+  summary: "Returns helpful text about the different subcommands.",
+  since: "5.0.0",
+  group: "cluster",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  handler: inCluster((call) => replyHelp(call, HELP)),
+};
+
+function readyHandler(name: ReadyReply) {
+  return inCluster((call, cluster) => {
+    const bytes = cluster.reply(name, call.client);
+    const ptr = call.keyspace.need(call.core.putBytes(bytes));
+    call.x.outputAppend(ptr, bytes.length);
+  });
+}
+
+function replicasHandler(call: Call, cluster: ClusterControl): void {
+  const node = call.argPrinted(2);
+  const shard = cluster.view.shardsByNode.get(node);
+  if (shard === undefined) call.reply.error(`ERR Unknown node ${node}`);
+  else if (shard.master.id !== node) {
+    call.reply.error("ERR The specified node is not a master");
+  } else call.reply.texts(cluster.replicaLines(shard, call.client));
+}
+
+/** There is one opinion on whether a node runs: that of the store. */
+function countFailureReportsHandler(
+  call: Call,
+  { view }: ClusterControl,
+): void {
+  const id = call.argPrinted(2);
+  const node = view.nodes.get(id);
+  if (node === undefined) call.reply.error(`ERR Unknown node ${id}`);
+  else call.reply.integer(node.health === "online" ? 0 : 1);
+}
+
+const HELP = [
+  "COUNTKEYSINSLOT <slot>",
+  "    Return the number of keys in <slot>.",
+  "GETKEYSINSLOT <slot> <count>",
+  "    Return key names stored by current node in a slot.",
+  "INFO",
+  "    Return information about the cluster.",
+  "KEYSLOT <key>",
+  "    Return the hash slot for <key>.",
+  "MYID",
+  "    Return the node id.",
+  "MYSHARDID",
+  "    Return the node's shard id.",
+  "NODES",
+  "    Return cluster configuration seen by node. Output format:",
+  "    <id> <ip:port@bus-port[,hostname]> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...",
+  "REPLICAS <node-id>",
+  "    Return <node-id> replicas.",
+  "SLOTS",
+  "    Return information about slots range mappings. Each range is made of:",
+  "    start, end, master and replicas IP addresses, ports and ids",
+  "SLOT-STATS",
+  "    Return an array of slot usage statistics for slots assigned to the current node.",
+  "SHARDS",
+  "    Return information about slot range mappings and the nodes associated with them.",
+  "ADDSLOTS <slot> [<slot> ...]",
+  "    Assign slots to current node.",
+  "ADDSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
+  "    Assign slots which are between <start-slot> and <end-slot> to current node.",
+  "BUMPEPOCH",
+  "    Advance the cluster config epoch.",
+  "COUNT-FAILURE-REPORTS <node-id>",
+  "    Return number of failure reports for <node-id>.",
+  "DELSLOTS <slot> [<slot> ...]",
+  "    Delete slots information from current node.",
+  "DELSLOTSRANGE <start slot> <end slot> [<start slot> <end slot> ...]",
+  "    Delete slots information which are between <start-slot> and <end-slot> from current node.",
+  "FAILOVER [FORCE|TAKEOVER]",
+  "    Promote current replica node to being a master.",
+  "FORGET <node-id>",
+  "    Remove a node from the cluster.",
+  "FLUSHSLOTS",
+  "    Delete current node own slots information.",
+  "MEET <ip> <port> [<bus-port>]",
+  "    Connect nodes into a working cluster.",
+  "REPLICATE <node-id>",
+  "    Configure current node as replica to <node-id>.",
+  "RESET [HARD|SOFT]",
+  "    Reset current node (default: soft).",
+  "SET-CONFIG-EPOCH <epoch>",
+  "    Set config epoch of current node.",
+  "SETSLOT <slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>)",
+  "    Set slot state.",
+  "SAVECONFIG",
+  "    Force saving cluster configuration on disk.",
+  "LINKS",
+  "    Return information about all network links between this node and its peers.",
+  "    Output format is an array where each array element is a map containing attributes of a link",
+  "MIGRATION IMPORT <start-slot end-slot [start-slot end-slot ...]> |",
+  "          STATUS [ID <task-id> | ALL] | CANCEL [ID <task-id> | ALL]",
+  "    Start, monitor and cancel slot migration.",
+];

@@ -1,0 +1,533 @@
+/**
+ * The documents of a server. The core keeps them as texts; those that commands
+ * query or edit are expanded into trees (tree_cache.ts).
+ *
+ * The core never calls back. What it has done meanwhile (edits undone, documents
+ * gone, or wanted by a snapshot) is looked at before anything else happens to
+ * documents (`settle`).
+ */
+
+import { type Core, SCAN_FIRST_TIER, TYPE_JSON } from "../core/mod.ts";
+import { OutOfMemory } from "../keyspace/mod.ts";
+import { parseCbor } from "./cbor.ts";
+import { type JsonDocument, JsonEdit } from "./document.ts";
+import {
+  DOCUMENT_DEPTH_MAX,
+  STRING_LENGTH_MAX,
+  TEXT_BYTES_MAX,
+  TEXT_BYTES_PER_BYTE,
+  TEXT_DEPTH_MAX,
+} from "./limits.ts";
+import {
+  parseJson,
+  parseJsonChecked,
+  parseJsonPrefix,
+  type ParseLimits,
+} from "./parse.ts";
+import { JsonSyntaxError, JsonTooLarge, JsonUnstorable } from "./problems.ts";
+import { COMPACT, JsonWriter } from "./serialize.ts";
+import { DOCUMENT_BYTES, valueBytes } from "./size.ts";
+import { TreeCache } from "./tree_cache.ts";
+import { cloneValue, type JsonValue } from "./value.ts";
+import { JsonWork } from "./work.ts";
+
+/** Memory a command may take besides that of documents, as a share of theirs. */
+const WORK_SHARE = 0.25;
+
+/** Share by which edited trees may exceed their limit, so that values can still be deleted. */
+const OVERDRAFT_SHARE = 1 / 16;
+
+/** The share of the heap's headroom by which `vacateHeap` proceeds. */
+const VACATED_SHARE = 1 / 4;
+const SCAN_COUNT = 100;
+
+/** The value of a new document. */
+export interface NewDocument {
+  readonly root: JsonValue;
+  /** Its canonical text, if it came as that. A view of the core must be used at once. */
+  readonly text?: Uint8Array | undefined;
+}
+
+/** Encodings in which a whole document is stored. */
+export type DocumentEncoding = "json" | "cbor";
+
+/** See the top of the file. */
+export class JsonDocuments {
+  readonly writer = new JsonWriter();
+  /** Budget that is left to the running command. */
+  readonly work: JsonWork;
+  readonly trees: TreeCache;
+  /** The size that the running command may give a document, in memory and as text. */
+  #documentBytesMax = Infinity;
+  /** For texts of snapshots, which may be written in the midst of another text. */
+  readonly #snapshotWriter = new JsonWriter(TEXT_BYTES_MAX);
+  readonly #core: Core;
+  /** Bytes all trees may take: V8 ends the process rather than refuse memory. */
+  readonly #bytesMax: number;
+  readonly #nowMs: (() => number) | undefined;
+  /** Edits recorded in the core's undo log, in order. */
+  readonly #undoable: JsonEdit[] = [];
+
+  /** Bytes of what those edits have removed. */
+  #keptBytes = 0;
+  /** The free space, 0 or less, that the last `vacateHeap` left. */
+  #vacatedAtBytes = 0;
+
+  /**
+   * @param bytesMax bytes that all trees may take of V8's heap
+   * @param nowMs a clock, see `JsonWork`
+   */
+  constructor(core: Core, bytesMax: number, nowMs?: () => number) {
+    this.#core = core;
+    this.#bytesMax = bytesMax;
+    this.#nowMs = nowMs;
+    this.work = new JsonWork(bytesMax, nowMs);
+    this.trees = new TreeCache(core, bytesMax);
+  }
+
+  /** Another command begins that may use documents. */
+  begin(isReplay: boolean, documentBytesMax = Infinity): void {
+    this.settle();
+    this.trees.trim();
+    this.#documentBytesMax = documentBytesMax;
+    this.work.begin(isReplay, this.#workBytes);
+  }
+
+  /** Packs idle documents until the time is up; true if more remain. */
+  cron(nowMs: number, isTimeUp: () => boolean): boolean {
+    this.settle();
+    return this.trees.work(nowMs, isTimeUp);
+  }
+
+  /** Makes some edited documents count as their texts while `isShort`; true if any do. */
+  writeBack(isShort: () => boolean): boolean {
+    if (this.#core.x.jsonUnpackedBytes() === 0) return false;
+    this.settle();
+    return this.trees.writeBack(isShort);
+  }
+
+  /**
+   * Makes space in the core's heap for data that must be accepted, by turning texts into
+   * trees. A release that keeps all documents as trees can have written more than the
+   * heap holds. It acts after a failed allocation of `failedBytes`, or when a share of
+   * the headroom is in use. True if any text was freed.
+   */
+  vacateHeap(failedBytes: number = 0): boolean {
+    const { x } = this.#core;
+    if (x.jsonCount() === 0) return false;
+    const freeBytes = x.memoryDataFree();
+    const stepBytes = x.memoryHeadroom() * VACATED_SHARE;
+    if (freeBytes >= 0) this.#vacatedAtBytes = 0;
+    if (failedBytes === 0 && freeBytes > this.#vacatedAtBytes - stepBytes) {
+      return false;
+    }
+    const goalBytes = Math.max(0, freeBytes + failedBytes + stepBytes);
+    this.settle();
+    let hasFreed = false;
+    for (const entry of this.#entries()) {
+      if (x.jsonText(entry) === 0) continue;
+      if (x.memoryDataFree() >= goalBytes) break;
+      if (x.jsonBytes(entry) > this.#room) break;
+      this.trees.unpack(entry);
+      hasFreed = true;
+    }
+    this.#vacatedAtBytes = Math.min(0, x.memoryDataFree());
+    return hasFreed;
+  }
+
+  /** The entries of all documents in memory. No key may change meanwhile. */
+  *#entries(): Generator<number> {
+    const { x } = this.#core;
+    for (let db = 0; db < x.databasesAll(); db++) {
+      let cursor = 0;
+      do {
+        cursor = x.scanRun(db, cursor, SCAN_COUNT, SCAN_FIRST_TIER);
+        for (let i = 0; i < x.emittedTotal(); i++) {
+          if (this.holds(x.emittedAt(i))) yield x.emittedAt(i);
+        }
+      } while (cursor !== 0);
+    }
+  }
+
+  /** Documents in memory, including those of flushed databases that are not freed yet. */
+  get count(): number {
+    return this.#core.x.jsonCount();
+  }
+
+  /**
+   * Catches up with the core: takes back what it has undone, writes what a
+   * snapshot wants, gives up what is gone.
+   */
+  settle(): void {
+    const { x } = this.#core;
+    if (x.jsonPending() !== 0) {
+      // Before documents are given up: a handle must not be used again first.
+      for (let undone = x.jsonUndone(); undone > 0; undone--) {
+        const edit = this.#undoable.pop()!;
+        this.#keptBytes -= edit.keptBytes;
+        this.trees.changed(edit.document, -edit.bytes, -1);
+        edit.rollback();
+      }
+      this.#writeWanted();
+      for (
+        let handle = x.jsonRetired();
+        handle !== 0;
+        handle = x.jsonRetired()
+      ) {
+        this.trees.release(handle);
+      }
+    }
+    if (this.#undoable.length > 0 && x.jsonRecorded() === 0) {
+      for (const edit of this.#undoable) {
+        edit.settle();
+        this.trees.changed(edit.document, 0, -1);
+      }
+      this.#undoable.length = 0;
+      this.#keptBytes = 0;
+    }
+  }
+
+  /** Hands over the texts that a snapshot wants, before any document changes. */
+  #writeWanted(): void {
+    const { x } = this.#core;
+    let handle = x.snapshotDocument();
+    if (handle === 0) return;
+    for (; handle !== 0; handle = x.snapshotDocument()) {
+      if (!this.#handOver(this.trees.at(handle))) x.snapshotBreak();
+    }
+    // Gives the room of a large text back.
+    this.#snapshotWriter.begin(COMPACT);
+  }
+
+  /** False if there is no memory for the text. */
+  #handOver(document: JsonDocument): boolean {
+    const core = this.#core;
+    try {
+      const text = this.#snapshotWriter.write(document.root);
+      const ptr = core.x.alloc(text.length);
+      if (ptr === 0) return false;
+      core.u8.set(text, ptr >>> 0);
+      core.x.snapshotDocumentText(ptr, text.length);
+      core.x.free(ptr);
+      return true;
+    } catch (error) {
+      if (error instanceof JsonTooLarge) return false;
+      throw error;
+    }
+  }
+
+  /** Bytes that may be added to the trees. */
+  get #room(): number {
+    return Math.max(0, this.trees.freeBytes - this.#keptBytes);
+  }
+
+  /** Bytes that a command may take until it ends. */
+  get #workBytes(): number {
+    return this.#room + this.#bytesMax * WORK_SHARE;
+  }
+
+  /** The limits on a client's text, or on one that was accepted before. */
+  #limits(isAccepted: boolean, otherBytes = 0): ParseLimits {
+    const bytes = isAccepted ? this.#workBytes : this.#room;
+    return {
+      depthMax: isAccepted ? DOCUMENT_DEPTH_MAX : TEXT_DEPTH_MAX,
+      bytesMax: Math.max(0, bytes - otherBytes),
+    };
+  }
+
+  /**
+   * A client's JSON text as a value. `otherBytes` is what other values take that
+   * are in no document yet.
+   *
+   * @throws JsonSyntaxError, OutOfMemory
+   */
+  parse(bytes: Uint8Array, otherBytes = 0): JsonValue {
+    const limits = this.#limits(false, otherBytes);
+    return orOutOfMemory(() => parseJson(bytes, limits));
+  }
+
+  /**
+   * A text in a log or from a master. It may be deeper than a client's, and text behind
+   * the value is ignored, as RedisJSON 2 did when it accepted the command.
+   */
+  parseReplayed(bytes: Uint8Array, otherBytes = 0): JsonValue {
+    const limits = this.#limits(true, otherBytes);
+    return orOutOfMemory(() => parseJsonPrefix(bytes, limits));
+  }
+
+  /** `parse` or `parseReplayed` of a whole document. */
+  parseDocument(bytes: Uint8Array, isReplay: boolean): NewDocument {
+    return parseWhole(bytes, this.#limits(isReplay), isReplay);
+  }
+
+  /** A stored document; undefined if the bytes are none. @throws OutOfMemory */
+  tryParseOwn(
+    bytes: Uint8Array,
+    encoding: DocumentEncoding = "json",
+  ): NewDocument | undefined {
+    const limits = this.#limits(true);
+    try {
+      return encoding === "json"
+        ? parseWhole(bytes, limits, false)
+        : { root: orOutOfMemory(() => parseCbor(bytes, limits)) };
+    } catch (error) {
+      if (error instanceof JsonSyntaxError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Whether the value of an entry is a document. */
+  holds(entry: number): boolean {
+    return this.#core.x.entryType(entry) === TYPE_JSON;
+  }
+
+  /** A budget for reading one entry's document, apart from that of the running command. */
+  newWork(entry: number): JsonWork {
+    const work = new JsonWork(this.#workBytes, this.#nowMs);
+    work.allow({ lookedAtBy: -1 }, this.#core.x.jsonBytes(entry));
+    return work;
+  }
+
+  /** The tree of an entry of type TYPE_JSON. */
+  of(entry: number): JsonDocument {
+    this.settle();
+    const document = this.trees.of(entry);
+    this.work.allow(document, document.bytes);
+    return document;
+  }
+
+  /** Whether the document of an entry has no tree. */
+  isPacked(entry: number): boolean {
+    return this.#core.x.jsonHandle(entry) === 0;
+  }
+
+  #create({ root, text }: NewDocument): number {
+    // Settling can grow the core's memory, which would detach `text`.
+    const document = this.trees.create(root, this.#room, text);
+    this.settle();
+    this.trees.admit(document);
+    return document.block;
+  }
+
+  /** The key holds a new document, whatever it held before. Returns its entry. */
+  store(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    document: NewDocument,
+  ): number {
+    const block = this.#create(document);
+    const entry = this.#core.x.jsonStore(db, keyPtr, keyLength, block);
+    if (entry === 0) throw new OutOfMemory();
+    return entry;
+  }
+
+  /**
+   * `store` of a stored document; undefined if it is none.
+   * @throws OutOfMemory
+   */
+  storeText(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    text: Uint8Array,
+    encoding?: DocumentEncoding,
+  ): number | undefined {
+    const document = this.tryParseOwn(text, encoding);
+    return document === undefined
+      ? undefined
+      : this.store(db, keyPtr, keyLength, document);
+  }
+
+  /** Replaces the whole value of an entry's document, without expanding the old one. */
+  replace(db: number, entry: number, document: NewDocument): void {
+    if (!this.isPacked(entry)) {
+      this.edit(db, entry, (edit) => edit.replaceAt([], document.root));
+      return;
+    }
+    if (!this.fits(document.root)) throw new JsonUnstorable();
+    const block = this.#create(document);
+    if (this.#core.x.jsonReplace(db, entry, block) === 0) {
+      throw new OutOfMemory();
+    }
+  }
+
+  /**
+   * Edits the document of an entry: everything the callback does, or nothing if
+   * it throws. Counts as one change if there was any.
+   */
+  edit<T>(db: number, entry: number, change: (edit: JsonEdit) => T): T {
+    const document = this.of(entry);
+    const room = this.#room;
+    if (room === 0) this.#checkOverdraft(entry);
+    const edit = new JsonEdit(document, this.work, room);
+    let result: T;
+    try {
+      result = change(edit);
+      if (edit.isEmpty) return result;
+      this.#checkSize(edit, document.bytes + edit.bytes);
+      if (this.#core.x.jsonEdited(db, entry, edit.bytes) === 0) {
+        throw new OutOfMemory();
+      }
+    } catch (error) {
+      edit.rollback();
+      if (error instanceof JsonTooLarge) throw new OutOfMemory();
+      throw error;
+    }
+    const isUndoable = this.#core.x.undoIsOpen() !== 0;
+    this.trees.changed(document, edit.bytes, isUndoable ? 1 : 0);
+    if (isUndoable) {
+      this.#undoable.push(edit);
+      this.#keptBytes += edit.keptBytes;
+    } else edit.settle();
+    return result;
+  }
+
+  /** An edit keeps a tree that could have been dropped, even if it adds nothing. @throws OutOfMemory */
+  #checkOverdraft(entry: number): void {
+    if (
+      this.#core.x.jsonText(entry) !== 0 &&
+      this.trees.freeBytes < -this.#bytesMax * OVERDRAFT_SHARE
+    ) throw new OutOfMemory();
+  }
+
+  /** @throws JsonUnstorable or JsonTooLarge if an edit adds to its document, now of `bytes`, and the text exceeds the limit. */
+  #checkSize(
+    { document, bytes: grown, keptBytes }: JsonEdit,
+    bytes: number,
+  ): void {
+    const limit = Math.min(
+      this.#documentBytesMax,
+      this.work.isReplay ? Infinity : TEXT_BYTES_MAX,
+    );
+    const added = grown + keptBytes;
+    const bound = document.textBytesMax + TEXT_BYTES_PER_BYTE * added;
+    document.textBytesMax = Infinity;
+    if (bytes * TEXT_BYTES_PER_BYTE <= limit) return;
+    const textBytes = bound <= limit || added <= 0
+      ? bound
+      : this.#textBytes(document.root);
+    if (textBytes > limit && added > 0) {
+      throw limit === TEXT_BYTES_MAX
+        ? new JsonTooLarge()
+        : new JsonUnstorable();
+    }
+    document.textBytesMax = textBytes;
+  }
+
+  /** Whether the text of a new document is within a size. */
+  fits(root: JsonValue, limit: number = this.#documentBytesMax): boolean {
+    if (limit === Infinity) return true;
+    const bytes = DOCUMENT_BYTES + valueBytes(root);
+    return bytes * TEXT_BYTES_PER_BYTE <= limit ||
+      this.#textBytes(root) <= limit;
+  }
+
+  #textBytes(root: JsonValue): number {
+    try {
+      return this.#snapshotWriter.write(root).length;
+    } catch (error) {
+      if (error instanceof JsonTooLarge) return Infinity;
+      throw error;
+    } finally {
+      // Gives the room of a large text back.
+      this.#snapshotWriter.begin(COMPACT);
+    }
+  }
+
+  /**
+   * Makes the copy that the core wants if it copies an edited document next. After
+   * that, `withdraw` takes back a copy that it did not want.
+   */
+  offer(entry: number): void {
+    const { x } = this.#core;
+    if (x.jsonText(entry) !== 0) return;
+    const { root, bytes } = this.of(entry);
+    if (bytes > Math.max(this.#room, this.trees.packableBytesMax)) {
+      throw new OutOfMemory();
+    }
+    x.jsonOffer(this.#create({ root: cloneValue(root) }));
+  }
+
+  withdraw(): void {
+    this.#core.x.jsonWithdraw();
+  }
+
+  /** A writer for all of a document. The shared one stops at the length of a string. */
+  #writerFor(entry: number): JsonWriter {
+    const bytesMax = this.#core.x.jsonBytes(entry) * TEXT_BYTES_PER_BYTE;
+    return bytesMax > STRING_LENGTH_MAX
+      ? new JsonWriter(TEXT_BYTES_MAX)
+      : this.writer;
+  }
+
+  /** The text of an entry's document; valid until the next text is written. @throws OutOfMemory */
+  text(entry: number, writer: JsonWriter = this.#writerFor(entry)): Uint8Array {
+    const core = this.#core;
+    const text = core.x.jsonText(entry);
+    if (text !== 0) {
+      return writer.copy(core.view(text, core.x.jsonTextLength(text)));
+    }
+    const { root } = this.of(entry);
+    return orOutOfMemory(() => writer.write(root));
+  }
+
+  /** The text of a value, in bytes of its own. Throws `OutOfMemory`. */
+  copyOfText(value: JsonValue): Uint8Array {
+    return orOutOfMemory(() => this.writer.write(value).slice());
+  }
+
+  /**
+   * Replaces the document of a key by a string with its text, which is what a Redis was
+   * sent and uses in its stream. Returns the new entry. Throws `OutOfMemory`.
+   */
+  replaceByText(
+    db: number,
+    keyPtr: number,
+    keyLength: number,
+    entry: number,
+  ): number {
+    const { x } = this.#core;
+    this.begin(true);
+    const text = this.text(entry);
+    const ptr = x.alloc(text.length);
+    if (ptr === 0) throw new OutOfMemory();
+    this.#core.view(ptr, text.length).set(text);
+    const stored = x.stringSet(db, keyPtr, keyLength, ptr, text.length, 1);
+    x.free(ptr);
+    if (stored === 0) throw new OutOfMemory();
+    return stored;
+  }
+
+  /**
+   * A text that is the same for documents that differ in the order of keys only.
+   * @throws OutOfMemory
+   */
+  digestText(entry: number): Uint8Array {
+    const root = this.isPacked(entry)
+      ? this.trees.parse(entry)
+      : this.of(entry).root;
+    return orOutOfMemory(() => this.#writerFor(entry).writeSorted(root));
+  }
+}
+
+function parseWhole(
+  bytes: Uint8Array,
+  limits: ParseLimits,
+  isPrefix: boolean,
+): NewDocument {
+  const { root, isCanonical } = orOutOfMemory(() =>
+    parseJsonChecked(bytes, limits, isPrefix)
+  );
+  return { root, text: isCanonical ? bytes : undefined };
+}
+
+/** The result of `work`; a text or value that is too large to exist counts as missing memory. */
+function orOutOfMemory<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof JsonTooLarge) throw new OutOfMemory();
+    throw error;
+  }
+}

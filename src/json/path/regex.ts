@@ -1,0 +1,80 @@
+/** Regular expressions of filters. */
+
+import { LinearRegex } from "../../base/linear_regex.ts";
+import { REGEX_LENGTH_MAX } from "../limits.ts";
+import { JsonLimitError } from "../problems.ts";
+import type { JsonWork } from "../work.ts";
+import { firstRegex, mayMatchDifferently } from "./first_regex.ts";
+import { fromIRegexp, fromRust, type RegexKind } from "./regex_syntax.ts";
+
+const CACHE_MAX = 64;
+/** By kind and pattern; null for those that are not valid. */
+const cache = new Map<string, LinearRegex | null>();
+
+/**
+ * Whether a text matches; no text matches a pattern that is not valid.
+ *
+ * @throws JsonLimitError
+ */
+export function isMatch(
+  kind: RegexKind,
+  text: string,
+  pattern: string,
+  work: JsonWork,
+): boolean {
+  if (work.isReplay) return isMatchInReplay(kind, text, pattern, work);
+  if (pattern.length > REGEX_LENGTH_MAX) {
+    throw new JsonLimitError("ERR regular expression too long");
+  }
+  return work.timed(() => {
+    const expression = compiled(kind, pattern);
+    if (expression === null) return false;
+    const matches = expression.test(text);
+    if (matches !== undefined) return matches;
+    throw new JsonLimitError("ERR text too long for the regular expression");
+  });
+}
+
+/** The command has run before, perhaps elsewhere: no limit applies. */
+function isMatchInReplay(
+  kind: RegexKind,
+  text: string,
+  pattern: string,
+  { ambiguity }: JsonWork,
+): boolean {
+  const expression = compiled(kind, pattern);
+  const matches = expression?.test(text, Infinity) ?? false;
+  if (ambiguity === undefined) return matches;
+  const first = firstRegex(kind, pattern);
+  const isSame = first === null || expression === null
+    ? first === null && !matches
+    : !mayMatchDifferently(kind, pattern, text);
+  if (isSame) return matches;
+  // Only a pattern that JavaScript's engine has run before is known to end in it.
+  const result = ambiguity.isFirstRelease
+    ? first?.test(text) ?? false
+    : matches;
+  if (!ambiguity.isFirstRelease || result !== matches) {
+    ambiguity.report("regular expressions in paths have changed");
+  }
+  return result;
+}
+
+function compiled(kind: RegexKind, pattern: string): LinearRegex | null {
+  const name = `${kind} ${pattern}`;
+  let expression = cache.get(name);
+  if (expression === undefined) {
+    expression = compile(kind, pattern);
+    if (cache.size >= CACHE_MAX) cache.delete(cache.keys().next().value!);
+    cache.set(name, expression);
+  }
+  return expression;
+}
+
+function compile(kind: RegexKind, pattern: string): LinearRegex | null {
+  const source = kind === "contains" ? fromRust(pattern) : fromIRegexp(pattern);
+  if (source === undefined) return null;
+  return LinearRegex.compile(
+    kind === "match" ? `\\A(?:${source})\\z` : source,
+  );
+}

@@ -1,0 +1,116 @@
+/**
+ * The budget of one command for work on documents. A path of a few bytes can name
+ * more places than memory holds, and look at more than a day is long for; V8
+ * ends the process when its heap is full, and nobody else is served meanwhile.
+ * So both are counted as they are spent, and an error ends the command.
+ */
+
+import type { Ambiguity } from "../base/semantics.ts";
+import {
+  PATH_LEVELS_MAX,
+  PATH_STEPS_MAX,
+  PLACES_MAX,
+  STEPS_A_MILLISECOND,
+} from "./limits.ts";
+import { JsonLimitError } from "./problems.ts";
+
+/** Bytes of a document that allow one step more: a path may look at all of it several times. */
+const BYTES_A_STEP = 2;
+
+/** See the top of the file. */
+export class JsonWork {
+  /** The command comes from a log or a master. */
+  isReplay = false;
+  /** Present if that log does not name its release; set after `begin`. */
+  ambiguity: Ambiguity | undefined = undefined;
+  readonly #nowMs: () => number;
+  #stepsLeft = PATH_STEPS_MAX;
+  #bytesLeft: number;
+  #placesLeft = PLACES_MAX;
+  #levelsLeft = PATH_LEVELS_MAX;
+  /** Tells the documents of this command from those of others. */
+  #number = 0;
+
+  /**
+   * @param bytesMax of V8's heap that may be taken
+   * @param nowMs a clock for work that cannot be counted
+   */
+  constructor(bytesMax = Infinity, nowMs: () => number = () => 0) {
+    this.#bytesLeft = bytesMax;
+    this.#nowMs = nowMs;
+  }
+
+  /**
+   * Another command begins. One from a log has been done before: it may take as
+   * long as it takes.
+   */
+  begin(
+    isReplay: boolean,
+    bytesMax: number,
+    stepsMax: number = PATH_STEPS_MAX,
+  ): void {
+    this.isReplay = isReplay;
+    this.ambiguity = undefined;
+    this.#stepsLeft = isReplay ? Infinity : stepsMax;
+    this.#bytesLeft = bytesMax;
+    this.#placesLeft = isReplay ? Infinity : PLACES_MAX;
+    this.#levelsLeft = PATH_LEVELS_MAX;
+    this.#number++;
+  }
+
+  /** The command looks at a document: the larger, the longer it may take. */
+  allow(document: { lookedAtBy: number }, bytes: number): void {
+    if (document.lookedAtBy === this.#number) return;
+    document.lookedAtBy = this.#number;
+    this.#stepsLeft += bytes / BYTES_A_STEP;
+  }
+
+  /** Takes steps: one is about looking at one place. @throws JsonLimitError */
+  step(steps = 1): void {
+    this.#stepsLeft -= steps;
+    if (this.#stepsLeft < 0) {
+      throw new JsonLimitError("ERR path is too expensive to evaluate");
+    }
+  }
+
+  /** A place is found, which takes so much memory. @throws JsonLimitError */
+  find(bytes: number): void {
+    this.#placesLeft--;
+    if (this.#placesLeft < 0) this.#refusePlaces();
+    this.hold(bytes);
+  }
+
+  /** Bytes of V8's heap that may still be taken. */
+  get bytesLeft(): number {
+    return this.#bytesLeft;
+  }
+
+  /** Takes memory until the command ends. @throws JsonLimitError */
+  hold(bytes: number): void {
+    this.#bytesLeft -= bytes;
+    if (this.#bytesLeft < 0) this.#refusePlaces();
+  }
+
+  #refusePlaces(): never {
+    throw new JsonLimitError("ERR path matches too many values");
+  }
+
+  /** Goes a level deeper on the stack; `leave` goes back. @throws JsonLimitError */
+  enter(): void {
+    if (--this.#levelsLeft < 0) {
+      throw new JsonLimitError("ERR path descends too deeply");
+    }
+  }
+
+  leave(): void {
+    this.#levelsLeft++;
+  }
+
+  /** Does what takes steps by the time it needs. @throws JsonLimitError */
+  timed<T>(action: () => T): T {
+    const startMs = this.#nowMs();
+    const result = action();
+    this.step(1 + (this.#nowMs() - startMs) * STEPS_A_MILLISECOND);
+    return result;
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * Keys on their way to another server, and the clients whose commands wait for
+ * them to arrive. From the moment that a key is serialised until its fate is
+ * known, nobody may change it, nor read it if it is to leave: its new master may
+ * have changed it already. Decision 0032 says why.
+ */
+
+import type { Client } from "../../framework/client.ts";
+import {
+  ACL_BITS,
+  type CommandEntry,
+  FLAG_BITS,
+} from "../../framework/entries.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys } from "../../framework/key_positions.ts";
+import type { Core } from "../../core/mod.ts";
+import { WaitQueue } from "../../framework/wait.ts";
+
+const WRITE = FLAG_BITS.write;
+const READS_OR_WRITES = FLAG_BITS.readonly | WRITE;
+
+const SCRIPTING = ACL_BITS.scripting;
+const ANY_DATABASE = -1;
+
+/** Keys that travel together. */
+export interface Load {
+  readonly db: number;
+  /** Byte strings. */
+  readonly keys: ReadonlySet<string>;
+  /** The keys stay here, too: they may be read meanwhile. */
+  readonly isCopy: boolean;
+}
+
+/** See the top of the file. */
+export class KeysInTransit {
+  readonly #core: Core;
+  readonly #onChange: () => void;
+  readonly #loads = new Set<Load>();
+  readonly #waiting = new WaitQueue("migrate");
+  /** Called once when there are none, before anybody can send more. */
+  whenEmpty: (() => void) | undefined = undefined;
+
+  /** `onChange` is told when there begin or cease to be any. */
+  constructor(core: Core, onChange: () => void) {
+    this.#core = core;
+    this.#onChange = onChange;
+  }
+
+  get isEmpty(): boolean {
+    return this.#loads.size === 0;
+  }
+
+  hasAny(test: (key: string) => boolean): boolean {
+    return !this.isEmpty &&
+      [...this.#loads].some(({ keys }) => [...keys].some(test));
+  }
+
+  begin(load: Load): void {
+    this.#loads.add(load);
+    if (this.#loads.size === 1) this.#onChange();
+  }
+
+  /** Has the clients look again whether they may go on. */
+  end(load: Load): void {
+    this.#loads.delete(load);
+    if (this.isEmpty) {
+      this.#onChange();
+      const { whenEmpty } = this;
+      this.whenEmpty = undefined;
+      whenEmpty?.();
+    }
+    this.#waiting.resumeAll();
+  }
+
+  /** The client's command is held up until keys have arrived. */
+  add(client: Client): void {
+    this.#waiting.add(client);
+  }
+
+  /** Whether the command in the current frame may concern keys on their way. */
+  holdsUp(client: Client, entry: CommandEntry): boolean {
+    if (this.isEmpty) return false;
+    // Else those who wait for all keys to arrive might wait for ever.
+    if (entry.traits.transfersKeys && this.#waiting.size > 0) return true;
+    return entry.traits.runsQueue
+      ? this.#holdsUpQueue(client)
+      : this.#concerns(entry, client.db);
+  }
+
+  /** Whether one of the commands that EXEC would run is held up. */
+  #holdsUpQueue(client: Client): boolean {
+    const { x } = this.#core;
+    if (x.framePush() === 0) return true;
+    let { db } = client;
+    const isHeldUp = client.queue.some(({ entry, frame }) => {
+      if (entry.traits.selectsDatabase) db = ANY_DATABASE;
+      return x.frameLoad(frame) === 0 || this.#concerns(entry, db);
+    });
+    x.framePop();
+    return isHeldUp;
+  }
+
+  #concerns(entry: CommandEntry, db: number): boolean {
+    const { aclBits, flagBits, spec, traits } = entry;
+    // A script may reach any key.
+    if (traits.awaitsTransfers || (aclBits & SCRIPTING) !== 0) return true;
+    if ((flagBits & READS_OR_WRITES) === 0) return false;
+    const isWrite = (flagBits & WRITE) !== 0;
+    const loads = [...this.#loads].filter(({ isCopy }) => isWrite || !isCopy);
+    if (loads.length === 0) return false;
+    const args = new FrameArguments(this.#core, 0);
+    const keys = getKeys(spec, args).map(({ index }) => args.text(index));
+    // A command that names no key looks at all of them.
+    if (keys.length === 0) return true;
+    const isAnywhere = db === ANY_DATABASE ||
+      traits.leavesDatabase !== undefined;
+    return loads.some((load) =>
+      (isAnywhere || load.db === db) && keys.some((key) => load.keys.has(key))
+    );
+  }
+}

@@ -1,0 +1,34 @@
+/** Rewriting the append-only file. */
+
+import type { Call } from "../../framework/call.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
+
+/** `BGREWRITEAOF` */
+export const bgrewriteaof: CommandSpec = {
+  name: "bgrewriteaof",
+  summary: "Asynchronously rewrites the append-only file to disk.",
+  since: "1.0.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 1,
+  flags: ["admin", "noscript", "no_async_loading"],
+  handler: bgrewriteaofHandler,
+};
+
+function bgrewriteaofHandler(call: Call): void {
+  const { reply } = call;
+  switch (call.services.aof.rewrite()) {
+    case "started":
+      return reply.simple("Background append only file rewriting started");
+    case "scheduled":
+      return reply.simple("Background append only file rewriting scheduled");
+    case "running":
+      return reply.error(
+        "ERR Background append only file rewriting already in progress",
+      );
+    case "failed":
+      return reply.error(
+        "ERR Can't execute an AOF background rewriting. Please check the server logs for more information.",
+      );
+  }
+}

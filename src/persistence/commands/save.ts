@@ -1,0 +1,107 @@
+/** Saving the data: SAVE, BGSAVE, LASTSAVE. */
+
+import type { Call } from "../../framework/call.ts";
+import * as errors from "../../framework/errors.ts";
+import { type CommandSpec, token } from "../../framework/spec.ts";
+
+/** `SAVE` */
+export const save: CommandSpec = {
+  name: "save",
+  summary: "Synchronously saves the database(s) to disk.",
+  since: "1.0.0",
+  group: "server",
+  complexity: "O(N) where N is the total number of keys in all databases",
+  arity: 1,
+  flags: ["admin", "noscript", "no_async_loading", "no_multi"],
+  handler: saveHandler,
+};
+
+/** `BGSAVE` */
+export const bgsave: CommandSpec = {
+  name: "bgsave",
+  summary: "Asynchronously saves the database(s) to disk.",
+  since: "1.0.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: -1,
+  flags: ["admin", "noscript", "no_async_loading"],
+  history: [
+    ["3.2.2", "Added the `SCHEDULE` option."],
+    ["8.1.0", "Added the `CANCEL` option."],
+  ],
+  arguments: [
+    token("schedule", "SCHEDULE", { since: "3.2.2", optional: true }),
+    token("cancel", "CANCEL", { since: "8.1.0", optional: true }),
+  ],
+  handler: bgsaveHandler,
+};
+
+/** `LASTSAVE` */
+export const lastsave: CommandSpec = {
+  name: "lastsave",
+  summary: "Returns the Unix timestamp of the last successful save to disk.",
+  since: "1.0.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 1,
+  flags: ["loading", "stale", "fast"],
+  acl: ["admin", "dangerous"],
+  tips: ["nondeterministic_output"],
+  handler: lastsaveHandler,
+};
+
+function saveHandler(call: Call): void {
+  const { persistence } = call.services;
+  if (persistence.isSavingInBackground) {
+    return call.reply.error("ERR Background save already in progress");
+  }
+  if (persistence.save()) call.reply.ok();
+  else call.reply.error("ERR");
+}
+
+function bgsaveHandler(call: Call): void {
+  const { persistence } = call.services;
+  if (call.argc === 2 && call.argIs(1, "cancel")) return cancelSave(call);
+  if (call.argc > 2 || (call.argc === 2 && !call.argIs(1, "schedule"))) {
+    return call.reply.error(errors.SYNTAX);
+  }
+  if (persistence.isSavingInBackground) {
+    return call.reply.error("ERR Background save already in progress");
+  }
+  // Half a transaction or script is not to be seen.
+  const isOtherActive = call.services.lsm === undefined &&
+    call.services.aof.isRewriting;
+  if (isOtherActive && call.canBlock) {
+    if (call.argc === 1) {
+      return call.reply.error(
+        "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.",
+      );
+    }
+    persistence.isSaveScheduled = true;
+    call.reply.simple("Background saving scheduled");
+  } else if (!call.canBlock) {
+    persistence.isSaveScheduled = true;
+    call.reply.simple("Background saving scheduled");
+  } else if (persistence.saveInBackground()) {
+    call.reply.simple("Background saving started");
+  } else call.reply.error("ERR");
+}
+
+/** Files written so far are removed; the last whole one stays. */
+function cancelSave({ services: { persistence }, reply }: Call): void {
+  if (persistence.isSavingInBackground) {
+    persistence.giveUp();
+    reply.simple("Background saving cancelled");
+  } else if (persistence.isSaveScheduled) {
+    persistence.isSaveScheduled = false;
+    reply.simple("Scheduled background saving cancelled");
+  } else {
+    reply.error(
+      "ERR Background saving is currently not in progress or scheduled",
+    );
+  }
+}
+
+function lastsaveHandler(call: Call): void {
+  call.reply.integer(call.services.persistence.lastSaveSeconds);
+}

@@ -1,0 +1,50 @@
+/** The part that the server has in replication. */
+
+import type { Call } from "../../framework/call.ts";
+import type { MasterFigures, ReplicationControl } from "../../framework/services.ts";
+import type { CommandSpec } from "../../framework/spec.ts";
+
+/** `ROLE` */
+export const role: CommandSpec = {
+  name: "role",
+  summary: "Returns the replication role.",
+  since: "2.8.12",
+  group: "server",
+  complexity: "O(1)",
+  arity: 1,
+  flags: ["noscript", "loading", "stale", "fast", "sentinel"],
+  acl: ["admin", "dangerous"],
+  handler: roleHandler,
+};
+
+function roleHandler(call: Call): void {
+  const { replication } = call.services;
+  const { master } = replication;
+  if (master === undefined) replyMaster(call, replication);
+  else replyReplica(call, master);
+}
+
+/** Replicas that are sent the stream, with what they have acknowledged. */
+function replyMaster(
+  { reply }: Call,
+  { replicas, stream }: ReplicationControl,
+): void {
+  const online = replicas.filter(({ state }) => state === "online");
+  reply.array(3);
+  reply.text("master");
+  reply.integer(stream.offset);
+  reply.array(online.length);
+  for (const { host, traits, offset } of online) {
+    reply.texts([host, String(traits.listeningPort), String(offset)]);
+  }
+}
+
+function replyReplica({ reply }: Call, master: MasterFigures): void {
+  const { host, port, state, offset } = master;
+  reply.array(5);
+  reply.text("slave");
+  reply.text(host);
+  reply.integer(port);
+  reply.text(state);
+  reply.integer(state === "connected" ? offset : -1);
+}

@@ -1,0 +1,101 @@
+/** The conversation between a replica and its master. */
+
+import type { Call } from "../../framework/call.ts";
+import type { SyncRequest } from "../../framework/services.ts";
+import { type CommandSpec, integer, string } from "../../framework/spec.ts";
+import { replconfHandler } from "./_traits.ts";
+
+/** `PSYNC` */
+export const psync: CommandSpec = {
+  name: "psync",
+  summary: "An internal command used in replication.",
+  since: "2.8.0",
+  group: "server",
+  arity: -3,
+  flags: ["admin", "noscript", "no_async_loading", "no_multi"],
+  arguments: [string("replicationid"), integer("offset")],
+  handler: psyncHandler,
+};
+
+/** `SYNC` */
+export const sync: CommandSpec = {
+  name: "sync",
+  summary: "An internal command used in replication.",
+  since: "1.0.0",
+  group: "server",
+  arity: 1,
+  flags: ["admin", "noscript", "no_async_loading", "no_multi"],
+  handler: (call) => synchronize(call, () => ({ kind: "sync" })),
+};
+
+/** `REPLCONF` */
+export const replconf: CommandSpec = {
+  name: "replconf",
+  summary: "An internal command for configuring the replication stream.",
+  since: "3.0.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: -1,
+  flags: ["admin", "noscript", "loading", "stale", "allow_busy"],
+  docFlags: ["syscmd"],
+  traits: { mayFailInStream: true },
+  handler: replconfHandler,
+};
+
+function psyncHandler(call: Call): void {
+  const { client, reply, services: { replication, log } } = call;
+  if (client.isReplica) return;
+  const id = call.argText(1);
+  if (call.argc > 3 && call.argIs(3, "failover")) {
+    if (replication.master === undefined) {
+      reply.error("ERR PSYNC FAILOVER can't be sent to a master.");
+      return;
+    }
+    if (id.toLowerCase() !== replication.stream.id) {
+      reply.error("ERR PSYNC FAILOVER replid must match my replid.");
+      return;
+    }
+    log.replication.notice(`Failover request received for replid ${id}.`);
+    replication.promote();
+    log.replication.notice(
+      `MASTER MODE enabled (failover request from '${client.address}')`,
+    );
+  }
+  synchronize(call, () => {
+    const offset = call.needInteger(2);
+    if (offset !== undefined) {
+      return { kind: "psync", id, offset: Number(offset) };
+    }
+    log.replication.warning(
+      `Replica ${client.address} asks for synchronization but with a wrong offset`,
+    );
+    return undefined;
+  });
+}
+
+/** Makes the client a replica, unless something is in the way, which it is told. */
+function synchronize(
+  call: Call,
+  readRequest: () => SyncRequest | undefined,
+): void {
+  const { client, reply, services: { replication, log } } = call;
+  if (client.isReplica || client.isMonitor) return;
+  const { master, failover } = replication;
+  const { content, capabilities } = replication.traitsOf(client);
+  const problem = failover !== "no-failover"
+    ? "NOMASTERLINK Can't SYNC while failing over"
+    : master !== undefined && master.state !== "connected"
+    ? "NOMASTERLINK Can't SYNC while not connected with my master"
+    : client.port.hasUnsentReplies
+    ? "ERR SYNC and PSYNC are invalid with pending output"
+    : content !== "all" && !capabilities.has("eof")
+    ? "ERR Filtered replica requires EOF capability"
+    : undefined;
+  if (problem !== undefined) {
+    reply.error(problem);
+    return;
+  }
+  log.replication.notice(`Replica ${client.address} asks for synchronization`);
+  const request = readRequest();
+  if (request !== undefined) replication.synchronize(call, request);
+}

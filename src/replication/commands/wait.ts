@@ -1,0 +1,175 @@
+/** Waiting until what a client has written is safe elsewhere, or on the disk. */
+
+import { INT64_MAX } from "../../base/int64.ts";
+import { readTimeoutMs } from "../../framework/timeout.ts";
+import type { Reply } from "../../core/mod.ts";
+import type { ReplicaFigures } from "../protocol/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import type { ReplicationControl } from "../../framework/services.ts";
+import { type CommandSpec, integer } from "../../framework/spec.ts";
+import { everywhere } from "../../framework/forwarding_policy.ts";
+
+/** `WAIT` */
+export const wait: CommandSpec = {
+  name: "wait",
+  summary:
+    "Blocks until the asynchronous replication of all preceding write commands sent by the connection is completed.",
+  since: "3.0.0",
+  group: "generic",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["blocking"],
+  acl: ["connection"],
+  tips: ["request_policy:all_shards", "response_policy:agg_min"],
+  arguments: [integer("numreplicas"), integer("timeout")],
+  traits: { forwarding: everywhere("least"), isLocalInTransaction: true },
+  handler: waitHandler,
+};
+
+/** `WAITAOF` */
+export const waitaof: CommandSpec = {
+  name: "waitaof",
+  summary:
+    "Blocks until all of the preceding write commands sent by the connection are written to the append-only file of the master and/or replicas.",
+  since: "7.2.0",
+  group: "generic",
+  complexity: "O(1)",
+  arity: 4,
+  flags: ["blocking"],
+  acl: ["connection"],
+  tips: ["request_policy:all_shards", "response_policy:agg_min"],
+  arguments: [integer("numlocal"), integer("numreplicas"), integer("timeout")],
+  traits: {
+    forwarding: everywhere("least of each"),
+    isLocalInTransaction: true,
+  },
+  handler: waitaofHandler,
+};
+
+/** Only a master knows how far replicas are. */
+function notOnReplica(name: string, more: string): string {
+  return `ERR ${name} cannot be used with replica instances. Please also note that ${more}`;
+}
+
+function waitHandler(call: Call): void {
+  const { client, reply, services: { blocking, replication } } = call;
+  if (replication.master !== undefined) {
+    reply.error(notOnReplica(
+      "WAIT",
+      "since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.",
+    ));
+    return;
+  }
+  const wanted = call.needInteger(1);
+  if (wanted === undefined) return;
+  const timeoutMs = readTimeoutMs(call, 2);
+  if (timeoutMs === undefined) return;
+  const { writtenOffset } = writtenBy(call);
+  const count = () =>
+    countOnline(replication, ({ offset }) => offset >= writtenOffset);
+  if (count() >= wanted || !call.canBlock) {
+    reply.integer(count());
+    return;
+  }
+  blocking.block(call, {
+    keys: [],
+    reason: "replicas",
+    timeoutMs,
+    onTimeout: (late) => late.integer(count()),
+  });
+  replication.awaitCopies(client, () => count() >= wanted);
+}
+
+/**
+ * How far the client has written. A script runs commands for it, and so does whichever
+ * stand-in is free on another node: for these, everything counts.
+ */
+function writtenBy(
+  { client, services: { effects, replication } }: Call,
+): Pick<Client, "writtenOffset" | "writtenPosition"> {
+  const { offset } = replication.stream;
+  if (client.origin !== undefined || client.isScript) {
+    return { writtenOffset: offset, writtenPosition: effects.offset };
+  }
+  return {
+    // The stream may have restarted at a lower offset since, as after CLUSTER RESET.
+    writtenOffset: Math.min(client.writtenOffset, offset),
+    writtenPosition: client.writtenPosition,
+  };
+}
+
+/** How many replicas that are sent the stream have got somewhere. */
+function countOnline(
+  { replicas }: ReplicationControl,
+  isThere: (replica: ReplicaFigures) => boolean,
+): number {
+  let count = 0;
+  for (const replica of replicas) {
+    if (replica.state === "online" && isThere(replica)) count++;
+  }
+  return count;
+}
+
+/**
+ * Reads an argument that has a least and a greatest value; if it is no such
+ * integer, replies so and returns undefined.
+ */
+function readCount(
+  call: Call,
+  index: number,
+  max: bigint,
+  problem: string,
+): bigint | undefined {
+  const count = call.needInteger(index);
+  if (count === undefined || (count >= 0n && count <= max)) return count;
+  call.reply.error(`ERR value is out of range, ${problem}`);
+  return undefined;
+}
+
+function waitaofHandler(call: Call): void {
+  const { client, reply, services: { aof, blocking, replication } } = call;
+  const local = readCount(call, 1, 1n, "value must between 0 and 1");
+  if (local === undefined) return;
+  const wanted = readCount(call, 2, INT64_MAX, "must be positive");
+  if (wanted === undefined) return;
+  const timeoutMs = readTimeoutMs(call, 3);
+  if (timeoutMs === undefined) return;
+  if (replication.master !== undefined) {
+    reply.error(notOnReplica(
+      "WAITAOF",
+      "writes to replicas are just local and are not propagated.",
+    ));
+    return;
+  }
+  const { writtenOffset, writtenPosition } = writtenBy(call);
+  const isOnDisk = () => aof.hasSynced(writtenPosition);
+  const count = () =>
+    countOnline(replication, (one) => one.syncedOffset >= writtenOffset);
+  /** The file that the client waits for has been turned off. */
+  const isInVain = () => local > 0n && !aof.figures.isEnabled;
+  const isDone = () =>
+    isInVain() || (count() >= wanted && (local === 0n || isOnDisk()));
+  const write = (to: Reply) => {
+    if (isInVain()) {
+      to.error(
+        "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.",
+      );
+      return;
+    }
+    to.array(2);
+    to.integer(isOnDisk() ? 1 : 0);
+    to.integer(count());
+  };
+  if (isDone() || !call.canBlock) {
+    write(reply);
+    return;
+  }
+  blocking.block(call, {
+    keys: [],
+    reason: "replicas",
+    timeoutMs,
+    onTimeout: write,
+  });
+  replication.awaitCopies(client, isDone);
+}

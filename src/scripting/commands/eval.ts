@@ -1,0 +1,134 @@
+/** Running scripts. */
+
+import type { Call } from "../../framework/call.ts";
+import type { CommandFlag, CommandSpec } from "../../framework/spec.ts";
+import {
+  callArguments,
+  countedKeys,
+  getCountedKeys,
+  keyCountOrReply,
+  READ_ONLY,
+  READ_WRITE,
+} from "./_keys.ts";
+
+/** Scripts may call anything, so the checks are made on what they call. */
+export const WRITER_FLAGS: readonly CommandFlag[] = [
+  "noscript",
+  "stale",
+  "skip_monitor",
+  "may_replicate",
+  "no_mandatory_keys",
+];
+export const READER_FLAGS: readonly CommandFlag[] = [
+  "readonly",
+  "noscript",
+  "stale",
+  "skip_monitor",
+  "no_mandatory_keys",
+];
+
+/** `EVAL` */
+export const evalCommand: CommandSpec = {
+  name: "eval",
+  summary: "Executes a server-side Lua script.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity: "Depends on the script that is executed.",
+  arity: -3,
+  flags: WRITER_FLAGS,
+  acl: ["scripting"],
+  keys: countedKeys(
+    READ_WRITE,
+    "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE",
+  ),
+  getKeys: getCountedKeys,
+  arguments: callArguments("script"),
+  traits: {
+    script: "text",
+    keeps: { what: "code", from: 1 },
+    runsAnywhere: true,
+  },
+  handler: (call) => evalHandler(call, false, false),
+};
+
+/** `EVAL_RO` */
+export const evalRo: CommandSpec = {
+  name: "eval_ro",
+  summary: "Executes a read-only server-side Lua script.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "Depends on the script that is executed.",
+  arity: -3,
+  flags: READER_FLAGS,
+  acl: ["scripting"],
+  keys: countedKeys(
+    READ_ONLY,
+    "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS",
+  ),
+  getKeys: getCountedKeys,
+  arguments: callArguments("script"),
+  traits: {
+    script: "text",
+    keeps: { what: "code", from: 1 },
+    runsAnywhere: true,
+  },
+  handler: (call) => evalHandler(call, false, true),
+};
+
+/** `EVALSHA` */
+export const evalsha: CommandSpec = {
+  name: "evalsha",
+  summary: "Executes a server-side Lua script by SHA1 digest.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity: "Depends on the script that is executed.",
+  arity: -3,
+  flags: WRITER_FLAGS,
+  acl: ["scripting"],
+  keys: countedKeys(READ_WRITE),
+  getKeys: getCountedKeys,
+  arguments: callArguments("sha1"),
+  traits: { script: "digest", runsAnywhere: true },
+  handler: (call) => evalHandler(call, true, false),
+};
+
+/** `EVALSHA_RO` */
+export const evalshaRo: CommandSpec = {
+  name: "evalsha_ro",
+  summary: "Executes a read-only server-side Lua script by SHA1 digest.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "Depends on the script that is executed.",
+  arity: -3,
+  flags: READER_FLAGS,
+  acl: ["scripting"],
+  keys: countedKeys(READ_ONLY),
+  getKeys: getCountedKeys,
+  arguments: callArguments("sha1"),
+  traits: { script: "digest", runsAnywhere: true },
+  handler: (call) => evalHandler(call, true, true),
+};
+
+function evalHandler(
+  call: Call,
+  isDigest: boolean,
+  isReadOnly: boolean,
+): void {
+  const { scripting } = call.services;
+  scripting.feedMonitors(call);
+  const text = "NOSCRIPT No matching script. Please use EVAL.";
+  if (isDigest && call.argLength(1) !== 40) return call.reply.error(text);
+  const keyCount = keyCountOrReply(call);
+  if (keyCount === undefined) return;
+  const ptr = call.argPtr(1);
+  const script = isDigest
+    ? scripting.find(ptr)
+    : scripting.load(ptr, call.argLength(1), false);
+  if (script === undefined) {
+    const forwarding = call.canBlock
+      ? call.services.cluster?.forwarding
+      : undefined;
+    if (!forwarding?.returnsUnknownScript(call.client)) call.reply.error(text);
+  } else if (typeof script === "string") call.reply.error(script);
+  else scripting.run(call, script, keyCount, isReadOnly);
+}

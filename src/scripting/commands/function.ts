@@ -1,0 +1,349 @@
+/** Libraries of functions. */
+
+import type { Call } from "../../framework/call.ts";
+import { replyHelp, replyUnknownSubcommand } from "../../framework/help.ts";
+import { type CommandSpec, oneOf, OPTIONAL, string, token } from "../../framework/spec.ts";
+import { killHandler } from "./script.ts";
+import { everywhere } from "../../framework/forwarding_policy.ts";
+
+const TO_ALL = ["request_policy:all_shards", "response_policy:all_succeeded"];
+
+const deleteLibrary: CommandSpec = {
+  name: "delete",
+  summary: "Deletes a library and its functions.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["write", "noscript"],
+  acl: ["scripting"],
+  tips: TO_ALL,
+  arguments: [string("library-name")],
+  traits: { forwarding: everywhere("first") },
+  handler: deleteHandler,
+};
+
+const dump: CommandSpec = {
+  name: "dump",
+  summary: "Dumps all libraries into a serialized binary payload.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(N) where N is the number of functions",
+  arity: 2,
+  flags: ["noscript"],
+  acl: ["scripting"],
+  handler: (call) => call.reply.bytes(call.services.scripting.dump()),
+};
+
+const flush: CommandSpec = {
+  name: "flush",
+  summary: "Deletes all libraries and functions.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(N) where N is the number of functions deleted",
+  arity: -2,
+  flags: ["write", "noscript"],
+  acl: ["scripting"],
+  tips: TO_ALL,
+  arguments: [
+    oneOf(
+      "flush-type",
+      [token("async", "ASYNC"), token("sync", "SYNC")],
+      OPTIONAL,
+    ),
+  ],
+  traits: { forwarding: everywhere("first") },
+  handler: flushHandler,
+};
+
+const help: CommandSpec = {
+  name: "help",
+  summary: "Returns helpful text about the different subcommands.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  acl: ["scripting"],
+  handler: (call) => replyHelp(call, HELP),
+};
+
+const kill: CommandSpec = {
+  name: "kill",
+  summary: "Terminates a function during execution.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["noscript", "allow_busy"],
+  acl: ["scripting"],
+  tips: ["request_policy:all_shards", "response_policy:one_succeeded"],
+  traits: { forwarding: everywhere("any") },
+  handler: (call) => killHandler(call, false),
+};
+
+const list: CommandSpec = {
+  name: "list",
+  summary: "Returns information about all libraries.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(N) where N is the number of functions",
+  arity: -2,
+  flags: ["noscript"],
+  acl: ["scripting"],
+  tips: ["nondeterministic_output_order"],
+  arguments: [
+    string("library-name-pattern", { token: "LIBRARYNAME", optional: true }),
+    token("withcode", "WITHCODE", OPTIONAL),
+  ],
+  handler: listHandler,
+};
+
+const load: CommandSpec = {
+  name: "load",
+  summary: "Creates a library.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(1) (considering compilation time is redundant)",
+  arity: -3,
+  flags: ["write", "denyoom", "noscript"],
+  acl: ["scripting"],
+  tips: TO_ALL,
+  arguments: [token("replace", "REPLACE", OPTIONAL), string("function-code")],
+  traits: { keeps: { what: "code", from: 2 }, forwarding: everywhere("first") },
+  handler: loadHandler,
+};
+
+const restore: CommandSpec = {
+  name: "restore",
+  summary: "Restores all libraries from a payload.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(N) where N is the number of functions on the payload",
+  arity: -3,
+  flags: ["write", "denyoom", "noscript"],
+  acl: ["scripting"],
+  tips: TO_ALL,
+  arguments: [
+    string("serialized-value"),
+    oneOf("policy", [
+      token("flush", "FLUSH"),
+      token("append", "APPEND"),
+      token("replace", "REPLACE"),
+    ], OPTIONAL),
+  ],
+  traits: { keeps: { what: "code", from: 2 }, forwarding: everywhere("first") },
+  handler: restoreHandler,
+};
+
+const stats: CommandSpec = {
+  name: "stats",
+  summary: "Returns information about a function during execution.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["noscript", "allow_busy"],
+  acl: ["scripting"],
+  tips: [
+    "nondeterministic_output",
+    "request_policy:all_shards",
+    "response_policy:special",
+  ],
+  handler: statsHandler,
+};
+
+/** `FUNCTION` */
+export const functionCommand: CommandSpec = {
+  name: "function",
+  summary: "A container for function commands.",
+  since: "7.0.0",
+  group: "scripting",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  subcommands: [
+    deleteLibrary,
+    dump,
+    flush,
+    help,
+    kill,
+    list,
+    load,
+    restore,
+    stats,
+  ],
+};
+
+const HELP = [
+  "LOAD [REPLACE] <FUNCTION CODE>",
+  "    Create a new library with the given library name and code.",
+  "DELETE <LIBRARY NAME>",
+  "    Delete the given library.",
+  "LIST [LIBRARYNAME PATTERN] [WITHCODE]",
+  "    Return general information on all the libraries:",
+  "    * Library name",
+  "    * The engine used to run the Library",
+  "    * Library description",
+  "    * Functions list",
+  "    * Library code (if WITHCODE is given)",
+  "    It also possible to get only function that matches a pattern using LIBRARYNAME argument.",
+  "STATS",
+  "    Return information about the current function running:",
+  "    * Function name",
+  "    * Command used to run the function",
+  "    * Duration in MS that the function is running",
+  "    If no function is running, return nil",
+  "    In addition, returns a list of available engines.",
+  "KILL",
+  "    Kill the current running function.",
+  "FLUSH [ASYNC|SYNC]",
+  "    Delete all the libraries.",
+  "    When called without the optional mode argument, the behavior is determined by the",
+  "    lazyfree-lazy-user-flush configuration directive. Valid modes are:",
+  "    * ASYNC: Asynchronously flush the libraries.",
+  "    * SYNC: Synchronously flush the libraries.",
+  "DUMP",
+  "    Return a serialized payload representing the current libraries, can be restored using FUNCTION RESTORE command",
+  "RESTORE <PAYLOAD> [FLUSH|APPEND|REPLACE]",
+  "    Restore the libraries represented by the given payload, it is possible to give a restore policy to",
+  "    control how to handle existing libraries (default APPEND):",
+  "    * FLUSH: delete all existing libraries.",
+  "    * APPEND: appends the restored libraries to the existing libraries. On collision, abort.",
+  "    * REPLACE: appends the restored libraries to the existing libraries, On collision, replace the old",
+  "      libraries with the new libraries (notice that even on this option there is a chance of failure",
+  "      in case of functions name collision with another library).",
+];
+
+function deleteHandler(call: Call): void {
+  if (!call.services.scripting.libraries.delete(call.argText(2))) {
+    return call.reply.error("ERR Library not found");
+  }
+  call.addDirty(1);
+  call.reply.ok();
+}
+
+function flushHandler(call: Call): void {
+  if (call.argc > 3) return replyUnknownSubcommand(call);
+  if (call.argc === 3 && !call.argIs(2, "sync") && !call.argIs(2, "async")) {
+    return call.reply.error(
+      "ERR FUNCTION FLUSH only supports SYNC|ASYNC option",
+    );
+  }
+  call.services.scripting.libraries.clear();
+  call.addDirty(1);
+  call.reply.ok();
+}
+
+function listHandler(call: Call): void {
+  const { reply } = call;
+  let pattern = -1;
+  let isCodeWanted = false;
+  for (let i = 2; i < call.argc; i++) {
+    if (!isCodeWanted && call.argIs(i, "withcode")) isCodeWanted = true;
+    else if (pattern < 0 && call.argIs(i, "libraryname")) {
+      if (i === call.argc - 1) {
+        return reply.error("ERR library name argument was not given");
+      }
+      pattern = ++i;
+    } else return reply.error(`ERR Unknown argument ${call.argPrinted(i)}`);
+  }
+  const libraries = [...call.services.scripting.libraries.all()]
+    .filter(({ name }) => pattern < 0 || matches(call, pattern, name));
+  reply.array(libraries.length);
+  for (const { name, engine, functions, code } of libraries) {
+    reply.map(isCodeWanted ? 4 : 3);
+    reply.text("library_name");
+    reply.text(name);
+    reply.text("engine");
+    reply.text(engine);
+    reply.text("functions");
+    reply.array(functions.size);
+    for (const { name, description, flagNames } of functions.values()) {
+      reply.map(3);
+      reply.text("name");
+      reply.text(name);
+      reply.text("description");
+      if (description === undefined) reply.null();
+      else reply.text(description);
+      reply.text("flags");
+      reply.set(flagNames.length);
+      for (const flag of flagNames) reply.simple(flag);
+    }
+    if (!isCodeWanted) continue;
+    reply.text("library_code");
+    reply.bytes(code);
+  }
+}
+
+/** Whether a name matches the glob at an argument, without regard to case. */
+function matches(call: Call, pattern: number, name: string): boolean {
+  const { x, core } = call;
+  return x.globMatch(
+    x.argPtr(pattern),
+    x.argLength(pattern),
+    core.putText(name),
+    name.length,
+    1,
+  ) !== 0;
+}
+
+function loadHandler(call: Call): void {
+  let isReplacing = false;
+  for (let i = 2; i < call.argc - 1; i++) {
+    if (!call.argIs(i, "replace")) {
+      return call.reply.error(
+        `ERR Unknown option given: ${call.argPrinted(i)}`,
+      );
+    }
+    isReplacing = true;
+  }
+  const last = call.argc - 1;
+  const code = call.core.bytes(call.argPtr(last), call.argLength(last));
+  const result = call.services.scripting.loadLibrary(code, isReplacing);
+  if ("error" in result) return call.reply.error(result.error);
+  call.addDirty(1);
+  call.reply.text(result.name);
+}
+
+function restoreHandler(call: Call): void {
+  if (call.argc > 4) return replyUnknownSubcommand(call);
+  const policy = call.argc === 4 ? call.argWord(3) : "append";
+  if (policy !== "append" && policy !== "replace" && policy !== "flush") {
+    return call.reply.error(
+      "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.",
+    );
+  }
+  const payload = call.core.bytes(call.argPtr(2), call.argLength(2));
+  const problem = call.services.scripting.restore(payload, policy);
+  if (problem !== undefined) return call.reply.error(problem);
+  call.addDirty(1);
+  call.reply.ok();
+}
+
+function statsHandler(call: Call): void {
+  const { reply, services: { scripting } } = call;
+  const { running, libraries } = scripting;
+  const busyText = running?.isEval ? scripting.busyText() : undefined;
+  if (busyText !== undefined) return reply.error(busyText);
+  reply.map(2);
+  reply.text("running_script");
+  if (running === undefined) reply.null();
+  else {
+    reply.map(3);
+    reply.text("name");
+    reply.text(running.name);
+    reply.text("command");
+    reply.texts(running.command());
+    reply.text("duration_ms");
+    reply.integer(running.durationMs());
+  }
+  reply.text("engines");
+  reply.map(1);
+  reply.text("LUA");
+  reply.map(2);
+  reply.text("libraries_count");
+  reply.integer(libraries.count);
+  reply.text("functions_count");
+  reply.integer(libraries.functionCount);
+}

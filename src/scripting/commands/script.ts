@@ -1,0 +1,212 @@
+/** The cache of scripts. */
+
+import type { Call } from "../../framework/call.ts";
+import { replyHelp } from "../../framework/help.ts";
+import { type CommandSpec, MULTIPLE, oneOf, string, token } from "../../framework/spec.ts";
+import { everywhere } from "../../framework/forwarding_policy.ts";
+
+const debug: CommandSpec = {
+  name: "debug",
+  summary: "Sets the debug mode of server-side Lua scripts.",
+  since: "3.2.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 3,
+  flags: ["noscript"],
+  acl: ["scripting"],
+  arguments: [
+    oneOf("mode", [
+      token("yes", "YES"),
+      token("sync", "SYNC"),
+      token("no", "NO"),
+    ]),
+  ],
+  handler: debugHandler,
+};
+
+const exists: CommandSpec = {
+  name: "exists",
+  summary:
+    "Determines whether server-side Lua scripts exist in the script cache.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity:
+    "O(N) with N being the number of scripts to check (so checking a single script is an O(1) operation).",
+  arity: -3,
+  flags: ["noscript"],
+  acl: ["scripting"],
+  tips: ["request_policy:all_shards", "response_policy:agg_logical_and"],
+  arguments: [string("sha1", MULTIPLE)],
+  // EVALSHA works in every shard if the client's node has the script.
+  traits: { forwarding: everywhere("least of each"), isLocalIfSpanning: true },
+  handler: existsHandler,
+};
+
+const flush: CommandSpec = {
+  name: "flush",
+  summary: "Removes all server-side Lua scripts from the script cache.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity: "O(N) with N being the number of scripts in cache",
+  arity: -2,
+  flags: ["noscript"],
+  acl: ["scripting"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  history: [[
+    "6.2.0",
+    "Added the `ASYNC` and `SYNC` flushing mode modifiers.",
+  ]],
+  arguments: [
+    oneOf("flush-type", [token("async", "ASYNC"), token("sync", "SYNC")], {
+      since: "6.2.0",
+      optional: true,
+    }),
+  ],
+  traits: { forwarding: everywhere("first", "nodes") },
+  handler: flushHandler,
+};
+
+const help: CommandSpec = {
+  name: "help",
+  summary: "Returns helpful text about the different subcommands.",
+  since: "5.0.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["loading", "stale"],
+  acl: ["scripting"],
+  handler: (call) => replyHelp(call, HELP),
+};
+
+const kill: CommandSpec = {
+  name: "kill",
+  summary: "Terminates a server-side Lua script during execution.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["noscript", "allow_busy"],
+  acl: ["scripting"],
+  tips: ["request_policy:all_shards", "response_policy:one_succeeded"],
+  traits: { forwarding: everywhere("any") },
+  handler: (call) => killHandler(call, true),
+};
+
+const load: CommandSpec = {
+  name: "load",
+  summary: "Loads a server-side Lua script to the script cache.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity: "O(N) with N being the length in bytes of the script body.",
+  arity: 3,
+  flags: ["noscript", "stale"],
+  acl: ["scripting"],
+  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
+  arguments: [string("script")],
+  traits: {
+    keeps: { what: "code", from: 2 },
+    forwarding: everywhere("first", "nodes"),
+  },
+  handler: loadHandler,
+};
+
+const show: CommandSpec = {
+  name: "show",
+  summary: "Shows a server-side Lua script in the script cache.",
+  since: "8.0.0",
+  group: "scripting",
+  complexity: "O(1).",
+  arity: 3,
+  flags: ["noscript", "stale"],
+  acl: ["scripting"],
+  arguments: [string("sha1")],
+  handler: showHandler,
+};
+
+/** `SCRIPT` */
+export const script: CommandSpec = {
+  name: "script",
+  summary: "A container for Lua scripts management commands.",
+  since: "2.6.0",
+  group: "scripting",
+  complexity: "Depends on subcommand.",
+  arity: -2,
+  flags: [],
+  traits: { isLocalInTransaction: true },
+  subcommands: [debug, exists, flush, help, kill, load, show],
+};
+
+const HELP = [
+  "DEBUG (YES|SYNC|NO)",
+  "    Set the debug mode for subsequent scripts executed.",
+  "EXISTS <sha1> [<sha1> ...]",
+  "    Return information about the existence of the scripts in the script cache.",
+  "FLUSH [ASYNC|SYNC]",
+  "    Flush the Lua scripts cache. Very dangerous on replicas.",
+  "    When called without the optional mode argument, the behavior is determined by the",
+  "    lazyfree-lazy-user-flush configuration directive. Valid modes are:",
+  "    * ASYNC: Asynchronously flush the scripts cache.",
+  "    * SYNC: Synchronously flush the scripts cache.",
+  "KILL",
+  "    Kill the currently executing Lua script.",
+  "LOAD <script>",
+  "    Load a script into the scripts cache without executing it.",
+  "SHOW <sha1>",
+  "    Show a script from the scripts cache.",
+];
+
+function debugHandler(call: Call): void {
+  // There is no debugger to be turned on; that it is off is the truth.
+  if (call.argIs(2, "no")) return call.reply.ok();
+  if (call.argIs(2, "yes") || call.argIs(2, "sync")) {
+    return call.reply.error("ERR AiKv does not support the script debugger");
+  }
+  call.reply.error("ERR Use SCRIPT DEBUG YES/SYNC/NO");
+}
+
+function existsHandler(call: Call): void {
+  call.reply.array(call.argc - 2);
+  for (let i = 2; i < call.argc; i++) {
+    const isKnown = call.argLength(i) === 40 &&
+      call.services.scripting.find(call.argPtr(i)) !== undefined;
+    call.reply.flag(isKnown);
+  }
+}
+
+function flushHandler(call: Call): void {
+  // Either way the collector of garbage takes what is left.
+  const isValid = call.argc === 2 ||
+    (call.argc === 3 && (call.argIs(2, "sync") || call.argIs(2, "async")));
+  if (!isValid) {
+    return call.reply.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+  }
+  call.services.scripting.flushScripts();
+  call.reply.ok();
+}
+
+/** SCRIPT KILL and FUNCTION KILL, which end only what is theirs. */
+export function killHandler(call: Call, isEval: boolean): void {
+  const problem = call.services.scripting.kill(isEval);
+  if (problem === undefined) call.reply.ok();
+  else call.reply.error(problem);
+}
+
+function loadHandler(call: Call): void {
+  const loaded = call.services.scripting.load(
+    call.argPtr(2),
+    call.argLength(2),
+    true,
+  );
+  if (typeof loaded === "string") call.reply.error(loaded);
+  else call.reply.text(loaded.name);
+}
+
+function showHandler(call: Call): void {
+  const script = call.argLength(2) === 40
+    ? call.services.scripting.find(call.argPtr(2))
+    : undefined;
+  if (script === undefined) {
+    return call.reply.error("NOSCRIPT No matching script.");
+  }
+  call.reply.bytes(script.source);
+}

@@ -1,0 +1,687 @@
+/**
+ * Scripts and functions where they meet clients: running them, taking back what
+ * one that fails has done, and serving others while one takes long.
+ */
+
+import {
+  BUSY_SLICE_MS,
+  LIBRARY_LOAD_MS_MAX,
+  SCRIPT_HEAP_LOOK_MS,
+  SCRIPT_STUCK_MS_MAX,
+} from "../../base/limits.ts";
+import type { Call } from "../../framework/call.ts";
+import type { Client } from "../../framework/client.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import type {
+  RunningScript,
+  ScriptControl,
+  ScriptFigures,
+} from "../../framework/services.ts";
+import {
+  ALLOW_CROSS_SLOT,
+  ALLOW_OOM,
+  ArgumentWriter,
+  type CachedScript,
+  COMPATIBLE,
+  decodePayload,
+  encodePayload,
+  type InterruptAction,
+  joinParts,
+  Libraries,
+  LibraryLoader,
+  type MachineParts,
+  NO_WRITES,
+  type Outcome,
+  type Program,
+  ReplyReader,
+  ReplyWriter,
+  type Runnable,
+  type ScriptArguments,
+  ScriptCache,
+  scriptHeader,
+  ScriptMachine,
+  setHeapGauge,
+  spend,
+  untagged,
+} from "../mod.ts";
+import type { HeapRoom } from "../../server/execution/heap_room.ts";
+import type { MemoryCheck } from "../../server/execution/memory_check.ts";
+import type { Monitors } from "../../server/execution/monitor.ts";
+import type { ShownArguments } from "../../server/execution/shown_arguments.ts";
+import type { Turns } from "../../server/execution/turns.ts";
+import {
+  ScriptCaller,
+  type ScriptCallerParts,
+  type ScriptState,
+} from "./script_caller.ts";
+import { replyScriptError, startRefusal } from "./script_reply.ts";
+import {
+  argumentTables,
+  type FoundScript,
+  KILLED,
+  newRun,
+  type Run,
+} from "./script_run.ts";
+import {
+  type EnvironmentParts,
+  scriptEnvironment,
+} from "./script_environment.ts";
+import { flagsOfScript } from "./script_flags.ts";
+import { ScriptTimes } from "./script_times.ts";
+import { ScriptUndo, type ScriptUndoParts } from "./script_undo.ts";
+import { Suspension } from "../../server/execution/suspension.ts";
+import type { ScriptNaming } from "../../framework/traits.ts";
+
+const ALLOW_BUSY = FLAG_BITS.allow_busy;
+const DIGEST_DIGITS = 40;
+const NOT_BUSY = "NOTBUSY No scripts in execution right now.";
+const UNKILLABLE =
+  "UNKILLABLE Sorry the script already executed write commands against the dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE command.";
+
+/** Parts of the server that scripts use. */
+export interface ScriptingParts
+  extends EnvironmentParts, ScriptCallerParts, ScriptUndoParts {
+  readonly memoryCheck: MemoryCheck;
+  readonly heapRoom: HeapRoom;
+  readonly monitors: Monitors;
+  readonly shownArguments: ShownArguments;
+  readonly turns: Turns;
+  /** No commands are run. */
+  readonly isEnding: boolean;
+  /** A script is suspended, or is not any more. */
+  updateLane(): void;
+  wallMicroseconds(): number;
+  afterWaitingEvents(callback: () => void): void;
+}
+
+/** See the top of the file. */
+export class Scripting implements ScriptControl {
+  readonly libraries = new Libraries();
+  readonly times: ScriptTimes;
+  readonly #parts: ScriptingParts;
+  readonly #machineParts: MachineParts;
+  readonly #caller: ScriptCaller;
+  readonly #undo: ScriptUndo;
+  readonly #writer: ArgumentWriter;
+  #replies: ReplyWriter | undefined = undefined;
+  #machine: ScriptMachine | undefined = undefined;
+  #scripts: ScriptCache | undefined = undefined;
+  #loader: LibraryLoader | undefined = undefined;
+  #run: Run | undefined = undefined;
+  #found: FoundScript[] | undefined = undefined;
+  #suspension: Suspension | undefined = undefined;
+
+  constructor(parts: ScriptingParts) {
+    this.#parts = parts;
+    const { core } = parts;
+    this.times = new ScriptTimes((naming) => this.#named(naming));
+    this.#writer = new ArgumentWriter(core);
+    this.#machineParts = {
+      environment: scriptEnvironment(parts),
+      writer: this.#writer,
+      reader: new ReplyReader(core),
+    };
+    this.#caller = new ScriptCaller(parts);
+    this.#caller.interrupt = (isYieldable) => this.#interrupt(isYieldable);
+    this.#undo = new ScriptUndo(parts);
+    setHeapGauge((wantedBytes) => this.#heapRoom(wantedBytes));
+  }
+
+  /** Made when first needed: most servers run no functions, many no scripts. */
+  get #evalScripts(): ScriptCache {
+    this.#machine ??= new ScriptMachine(this.#machineParts);
+    return this.#scripts ??= new ScriptCache(this.#parts.core, this.#machine);
+  }
+
+  get #functions(): LibraryLoader {
+    return this.#loader ??= new LibraryLoader(this.#machineParts);
+  }
+
+  /** Counts the commands of scripts that have not been counted. */
+  settle(): void {
+    this.#caller.settle();
+  }
+
+  // ----------------------------------------------------------------- scripts
+
+  find(ptr: number): CachedScript | undefined {
+    return this.#scripts?.find(ptr);
+  }
+
+  load(ptr: number, length: number, isLasting: boolean): Runnable | string {
+    const scripts = this.#evalScripts;
+    const script = scripts.load(ptr, length, isLasting);
+    this.#parts.stats.evictedScripts += scripts.makeRoom();
+    return script;
+  }
+
+  flushScripts(): void {
+    this.#machine = undefined;
+    this.#scripts = undefined;
+  }
+
+  flagsOf(entry: CommandEntry): number {
+    return flagsOfScript(entry, this.#declaredFlags(entry));
+  }
+
+  #declaredFlags({ fullName }: CommandEntry): number | undefined {
+    const { core } = this.#parts;
+    if (fullName.startsWith("fcall")) return this.#named("function")?.flags;
+    if (fullName.startsWith("evalsha")) return this.#named("digest")?.flags;
+    const header = scriptHeader(
+      core.view(core.x.argPtr(1), core.x.argLength(1)),
+    );
+    return "error" in header ? undefined : header.flags;
+  }
+
+  /** The script or function that the command in the current frame names, if there is one. */
+  #named(naming: ScriptNaming): Runnable | undefined {
+    const { core } = this.#parts;
+    const ptr = core.argPtr(1) >>> 0;
+    const length = core.argLength(1) >>> 0;
+    if (naming === "text") return this.#scripts?.findRecent(ptr, length);
+    if (naming === "function") {
+      return this.libraries.findAt(core.u8, ptr, length);
+    }
+    return length === DIGEST_DIGITS ? this.find(ptr) : undefined;
+  }
+
+  // --------------------------------------------------------------- libraries
+
+  loadLibrary(
+    code: Uint8Array<ArrayBuffer>,
+    isReplacing: boolean,
+  ): { readonly name: string } | { readonly error: string } {
+    return this.#loadInto(
+      this.libraries,
+      code,
+      isReplacing,
+      // It has loaded in time before, perhaps on a faster machine.
+      this.#parts.executor.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
+    );
+  }
+
+  #loadInto(
+    libraries: Libraries,
+    code: Uint8Array<ArrayBuffer>,
+    isReplacing: boolean,
+    timeoutMs: number,
+  ): { readonly name: string } | { readonly error: string } {
+    const library = this.#functions.load(
+      code,
+      timeoutMs,
+      (name) =>
+        isReplacing || libraries.get(name) === undefined
+          ? undefined
+          : `Library '${name}' already exists`,
+    );
+    if ("error" in library) return { error: `ERR ${library.error}` };
+    const problem = libraries.add(library);
+    return problem === undefined
+      ? { name: library.name }
+      : { error: `ERR ${problem}` };
+  }
+
+  dump(): Uint8Array {
+    return encodePayload(this.#parts.core, this.savedLibraries());
+  }
+
+  /** Code of each library, for a snapshot. */
+  savedLibraries(): Uint8Array[] {
+    return [...this.libraries.all()].map(({ code }) => code);
+  }
+
+  /** Takes a library from a snapshot; what is wrong with it, if anything. */
+  loadSaved(
+    code: Uint8Array<ArrayBuffer>,
+    isReplacing: boolean,
+    into = this.libraries,
+  ): string | undefined {
+    const result = this.#loadInto(into, code, isReplacing, 0);
+    return "error" in result ? result.error.slice("ERR ".length) : undefined;
+  }
+
+  /** `loadSaved` of a library in parts. */
+  loadSavedParts(
+    parts: Uint8Array<ArrayBuffer>,
+    isReplacing: boolean,
+    into = this.libraries,
+  ): string | undefined {
+    const joined = joinParts(this.#parts.core, parts);
+    return "error" in joined
+      ? joined.error
+      : this.loadSaved(joined.code, isReplacing, into);
+  }
+
+  restore(
+    payload: Uint8Array<ArrayBuffer>,
+    policy: "append" | "replace" | "flush",
+  ): string | undefined {
+    const restored = new Libraries();
+    let problem = decodePayload(this.#parts.core, payload, (code) => {
+      const result = this.#loadInto(restored, code, false, 0);
+      return "error" in result ? result.error.slice("ERR ".length) : undefined;
+    });
+    if (problem === undefined) {
+      if (policy === "flush") this.libraries.become(restored);
+      else problem = this.libraries.join(restored, policy === "replace");
+    }
+    return problem && `ERR ${problem}`;
+  }
+
+  // ----------------------------------------------------------------- running
+
+  feedMonitors(call: Call): void {
+    const { monitors } = this.#parts;
+    if (monitors.isActive) monitors.feed(call.client);
+  }
+
+  run(
+    call: Call,
+    script: Runnable,
+    keyCount: number,
+    isReadOnly: boolean,
+  ): void {
+    const { config, memoryCheck } = this.#parts;
+    const refusal = call.isReplay ? undefined : startRefusal(
+      script,
+      isReadOnly,
+      config.values.clusterEnabled,
+      memoryCheck.isOutOfMemory,
+    );
+    if (refusal !== undefined) return call.reply.error(refusal);
+    if (this.#found !== undefined) {
+      return this.#find(call, script, keyCount, isReadOnly);
+    }
+    const { x } = call;
+    this.times.begin(script);
+    this.#replies ??= new ReplyWriter(call.core, call.reply);
+    const run = newRun(call, script);
+    this.#caller.begin(this.#rightsOf(call, script, isReadOnly));
+    const given = argumentTables(call, script, keyCount);
+    if (given === undefined) return call.reply.error("ERR not enough memory");
+    const program = this.#programOf(script);
+    const mayRepeat = program !== undefined || this.#caller.state.mayEscape;
+    if (x.scriptBegin(this.#undo.begin(mayRepeat)) === 0) {
+      this.#undo.end(true);
+      return call.reply.error("ERR commands are nested too deeply");
+    }
+    this.#run = run;
+    this.#enter();
+    const outcome = program === undefined
+      ? this.#interpret(call, script, given)
+      : this.#runProgram(call, run, program, given, keyCount, isReadOnly);
+    this.times.end(run.startMs !== undefined);
+    this.#leave(call, run, outcome, run.output);
+  }
+
+  /** Calls `run`, whose command finds a script, and returns that instead of running it. */
+  intercept(run: () => void): FoundScript | undefined {
+    const found: FoundScript[] = this.#found = [];
+    try {
+      run();
+    } finally {
+      this.#found = undefined;
+    }
+    return found[0];
+  }
+
+  #find(
+    call: Call,
+    script: Runnable,
+    keyCount: number,
+    isReadOnly: boolean,
+  ): void {
+    const given = argumentTables(call, script, keyCount);
+    if (given === undefined) return call.reply.error("ERR not enough memory");
+    const [machine, writer] = [this.#machineOf(script), this.#writer];
+    const rights = this.#rightsOf(call, script, isReadOnly);
+    this.#found!.push({ script, machine, writer, given, rights });
+  }
+
+  /**
+   * Runs a script as JavaScript, or, if it does not get through, in the interpreter.
+   * No function is made on the way: it would cost as much as a small script.
+   */
+  #runProgram(
+    call: Call,
+    run: Run,
+    program: Program,
+    given: ScriptArguments,
+    keyCount: number,
+    isReadOnly: boolean,
+  ): Outcome {
+    const { script } = run;
+    const canBlock = call.beginNested();
+    this.#caller.beginTrial();
+    const machine = this.#machineOf(script);
+    const isDone = machine.runProgram(this.#caller, program, given);
+    call.endNested(canBlock);
+    if (isDone || this.#caller.escape !== undefined) return "done";
+    script.translation!.noteBail();
+    const rest = this.#beginAgain(call, run, keyCount, isReadOnly) ?? given;
+    return this.#interpret(call, script, rest);
+  }
+
+  #interpret(call: Call, script: Runnable, given: ScriptArguments): Outcome {
+    return call.nested(() =>
+      this.#machineOf(script).interpret(this.#caller, script, given)
+    );
+  }
+
+  /** The script as JavaScript, if it is to run so. Monitors would be told of it twice. */
+  #programOf(script: Runnable): Program | undefined {
+    const { config, monitors } = this.#parts;
+    const mode = config.values.luaCompile;
+    return mode === "no" || monitors.isActive
+      ? undefined
+      : this.#machineOf(script).programOf(script, mode === "always");
+  }
+
+  #rightsOf(
+    { client, isReplay, canBlock }: Call,
+    { flags }: Runnable,
+    isReadOnly: boolean,
+  ): ScriptState {
+    const { cluster, memoryCheck } = this.#parts;
+    const isCompatible = (flags & COMPATIBLE) !== 0;
+    return {
+      caller: client,
+      isReplay,
+      isReadOnly: isReadOnly || (!isCompatible && (flags & NO_WRITES) !== 0),
+      allowsOom: !isCompatible && (flags & ALLOW_OOM) !== 0,
+      isOutOfMemory: memoryCheck.isOutOfMemory,
+      hasWritten: false,
+      db: client.db,
+      crossesSlots: (flags & (COMPATIBLE | ALLOW_CROSS_SLOT)) !== 0 ||
+        cluster?.routing.crossesSlots(client) === true,
+      slot: cluster?.routing.slot ?? -1,
+      mayEscape: canBlock && !isReplay &&
+        cluster?.forwarding.spansShards === true,
+      audience: "both",
+      protocol: 2,
+    };
+  }
+
+  /**
+   * Undoes what a script has done so far, and gives its arguments again, which it may
+   * have changed. Undefined if there is no memory for that: then it is to end soon.
+   */
+  #beginAgain(
+    call: Call,
+    run: Run,
+    keyCount: number,
+    isReadOnly: boolean,
+  ): ScriptArguments | undefined {
+    const { x } = call;
+    this.#caller.takeBack();
+    this.#undo.takeBack();
+    x.scriptMark(this.#undo.begin(this.#caller.state.mayEscape));
+    x.framePop();
+    // Commands of the script have made the call theirs.
+    call.become(run.client, run.entry);
+    this.#caller.begin(this.#rightsOf(call, run.script, isReadOnly));
+    const given = argumentTables(call, run.script, keyCount);
+    x.framePush();
+    this.#enter();
+    if (given === undefined) {
+      run.killer ??= "memory";
+      spend(Infinity);
+    }
+    return given;
+  }
+
+  /** It is there, since the script is. */
+  #machineOf({ isEval }: Runnable) {
+    return isEval ? this.#machine! : this.#loader!.machine;
+  }
+
+  #enter(): void {
+    this.#writer.begin(this.#caller.enter());
+  }
+
+  /** Lua has returned: the script has ended, or gives way. The script's frame is the current one. */
+  #leave(call: Call, run: Run, outcome: Outcome, output: number): void {
+    this.#caller.leave(output, run.protocol);
+    // While the script was suspended it was the call of others.
+    call.become(run.client, run.entry);
+    if (outcome === "suspended") this.#suspend(run);
+    else this.#end(call, run);
+  }
+
+  #end(call: Call, run: Run): void {
+    const { script } = run;
+    const machine = this.#machineOf(script);
+    const { state, escape } = this.#caller;
+    this.#writer.end();
+    this.#run = undefined;
+    if (escape !== undefined) {
+      this.#undo.takeBack();
+      return this.#parts.cluster!.forwarding.takeEscaped(
+        run.client,
+        run.entry,
+        escape,
+      );
+    }
+    this.#undo.end(!machine.isError);
+    if (run.sliceStartMs !== undefined) this.#parts.updateLane();
+    if (machine.isError) {
+      replyScriptError(
+        call.reply,
+        script,
+        machine.result,
+        run.killer !== undefined,
+      );
+    } else this.#replies!.write(untagged(machine.result), state.protocol);
+  }
+
+  // -------------------------------------------------------------- slow scripts
+
+  get nowMicroseconds(): number {
+    // A script of a cross-shard transaction is not this node's one running script.
+    if (this.#run === undefined) return this.#parts.wallMicroseconds();
+    return this.#run.nowMicroseconds ??= this.#parts.wallMicroseconds();
+  }
+
+  get running(): RunningScript | undefined {
+    const run = this.#run;
+    if (run === undefined) return undefined;
+    return {
+      name: run.script.name,
+      isEval: run.script.isEval,
+      command: () => run.command,
+      durationMs: () =>
+        Math.floor(this.#parts.clock.monotonicMs() - run.startMs!),
+    };
+  }
+
+  /** A script has been suspended, or goes on after it was: others may only wait. */
+  get isBusy(): boolean {
+    return this.#run?.sliceStartMs !== undefined;
+  }
+
+  busyText(): string | undefined {
+    const run = this.#run;
+    if (run?.sliceStartMs === undefined) return undefined;
+    const command = run.script.isEval ? "SCRIPT KILL" : "FUNCTION KILL";
+    return `BUSY Redis is busy running a script. You can only call ${command} or SHUTDOWN NOSAVE.`;
+  }
+
+  /** When the script that runs was asked first whether it may go on. */
+  get startedMs(): number {
+    return this.#run!.startMs!;
+  }
+
+  /** Whether this client's command is the one that has been suspended. */
+  isSuspended(client: Client): boolean {
+    return this.#suspension?.client === client;
+  }
+
+  /** Why a command may not run now, if so. */
+  refusal(entry: CommandEntry): string | undefined {
+    return (entry.flagBits & ALLOW_BUSY) !== 0 ? undefined : this.busyText();
+  }
+
+  kill(isEval: boolean): string | undefined {
+    const run = this.#run;
+    if (run === undefined) return NOT_BUSY;
+    if (!this.#mayKill()) return UNKILLABLE;
+    if (run.script.isEval !== isEval) return this.busyText();
+    run.killer = "user";
+    return undefined;
+  }
+
+  /** Whether a script that ends now leaves nothing half done. */
+  #mayKill(): boolean {
+    return this.#undo.isTransactional || !this.#caller.state.hasWritten;
+  }
+
+  /** The server is to end: a slow script ends first, at once if that does no harm. */
+  giveUp(): void {
+    if (this.#run !== undefined && this.#mayKill()) {
+      this.#run.killer ??= "shutdown";
+    }
+  }
+
+  /** Another node leads the shard: no reply to the suspended script could be relied on. */
+  depose(): void {
+    if (this.#run === undefined) return;
+    if (this.#mayKill()) this.#run.killer ??= "deposed";
+    this.#run.client.port.close();
+  }
+
+  #interrupt(isYieldable: boolean): InterruptAction {
+    const run = this.#run!;
+    if (this.#caller.escape !== undefined) {
+      return { error: this.#caller.escape };
+    }
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (run.startMs === undefined) run.startMs = run.heapLookMs = nowMs;
+    if (nowMs - run.heapLookMs >= SCRIPT_HEAP_LOOK_MS) {
+      run.heapLookMs = nowMs;
+      this.#heapRoom(0);
+    }
+    if (run.killer !== undefined) return this.#killed(run.killer);
+    if (run.sliceStartMs === undefined) {
+      const threshold = this.#parts.config.values.busyReplyThreshold;
+      const elapsedMs = nowMs - run.startMs;
+      if (threshold === 0 || elapsedMs < threshold) return "continue";
+      if (!isYieldable) return this.#endIfStuck(run, elapsedMs - threshold);
+      const { name, isEval } = run.script;
+      this.#parts.log.scripting.warning(
+        `Slow script detected: still in execution after ${
+          Math.floor(elapsedMs)
+        } milliseconds. You can try killing the script using the ${
+          isEval ? "SCRIPT KILL" : "FUNCTION KILL"
+        } command. Script name is: ${name}.`,
+      );
+      run.sliceStartMs = nowMs;
+      return "yield";
+    }
+    const sliceMs = nowMs - run.sliceStartMs;
+    if (sliceMs < BUSY_SLICE_MS) return "continue";
+    return isYieldable ? "yield" : this.#endIfStuck(run, sliceMs);
+  }
+
+  /** Nobody can kill a script while it does not give way, so it is not to go on for ever. */
+  #endIfStuck(run: Run, overdueMs: number): InterruptAction {
+    if (overdueMs < SCRIPT_STUCK_MS_MAX) return "continue";
+    run.killer = "stuck";
+    return this.#killed(run.killer);
+  }
+
+  #killed(killer: keyof typeof KILLED): InterruptAction {
+    const { log, error } = KILLED[killer];
+    this.#parts.log.scripting.warning(log);
+    return { error };
+  }
+
+  /** Bytes that scripts may still put into V8's heap. If they are fewer than wanted, the script ends. */
+  #heapRoom(wantedBytes: number): number {
+    const roomBytes = this.#parts.heapRoom.bytes(wantedBytes);
+    if (roomBytes < wantedBytes && this.#run !== undefined) {
+      this.#run.killer ??= "memory";
+    }
+    return roomBytes;
+  }
+
+  /** The client's command waits for the script, which waits for its next turn. */
+  #suspend(run: Run): void {
+    const { client } = run;
+    const isFirst = run.command.length === 0;
+    if (isFirst) {
+      run.command = this.#parts.shownArguments.texts(
+        this.#parts.executor.call.entry,
+      );
+      run.frame = this.#parts.core.x.frameSave();
+      this.#caller.state.mayEscape = false;
+      this.#suspension = client.park(new Suspension(this.#parts.core, client));
+      this.#parts.updateLane();
+    }
+    this.#parts.turns.tick();
+    this.#parts.afterWaitingEvents(() => this.#goOn(run));
+  }
+
+  whenDone(rest: () => void): void {
+    this.#suspension!.add(rest);
+  }
+
+  #goOn(run: Run): void {
+    const parts = this.#parts;
+    if (parts.isEnding) return;
+    const { call } = parts.executor;
+    call.nested(() => {
+      call.isReplay = run.isReplay;
+      this.#resume(call, run);
+      call.isReplay = false;
+    });
+  }
+
+  #resume(call: Call, run: Run): void {
+    const parts = this.#parts;
+    const { x } = parts.core;
+    parts.turns.freeze(run.nowMs);
+    run.sliceStartMs = parts.clock.monotonicMs();
+    x.framePush();
+    if (run.frame !== 0) x.frameLoad(run.frame);
+    x.framePush();
+    this.#enter();
+    const outcome = this.#machineOf(run.script).resume();
+    const { client } = run;
+    if (outcome === "suspended") {
+      // The client may be gone, and its output with it.
+      this.#leave(call, run, outcome, 0);
+      x.framePop();
+      return;
+    }
+    const suspension = this.#suspension!;
+    this.#suspension = undefined;
+    client.unpark(suspension);
+    const output = client.isClosed ? 0 : parts.executor.outputOf(client);
+    this.#leave(call, run, outcome, output);
+    x.framePop();
+    if (run.frame !== 0) x.free(run.frame);
+    suspension.finish(() => this.#suspension);
+    parts.turns.tick();
+    if (this.#suspension !== undefined || client.isClosed) return;
+    client.port.flush();
+    queueMicrotask(() => client.port.resume());
+  }
+
+  // ----------------------------------------------------------------- figures
+
+  get figures(): ScriptFigures {
+    return {
+      scripts: this.#scripts?.count ?? 0,
+      libraries: this.libraries.count,
+      functions: this.libraries.functionCount,
+      evalMachineBytes: this.#machine === undefined ? 0 : MACHINE_BYTES,
+      functionMachineBytes: this.#loader === undefined ? 0 : MACHINE_BYTES,
+      scriptBytes: this.#scripts?.bytes ?? 0,
+      libraryBytes: this.libraries.bytes,
+    };
+  }
+}
+
+/** Bytes of V8's heap that an interpreter keeps besides its code, which all share: about. */
+const MACHINE_BYTES = 32 * 1024;
